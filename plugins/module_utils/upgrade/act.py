@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Carries out an update: one write with a precondition, and what is watched while a member is away."""
+"""Runs a rolling update: makes each API write with a precondition, and watches each member's restart."""
 
 from __future__ import annotations
 
@@ -10,8 +10,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster import evaluation as cluster_verdict
-from ..cluster import members
+from ..cluster import evaluation, members
 from ..cluster.model import Observation, Reason, StatefulSetView
 from ..cluster.names import FINISHED_ANNOTATION, REASON_ANNOTATION, STAGED_ANNOTATION, STATE_ANNOTATION
 from ..cluster.observe import Observer
@@ -39,27 +38,27 @@ from .decide import (
 from .progress import LoggedProgress, build_progress_lines
 from .write_pause import CompanionPod
 
-POLL_SECONDS = 0.5  # raft says nothing by itself, so it is asked again after this
-RESTART_POLL_SECONDS = 0.7  # the same for a member that is on its way
-# While one is, everything else is looked at again after this, unless a limit is reached before.
+POLL_SECONDS = 0.5  # raft status cannot be watched, so it is polled at this interval
+RESTART_POLL_SECONDS = 0.7  # the poll interval for a member that is restarting
+# During a restart, the whole cluster is observed at this interval, or earlier if a timeout expires.
 FULL_OBSERVATION_SECONDS = 15.0
-CONTROLLER_RECHECK_SECONDS = 1.0  # or after this, while the controller has not taken it
-POD_EVENT_DEBOUNCE_SECONDS = 0.15  # changes of a pod come in bursts
-MAX_PATCH_ATTEMPTS = 5  # of a write that only the set's own status stands against
-NEW_POD_TIMEOUT_SECONDS = 30.0  # for a pod to stop, and the next one to be made
-ENDPOINT_DELAY_SECONDS = 0.07  # the services hear of a pod's readiness a little later than we
+CONTROLLER_RECHECK_SECONDS = 1.0  # the interval until the StatefulSet controller has deleted the old pod
+POD_EVENT_DEBOUNCE_SECONDS = 0.15  # pod changes arrive in bursts
+MAX_PATCH_ATTEMPTS = 5  # for a patch that conflicts only with updates of the StatefulSet's status
+NEW_POD_TIMEOUT_SECONDS = 30.0  # for a pod to terminate and its replacement to be created
+ENDPOINT_DELAY_SECONDS = 0.07  # Service endpoints lag slightly behind a pod's readiness
 
 
 class Recorder(LoopListener[UpgradeState], t.Protocol):
-    """What accompanies an update; it may speak against going on."""
+    """A listener that records a rolling update and can ask it to stop."""
 
     def list_stop_reasons(self) -> tuple[Reason, ...]:
-        """Reasons to hold before the next member."""
+        """Return the reasons to stop before the next member is restarted. Empty means continue."""
 
 
 @dataclass
 class RollingUpdate(Operation[UpgradeState]):
-    """One update, as ``reconcile`` carries it out, until it is done, has gone far enough, or holds."""
+    """One rolling update. The reconcile loop runs it until it finishes, reaches its target or stops."""
 
     kube: Kube
     observer: Observer
@@ -68,117 +67,133 @@ class RollingUpdate(Operation[UpgradeState]):
     lease: LeaseHolder
     recorder: Recorder
     progress: ProgressLogger
-    state_annotation: str = "rolling"  # what the StatefulSet says while it goes on
-    restart_annotation: str = ""  # what the set says of a restart until it is done
-    first_observation: Observation | None = None  # the look that the goal stands on
+    state_annotation: str = "rolling"  # the value of the StatefulSet's state annotation during the update
+    restart_annotation: str = ""  # the value of the restarting annotation until a restart is done
+    first_observation: Observation | None = None  # the observation from which the options were derived
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     final_action_types = (Done, ReachedTarget)
     poll_interval_seconds = 1.0
 
-    def observe(self, before: Iteration[UpgradeState] | None) -> UpgradeState:
-        """One look, judged and remembered."""
-        seen = self.first_observation or self.observer.observe()
+    def observe(self, previous: Iteration[UpgradeState] | None) -> UpgradeState:
+        """Observe the cluster, evaluate its health and update how long it has been stable."""
+        observation = self.first_observation or self.observer.observe()
         self.first_observation = None
-        verdict = cluster_verdict.evaluate_health(seen, self.limits)
+        health = evaluation.evaluate_health(observation, self.limits)
 
-        memory = Stability()
-        wrote = False
-        if before:
-            memory = before.state.stability
-            wrote = before.did_write
-        memory = update_stability(memory, seen, verdict, self.options, wrote)
-        return UpgradeState(seen, verdict, memory, self.recorder.list_stop_reasons())
+        stability = Stability()
+        did_write = False
+        if previous:
+            stability = previous.state.stability
+            did_write = previous.did_write
+        stability = update_stability(stability, observation, health, self.options, did_write)
+        return UpgradeState(observation, health, stability, self.recorder.list_stop_reasons())
 
-    def handle_missed_observation(self, before: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
-        """Nobody watched meanwhile: no stable window outlives it."""
-        memory = replace(before.state.stability, healthy_seconds_by_ordinal={}, healthy_seconds=0.0)
-        return before._replace(state=replace(before.state, stability=memory))
+    def handle_missed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
+        """Reset the time that the cluster has been healthy, because it could not be observed for a while."""
+        stability = replace(previous.state.stability, healthy_seconds_by_ordinal={}, healthy_seconds=0.0)
+        return previous._replace(state=replace(previous.state, stability=stability))
 
     def decide(self, state: UpgradeState) -> Action:
-        """The next action."""
+        """Return the next action of the rolling update."""
         return decide(state, self.options)
 
     def format_progress_lines(self, state: UpgradeState, action: Action) -> t.Iterable[str]:
-        """What is news of each member."""
+        """Return progress lines for what has changed since the last call."""
         self.logged_progress, lines = build_progress_lines(
             self.logged_progress, state.observation, state.health, state.stability, action
         )
         return lines
 
-    def wait_for_next_iteration(self, done: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
-        """Until a pod changes; a member that is on its way is followed."""
-        state = done.state
-        ordinal = self._find_restarting_ordinal(done)
+    def wait_for_next_iteration(self, iteration: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
+        """Wait until a pod changes. If one member is restarting, watch that restart instead."""
+        state = iteration.state
+        ordinal = self._find_restarting_ordinal(iteration)
         if ordinal is not None:
-            memory = self._watch_member_restart(state, ordinal)
-            return done._replace(state=replace(state, stability=memory))
+            stability = self._watch_member_restart(state, ordinal)
+            return iteration._replace(state=replace(state, stability=stability))
 
-        if not done.did_write:
+        if not iteration.did_write:
             self.kube.wait_for_change(
                 "Pod", self.observer.namespace, state.observation.pods_resource_version, POLL_SECONDS
             )
-        return done
+        return iteration
 
-    def _find_restarting_ordinal(self, done: Iteration[UpgradeState]) -> int | None:
-        """The only member that is: until it is back, little needs to be asked."""
-        if isinstance(done.action, ReplacePod):
-            return done.action.ordinal if done.did_write else None
-        seen = done.state.observation
-        if seen.sts is None or not isinstance(done.action, Wait):
+    def _find_restarting_ordinal(self, iteration: Iteration[UpgradeState]) -> int | None:
+        """Return the ordinal of the only restarting member, or None if there is not exactly one."""
+        if isinstance(iteration.action, ReplacePod):
+            return iteration.action.ordinal if iteration.did_write else None
+        observation = iteration.state.observation
+        if observation.sts is None or not isinstance(iteration.action, Wait):
             return None
 
-        moving = candidates.list_restarting_members(seen, seen.sts, done.state.stability)
-        if len(moving) != 1 or members.is_serving(moving[0]):
+        restarting = candidates.list_restarting_members(
+            observation, observation.sts, iteration.state.stability
+        )
+        if len(restarting) != 1 or members.is_serving(restarting[0]):
             return None
-        return moving[0].ordinal
+        return restarting[0].ordinal
 
-    def _watch_member_restart(self, full: UpgradeState, ordinal: int) -> Stability:
-        """Say what becomes of it, until the next decision is due. What is seen here is never acted upon."""
-        memory = full.stability
-        seen = full.observation
-        start = time.monotonic()
-        before: Observation | None = None
-        ask = ordinal in memory.lagging_ordinals
-        due = _seconds_until_next_decision(memory, self.options)
+    def _watch_member_restart(self, state: UpgradeState, ordinal: int) -> Stability:
+        """Log the member's progress until the next decision is due, and return the updated stability.
+
+        To save API requests, this makes only partial observations. No action is ever based on them.
+        """
+        stability = state.stability
+        observation = state.observation
+        started_at = time.monotonic()
+        baseline: Observation | None = None
+        query_raft = ordinal in stability.lagging_ordinals
+        seconds_until_decision = _seconds_until_next_decision(stability, self.options)
 
         while not self.progress.abandoned:
-            limit = CONTROLLER_RECHECK_SECONDS if members.is_ordinal_serving(seen, ordinal) else due
-            left = start + limit - time.monotonic()
-            if left <= 0:
+            watch_seconds = (
+                CONTROLLER_RECHECK_SECONDS
+                if members.is_ordinal_serving(observation, ordinal)
+                else seconds_until_decision
+            )
+            remaining_seconds = started_at + watch_seconds - time.monotonic()
+            if remaining_seconds <= 0:
                 break
 
-            pause = min(left, RESTART_POLL_SECONDS) if ask else left
-            self.kube.wait_for_change("Pod", self.observer.namespace, seen.pods_resource_version, pause)
-            if before and members.is_ordinal_running(seen, ordinal) and not ask:
+            wait_seconds = min(remaining_seconds, RESTART_POLL_SECONDS) if query_raft else remaining_seconds
+            self.kube.wait_for_change(
+                "Pod", self.observer.namespace, observation.pods_resource_version, wait_seconds
+            )
+            if baseline and members.is_ordinal_running(observation, ordinal) and not query_raft:
                 time.sleep(ENDPOINT_DELAY_SECONDS)
-                break  # it has caught up, so this was its readiness, or it is time
+                break  # the member had already caught up, so either its pod became Ready or the time is up
 
             time.sleep(POD_EVENT_DEBOUNCE_SECONDS)
             try:
-                seen = self.observer.refresh_pods(seen, ask)
+                observation = self.observer.refresh_pods(observation, query_raft)
             except Unreachable:
                 break
 
-            verdict = cluster_verdict.evaluate_health(seen, self.limits)
-            fresh = model.update_stability(memory, seen, verdict)
-            if ask:
-                memory = replace(memory, catch_up_targets=fresh.catch_up_targets)
-            self._report_progress(UpgradeState(seen, verdict, fresh))
+            health = evaluation.evaluate_health(observation, self.limits)
+            latest_stability = model.update_stability(stability, observation, health)
+            if query_raft:
+                stability = replace(stability, catch_up_targets=latest_stability.catch_up_targets)
+            self._report_progress(UpgradeState(observation, health, latest_stability))
 
-            before = before or seen
-            if not candidates.is_restart_still_pending(before, seen, ordinal):
+            baseline = baseline or observation
+            if not candidates.is_restart_still_pending(baseline, observation, ordinal):
                 break
-            ask = ordinal in fresh.lagging_ordinals and members.is_ordinal_running(seen, ordinal)
-        return memory
+            query_raft = ordinal in latest_stability.lagging_ordinals and members.is_ordinal_running(
+                observation, ordinal
+            )
+        return stability
 
-    def _report_progress(self, glimpse: UpgradeState) -> None:
-        nothing = Wait(())
-        for line in self.format_progress_lines(glimpse, nothing):
+    def _report_progress(self, state: UpgradeState) -> None:
+        no_action = Wait(())
+        for line in self.format_progress_lines(state, no_action):
             self.progress.log(line)
-        self.recorder.on_iteration(glimpse, nothing)
+        self.recorder.on_iteration(state, no_action)
 
     def act(self, action: ReplacePod | RaisePartition | RestoreStrategy, state: UpgradeState) -> bool:
-        """One write, under the version that was observed."""
+        """Carry out the action, with the observed resourceVersion as a precondition.
+
+        Return False, without writing anything, if the StatefulSet does not exist.
+        """
         sts = state.observation.sts
         if sts is None:
             return False
@@ -186,16 +201,16 @@ class RollingUpdate(Operation[UpgradeState]):
             self._replace_pod_with_companion(action, action.companion, state.observation, sts)
             return True
         if isinstance(action, ReplacePod) and action.uid:
-            # The UID alone would not notice that somebody else is at work on the set.
+            # Patch first: the pod's UID precondition would not detect a concurrent change of the StatefulSet.
             self._patch_statefulset(self._build_state_patch(sts.resource_version, self.state_annotation))
             self._delete_pod(action.ordinal, action.uid)
             return True
 
-        says, finished = self.state_annotation, ""
+        new_state, finished_digest = self.state_annotation, ""
         if isinstance(action, RestoreStrategy):
-            says = "done"
-            finished = sts.template_hash
-        patch = self._build_state_patch(sts.resource_version, says, finished_digest=finished)
+            new_state = "done"
+            finished_digest = sts.template_hash
+        patch = self._build_state_patch(sts.resource_version, new_state, finished_digest=finished_digest)
         self._patch_statefulset(
             {**patch, "spec": {"updateStrategy": _build_partition_strategy(action.partition)}}
         )
@@ -206,127 +221,148 @@ class RollingUpdate(Operation[UpgradeState]):
         self.kube.delete({"kind": "Pod", "metadata": meta})
 
     def _replace_pod_with_companion(
-        self, action: ReplacePod, companion: CompanionPod, seen: Observation, sts: StatefulSetView
+        self, action: ReplacePod, companion: CompanionPod, observation: Observation, sts: StatefulSetView
     ) -> None:
-        """The higher ordinal first, and the other one when that has its new pod: the controller makes none
-        above a member that is not ready.
+        """Delete the pods of two members, so that writes pause while both restart.
+
+        The pod with the higher ordinal is deleted first, and the other pod only after the first has been
+        recreated. The StatefulSet controller creates no pod while a lower ordinal is not Ready.
         """
         if companion.ordinal < action.ordinal:
             self._prepare_partition(action, sts, force_partition=companion.needs_partition)
             self._delete_pod(action.ordinal, action.uid)
-            if self._wait_for_new_pod(seen, action.ordinal, action.uid):
+            if self._wait_for_new_pod(observation, action.ordinal, action.uid):
                 self._delete_pod(companion.ordinal, companion.uid)
             return
 
         self._patch_statefulset(self._build_state_patch(sts.resource_version, self.state_annotation))
         self._delete_pod(companion.ordinal, companion.uid)
-        anew = self._wait_for_new_pod(seen, companion.ordinal, companion.uid)
-        if anew:
-            self._prepare_partition(action, anew)
+        latest_sts = self._wait_for_new_pod(observation, companion.ordinal, companion.uid)
+        if latest_sts:
+            self._prepare_partition(action, latest_sts)
             self._delete_pod(action.ordinal, action.uid)
 
     def _prepare_partition(
         self, action: ReplacePod, sts: StatefulSetView, force_partition: bool = False
     ) -> None:
-        """Have its next pod made on the wanted revision, and (``divide``) those below on the one before.
+        """Patch the StatefulSet so that the member's next pod gets the update revision.
 
-        The set's status changes while its pods do: that is no conflict.
+        The StatefulSet's status changes while its pods do. A conflict that has no other cause is retried.
+
+        :param force_partition: always set the partition, so that lower ordinals keep the current revision.
         """
-        lower = not members.can_update_in_any_order(sts) and action.partition < sts.partition
-        wanted = (
+        must_lower = not members.can_update_in_any_order(sts) and action.partition < sts.partition
+        spec_patch = (
             {"spec": {"updateStrategy": _build_partition_strategy(action.partition)}}
-            if force_partition or lower
+            if force_partition or must_lower
             else {}
         )
         for _attempt in range(MAX_PATCH_ATTEMPTS):
             try:
                 self._patch_statefulset(
-                    {**self._build_state_patch(sts.resource_version, self.state_annotation), **wanted}
+                    {**self._build_state_patch(sts.resource_version, self.state_annotation), **spec_patch}
                 )
                 return
             except Conflict:
-                live = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
-                now = parse_statefulset(live, self.observer.profile) if live else None
-                if now is None or candidates.get_desired_state(now) != candidates.get_desired_state(sts):
+                statefulset = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
+                latest = parse_statefulset(statefulset, self.observer.profile) if statefulset else None
+                if latest is None or candidates.get_desired_state(latest) != candidates.get_desired_state(
+                    sts
+                ):
                     raise
-                sts = now
+                sts = latest
 
-    def _wait_for_new_pod(self, seen: Observation, ordinal: int, uid: str) -> StatefulSetView | None:
-        """The set as it is when a member has its new pod; None: it has none in time, or something else has
-        happened.
+    def _wait_for_new_pod(
+        self, observation: Observation, ordinal: int, old_uid: str
+    ) -> StatefulSetView | None:
+        """Wait until the member has a new pod, and return the StatefulSet as it is then.
+
+        Return None on a timeout, or if anything else in the cluster changes first.
         """
-        before = seen = self.observer.refresh_pods(seen, query_raft=False)
-        end = time.monotonic() + NEW_POD_TIMEOUT_SECONDS
-        while time.monotonic() < end and candidates.is_restart_still_pending(before, seen, ordinal):
-            m = members.find_member(seen, ordinal)
-            if m and m.pod and m.pod.uid != uid:
-                return seen.sts
+        baseline = observation = self.observer.refresh_pods(observation, query_raft=False)
+        deadline = time.monotonic() + NEW_POD_TIMEOUT_SECONDS
+        while time.monotonic() < deadline and candidates.is_restart_still_pending(
+            baseline, observation, ordinal
+        ):
+            member = members.find_member(observation, ordinal)
+            if member and member.pod and member.pod.uid != old_uid:
+                return observation.sts
             self.kube.wait_for_change(
-                "Pod", self.observer.namespace, seen.pods_resource_version, RESTART_POLL_SECONDS
+                "Pod", self.observer.namespace, observation.pods_resource_version, RESTART_POLL_SECONDS
             )
-            seen = self.observer.refresh_pods(seen, query_raft=False)
+            observation = self.observer.refresh_pods(observation, query_raft=False)
         return None
 
     def record_final_state(self, action: Action) -> str:
-        """Leave how it ended where people look for it, if that may be written; returns that state."""
-        state, why = _final_state_for_action(action)
+        """Annotate the StatefulSet with the update's final state, if possible, and return that state."""
+        state, reason_code = _final_state_for_action(action)
         with contextlib.suppress(PcError):
-            self._write_final_state(state, why)
+            self._write_final_state(state, reason_code)
         return state
 
-    def _write_final_state(self, state: str, why: str) -> None:
+    def _write_final_state(self, state: str, reason_code: str) -> None:
         for _attempt in range(3):
-            live = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
-            if live is None:
+            statefulset = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
+            if statefulset is None:
                 return
 
-            notes = live["metadata"].get("annotations", {})
-            if (notes.get(STATE_ANNOTATION), notes.get(REASON_ANNOTATION, "")) == (state, why):
+            annotations = statefulset["metadata"].get("annotations", {})
+            if (annotations.get(STATE_ANNOTATION), annotations.get(REASON_ANNOTATION, "")) == (
+                state,
+                reason_code,
+            ):
                 return
             if (
                 state == "done"
-                and STATE_ANNOTATION not in notes
-                and notes.get(STAGED_ANNOTATION) == notes.get(FINISHED_ANNOTATION)
+                and STATE_ANNOTATION not in annotations
+                and annotations.get(STAGED_ANNOTATION) == annotations.get(FINISHED_ANNOTATION)
             ):
-                return  # there was nothing to do
+                return  # there was nothing to update
 
             self.lease.take_lease()
             if not self.lease.has_lease:
                 return
 
-            finished = notes.get(STAGED_ANNOTATION, "") if state == "done" else ""
+            finished_digest = annotations.get(STAGED_ANNOTATION, "") if state == "done" else ""
             try:
                 self._patch_statefulset(
-                    self._build_state_patch(live["metadata"]["resourceVersion"], state, why, finished)
+                    self._build_state_patch(
+                        statefulset["metadata"]["resourceVersion"], state, reason_code, finished_digest
+                    )
                 )
                 return
             except Conflict:
                 continue
 
     def _build_state_patch(
-        self, version: str, state: str, why: str = "", finished_digest: str = ""
+        self, resource_version: str, state: str, reason_code: str = "", finished_digest: str = ""
     ) -> Object:
-        restarting = "" if state == "done" else self.restart_annotation
-        return template.build_state_patch(version, state, why, finished_digest, restarting)
+        restart_annotation = "" if state == "done" else self.restart_annotation
+        return template.build_state_patch(
+            resource_version, state, reason_code, finished_digest, restart_annotation
+        )
 
     def _patch_statefulset(self, patch: Object) -> None:
         self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
 
 
-def _seconds_until_next_decision(memory: Stability, goal: UpgradeOptions) -> float:
-    """Seconds until a decision may be due though nothing happens: patience ends, or the step's time."""
-    patience = (
-        goal.stuck_timeout - memory.stuck_seconds if memory.stuck_reason_code else FULL_OBSERVATION_SECONDS
+def _seconds_until_next_decision(stability: Stability, options: UpgradeOptions) -> float:
+    """Return the seconds until the cluster must be observed again, because a timeout may have expired."""
+    stuck_seconds_left = (
+        options.stuck_timeout - stability.stuck_seconds
+        if stability.stuck_reason_code
+        else FULL_OBSERVATION_SECONDS
     )
-    left = min(patience, goal.step_timeout - memory.stall.stalled_seconds)
-    return min(FULL_OBSERVATION_SECONDS, max(CONTROLLER_RECHECK_SECONDS, left))
+    seconds_left = min(stuck_seconds_left, options.step_timeout - stability.stall.stalled_seconds)
+    return min(FULL_OBSERVATION_SECONDS, max(CONTROLLER_RECHECK_SECONDS, seconds_left))
 
 
-def _build_partition_strategy(index: int) -> Object:
-    return {"type": "RollingUpdate", "rollingUpdate": {"partition": index}}
+def _build_partition_strategy(partition: int) -> Object:
+    return {"type": "RollingUpdate", "rollingUpdate": {"partition": partition}}
 
 
 def _final_state_for_action(action: Action) -> tuple[str, str]:
+    """Return the values of the state and reason annotations for an update that ended with this action."""
     if isinstance(action, Hold):
         code = action.reasons[0].code
         return ("paused", "") if code == "paused" else ("held", code)

@@ -21,136 +21,169 @@ from ..operation.model import Stability
 from ..reasons import get_rule
 
 
-def is_restart_still_pending(before: Observation, seen: Observation, ordinal: int) -> bool:
-    """Since ``before``, did nothing happen that the next decision waits for? The member on its way is not
-    back, and all others are where they were.
+def is_restart_still_pending(earlier: Observation, current: Observation, ordinal: int) -> bool:
+    """Return whether the member is still restarting and nothing else has changed since ``earlier``.
+
+    Return False if a new decision is needed: the member serves again, its pod has a new error, another
+    member's pod has changed, or the StatefulSet was edited.
     """
-    if before.sts is None or seen.sts is None or get_desired_state(before.sts) != get_desired_state(seen.sts):
+    if (
+        earlier.sts is None
+        or current.sts is None
+        or get_desired_state(earlier.sts) != get_desired_state(current.sts)
+    ):
         return False
-    for then, m in zip(before.members, seen.members, strict=True):
-        if m.ordinal != ordinal:
-            if _get_pod_fingerprint(then) != _get_pod_fingerprint(m):
+    for earlier_member, member in zip(earlier.members, current.members, strict=True):
+        if member.ordinal != ordinal:
+            if _get_pod_fingerprint(earlier_member) != _get_pod_fingerprint(member):
                 return False
             continue
 
-        trouble = m.pod.problem_code if m.pod else ""
-        if trouble and (then.pod is None or then.pod.problem_code != trouble):
+        problem_code = member.pod.problem_code if member.pod else ""
+        if problem_code and (earlier_member.pod is None or earlier_member.pod.problem_code != problem_code):
             return False
-        if is_serving(m) and is_up_to_date(m, seen.sts):
+        if is_serving(member) and is_up_to_date(member, current.sts):
             return False
     return True
 
 
 def get_desired_state(sts: StatefulSetView) -> tuple[object, ...]:
-    """All that people and this collection ask of a set."""
+    """Return the StatefulSet fields that users and this collection set, for comparison between reads."""
     return sts.template_hash, sts.strategy, sts.partition, sts.replicas, dict(sts.annotations)
 
 
-def _get_pod_fingerprint(m: Member) -> tuple[object, ...] | None:
-    return (m.pod.uid, m.pod.restart_count, is_serving(m)) if m.pod else None
+def _get_pod_fingerprint(member: Member) -> tuple[object, ...] | None:
+    return (member.pod.uid, member.pod.restart_count, is_serving(member)) if member.pod else None
 
 
-def list_exposed_by_partition(seen: Observation, sts: StatefulSetView) -> list[Member]:
-    """Members of another revision that the controller may take at any moment and has not taken yet."""
-    waiting = [m for m in list_outdated_members(seen, sts) if is_released_for_update(m, sts)]
-    return [m for m in waiting if m.pod and not m.pod.terminating]
+def list_exposed_by_partition(observation: Observation, sts: StatefulSetView) -> list[Member]:
+    """Return the outdated members whose pods the StatefulSet controller may delete at any moment.
+
+    These members are at or above the partition, and their pods are not terminating yet.
+    """
+    released = [
+        member for member in list_outdated_members(observation, sts) if is_released_for_update(member, sts)
+    ]
+    return [member for member in released if member.pod and not member.pod.terminating]
 
 
-def list_restarting_members(seen: Observation, sts: StatefulSetView, memory: Stability) -> list[Member]:
-    """Members that are away, or told to go, or back and not yet what they were."""
-    return [m for m in seen.members if _is_restarting(m, sts, memory)]
+def list_restarting_members(
+    observation: Observation, sts: StatefulSetView, stability: Stability
+) -> list[Member]:
+    """Return the members that are down, about to be replaced, or updated but not yet Ready and caught up."""
+    return [member for member in observation.members if _is_restarting(member, sts, stability)]
 
 
-def _is_restarting(m: Member, sts: StatefulSetView, memory: Stability) -> bool:
-    if m.pod is None or m.pod.terminating:
+def _is_restarting(member: Member, sts: StatefulSetView, stability: Stability) -> bool:
+    if member.pod is None or member.pod.terminating:
         return True
-    if not is_up_to_date(m, sts):
-        return is_released_for_update(m, sts)
-    return not m.pod.ready or m.ordinal in memory.lagging_ordinals
+    if not is_up_to_date(member, sts):
+        return is_released_for_update(member, sts)
+    return not member.pod.ready or member.ordinal in stability.lagging_ordinals
 
 
 def choose_next_member(
-    verdict: Health, sts: StatefulSetView, waiting: t.Sequence[Member], leader_last: bool, back: bool
+    health: Health, sts: StatefulSetView, outdated: t.Sequence[Member], leader_last: bool, is_rollback: bool
 ) -> Member:
-    """Who of ``waiting`` goes next: by the partition the highest ordinal; by hand the broken first, then
-    leaders last or the newest first.
+    """Return the outdated member to replace next.
+
+    An update by partition must take the highest ordinal. When pods are deleted directly, broken members come
+    first. A rollback then takes the newest pod. An update takes the highest ordinal, but with ``leader_last``
+    it prefers the member that leads the fewest raft groups.
     """
     if not can_update_in_any_order(sts) and not sts.restart_pod_uids:
-        return waiting[-1]
+        return outdated[-1]
 
-    broken = [m for m in waiting if not is_serving(m)]
-    first = broken or waiting
-    leaders = [group.leader for group in verdict.groups if leader_last]
+    broken = [member for member in outdated if not is_serving(member)]
+    preferred = broken or outdated
+    leader_ids = [group.leader for group in health.groups if leader_last]
 
-    def by_creation(m: Member) -> tuple[str, int]:
-        created = m.pod.created_at if m.pod else ""
-        return created, -m.ordinal
+    def rank_by_creation_time(member: Member) -> tuple[str, int]:
+        created_at = member.pod.created_at if member.pod else ""
+        return created_at, -member.ordinal
 
-    def by_leadership(m: Member) -> tuple[int, int]:
-        return leaders.count(m.id), -m.ordinal
+    def rank_by_groups_led(member: Member) -> tuple[int, int]:
+        return leader_ids.count(member.id), -member.ordinal
 
-    if back or (targets_current_revision(sts) and not sts.restart_pod_uids):
-        return max(first, key=by_creation)
-    return min(first, key=by_leadership)
+    if is_rollback or (targets_current_revision(sts) and not sts.restart_pod_uids):
+        return max(preferred, key=rank_by_creation_time)
+    return min(preferred, key=rank_by_groups_led)
 
 
-def is_only_broken_member(verdict: Health, m: Member) -> bool:
-    """All that speaks against health is its own and curable by a new pod, or follows from its absence."""
-    causes = [reason for reason in verdict.reasons if not get_rule(reason.code).is_side_effect]
+def is_only_broken_member(health: Health, member: Member) -> bool:
+    """Return whether this member causes all of the cluster's health problems, and a new pod may fix them.
+
+    Problems that are only side effects of a member being down are ignored. A healthy cluster gives False.
+    """
+    causes = [reason for reason in health.reasons if not get_rule(reason.code).is_side_effect]
     for cause in causes:
-        mounts = cause.code == "claim_resizing" and m.pvc is not None and needs_remount_to_resize(m.pvc)
-        if cause.member != m.ordinal or not (mounts or get_rule(cause.code).fixable_by_new_pod):
+        needs_remount = (
+            cause.code == "claim_resizing" and member.pvc is not None and needs_remount_to_resize(member.pvc)
+        )
+        if cause.member != member.ordinal or not (needs_remount or get_rule(cause.code).fixable_by_new_pod):
             return False
     return bool(causes)
 
 
-def find_replaceable_broken_member(seen: Observation, verdict: Health, sts: StatefulSetView) -> Member | None:
-    """The lowest member that does not serve, if it is of another revision, nothing goes with its pod, and the
-    controller would make it anew.
+def find_replaceable_broken_member(
+    observation: Observation, health: Health, sts: StatefulSetView
+) -> Member | None:
+    """Return the lowest member that is not serving if its pod can safely be replaced, otherwise None.
+
+    The pod must be outdated, deleting it must not cost a raft group its quorum, and the StatefulSet
+    controller must be able to recreate it.
     """
-    m = next((m for m in seen.members if not is_serving(m)), None)
-    if m is None or m.pod is None or m.pod.terminating or is_up_to_date(m, sts):
+    member = next((member for member in observation.members if not is_serving(member)), None)
+    if member is None or member.pod is None or member.pod.terminating or is_up_to_date(member, sts):
         return None
 
-    if seen.read_errors:  # never on half a picture
+    if observation.read_errors:  # never delete a pod based on an incomplete observation
         return None
-    if any(_is_stopping_or_starting(other, sts) for other in seen.members):
+    if any(_is_stopping_or_starting(other, sts) for other in observation.members):
         return None
-    if not all(get_rule(r.code).fixable_by_new_pod for r in verdict.reasons if r.member == m.ordinal):
+    if not all(
+        get_rule(reason.code).fixable_by_new_pod
+        for reason in health.reasons
+        if reason.member == member.ordinal
+    ):
         return None
-    if m.pod.container_running and not _has_quorum_without(m, seen, verdict):
+    if member.pod.container_running and not _has_quorum_without(member, observation, health):
         return None
-    return m
+    return member
 
 
-def _is_stopping_or_starting(m: Member, sts: StatefulSetView) -> bool:
-    """It is on its way. One that has no pod is not: the controller makes pods in order, each when all below
-    are Ready, so it may be waiting for the broken one.
+def _is_stopping_or_starting(member: Member, sts: StatefulSetView) -> bool:
+    """Return whether the member's pod is terminating, or is updated but not serving yet.
+
+    A member without a pod does not count. The StatefulSet controller creates a pod only when all lower
+    ordinals are Ready, so that member may be waiting for the broken pod.
     """
-    if m.pod is None or is_serving(m):
+    if member.pod is None or is_serving(member):
         return False
-    return m.pod.terminating or is_up_to_date(m, sts)
+    return member.pod.terminating or is_up_to_date(member, sts)
 
 
-def _has_quorum_without(m: Member, seen: Observation, verdict: Health) -> bool:
-    """In every group the others are a majority of voters against whose part nothing is said, whether
-    Kubernetes calls them Ready or not.
+def _has_quorum_without(member: Member, observation: Observation, health: Health) -> bool:
+    """Return whether the other members form a quorum in every raft group.
+
+    A voter counts if it follows the leader and has no health problem in that group. Its pod need not be
+    Ready.
     """
-    leaders = get_leader_views(seen, verdict)
-    for group in verdict.groups:
-        if group.name not in leaders or not group.writes_possible:
+    leader_views = get_leader_views(observation, health)
+    for group in health.groups:
+        if group.name not in leader_views or not group.writes_possible:
             return False
-        head = leaders[group.name]
-        against = {r.member for r in verdict.reasons if r.group == group.name}
+        leader_view = leader_views[group.name]
+        unhealthy_ordinals = {reason.member for reason in health.reasons if reason.group == group.name}
 
-        voting = set()
-        for other in seen.members:
+        healthy_ids = set()
+        for other in observation.members:
             view = (other.raft or {}).get(group.name)
-            if view is None or other is m or other.ordinal in against:
+            if view is None or other is member or other.ordinal in unhealthy_ordinals:
                 continue
-            if is_following_leader(other.id, view, group.leader, head):
-                voting.add(other.id)
+            if is_following_leader(other.id, view, group.leader, leader_view):
+                healthy_ids.add(other.id)
 
-        if not has_quorum(head.voters, voting):
+        if not has_quorum(leader_view.voters, healthy_ids):
             return False
-    return bool(verdict.groups)
+    return bool(health.groups)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is refused before the first member goes. Pure."""
+"""Preconditions that are checked before the first member is restarted. Pure."""
 
 from __future__ import annotations
 
@@ -9,54 +9,75 @@ import typing as t
 from ..aliases import Object
 from ..cluster.model import Health, Member, Observation
 from ..cluster.names import STAGED_ANNOTATION
-from ..errors import Refused
+from ..errors import Refused, end_sentence
 from ..volumes.data_annotations import is_bootstrap_incomplete
 from . import candidates
 
 
-def check_external_template_change(seen: Observation, namespace: str) -> t.Iterator[Refused]:
-    """A template that nobody staged, on its way through the members: whoever put it there is at work."""
-    sts = seen.sts
+def check_external_template_change(observation: Observation, namespace: str) -> t.Iterator[Refused]:
+    """Yield an error if a pod template that this collection did not stage is partly rolled out."""
+    sts = observation.sts
     if sts is None:
         return
 
-    mixed = len({m.pod.revision for m in seen.members if m.pod}) > 1
-    if mixed and sts.annotations.get(STAGED_ANNOTATION, "") != sts.template_hash:
+    has_mixed_revisions = len({member.pod.revision for member in observation.members if member.pod}) > 1
+    if has_mixed_revisions and sts.annotations.get(STAGED_ANNOTATION, "") != sts.template_hash:
         hint = (
-            "finish or undo that change first:"
-            f" ``kubectl rollout history statefulset {sts.name} -n {namespace}`` shows it"
+            "Finish or undo the other rollout first. To see its revisions, run"
+            f" ``kubectl rollout history statefulset {sts.name} -n {namespace}``."
         )
         yield Refused(
             "foreign_change",
-            "members run different revisions of a template that was not staged by this collection",
+            f"Cannot update StatefulSet {sts.name}: another rollout is unfinished. The members run different"
+            " revisions, and the pod template was not staged by this collection.",
             hint,
         )
 
 
-def check_members_schedulable(seen: Observation, going: t.Container[int]) -> t.Iterator[Refused]:
-    """Members that would go and not come back, as while somebody works on their nodes."""
-    for ordinal, why in sorted(seen.unschedulable_reasons.items()):
-        if ordinal in going:
-            yield Refused("nowhere_to_go", f"member {ordinal} would go and could not start again: {why}")
+def check_members_schedulable(observation: Observation, ordinals: t.Container[int]) -> t.Iterator[Refused]:
+    """Yield an error for each of these members whose new pod could not be scheduled on any node.
+
+    This happens, for example, while a member's node is cordoned for maintenance.
+    """
+    for ordinal, cause in sorted(observation.unschedulable_reasons.items()):
+        if ordinal in ordinals:
+            yield Refused(
+                "nowhere_to_go",
+                f"Cannot restart member {ordinal}, because its new pod could not be scheduled:"
+                f" {end_sentence(cause)}",
+            )
 
 
 def check_cluster_health(
-    seen: Observation, verdict: Health, first: t.Iterable[Member], live: Object | None = None
+    observation: Observation,
+    health: Health,
+    first_candidates: t.Iterable[Member],
+    statefulset: Object | None = None,
 ) -> t.Iterator[Refused]:
-    """Only a member that can go ``first`` may be ill, since to replace it may be the cure.
+    """Yield an error if the cluster is unhealthy, unless restarting the first member may fix the cluster.
 
-    :param live: the set, where it may be begun anew.
+    :param first_candidates: the members that could be restarted first. One of them may be broken.
+    :param statefulset: if given, and its first deployment never finished, the hint suggests redeploying.
     """
-    if verdict.healthy or not seen.members:
+    if health.healthy or not observation.members:
         return
 
-    may_go = {restart.ordinal for restart in verdict.restart_safety if restart.is_safe}
-    if not any(m.ordinal in may_go and candidates.is_only_broken_member(verdict, m) for m in first):
-        reason = verdict.reasons[0]
-        hint = "mend it first; ``status`` says what to do"
-        if live and is_bootstrap_incomplete(live, [m.pvc.volume for m in seen.members if m.pvc]):
+    safe_ordinals = {safety.ordinal for safety in health.restart_safety if safety.is_safe}
+    if not any(
+        member.ordinal in safe_ordinals and candidates.is_only_broken_member(health, member)
+        for member in first_candidates
+    ):
+        reason = health.reasons[0]
+        hint = "Repair the cluster first. The ``status`` playbook shows each problem and how to fix it."
+        if statefulset and is_bootstrap_incomplete(
+            statefulset, [member.pvc.volume for member in observation.members if member.pvc]
+        ):
             hint = (
-                "mend that; or begin anew, since this cluster never was whole: ``destroy``, which keeps the"
-                " claims, then ``deploy``"
+                "Repair the cluster first. Because its first deployment never finished, you can also start"
+                " over: run the ``destroy`` playbook, which keeps the PVCs, and then the ``deploy`` playbook."
             )
-        yield Refused(reason.code, f"the cluster is not healthy: {reason.code}: {reason.message}", hint)
+        yield Refused(
+            reason.code,
+            f"Cannot restart members while the cluster is not healthy: {reason.code}: {reason.message}",
+            hint,
+        )

@@ -1,11 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides the next action of a rolling update from one observation and a goal. Pure.
+"""Chooses the next action of a rolling update from one observation and the options. Pure.
 
-Two ways lead to a replaced pod. Stepping the partition lets the controller take the member with the
-highest ordinal that is not yet on the update revision. Deleting a pod, with its UID as the precondition,
-is for everything that the controller does not do by itself: another order, the way back of an update that
-did not end, and a pod that is broken (kubernetes#67250).
+A pod is replaced in one of two ways:
+
+- Lowering the partition lets the StatefulSet controller replace the outdated pod with the highest ordinal.
+- Deleting the pod, with its UID as a precondition, covers what the controller does not do by itself: another
+  order, the rollback of an unfinished update, and replacing a broken pod (kubernetes#67250).
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from ..cluster import members
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.model import Health, Member, Observation, Reason, StatefulSetView
 from ..cluster.names import PAUSED_ANNOTATION, STAGED_ANNOTATION
+from ..errors import end_sentence
 from ..operation import model
 from ..operation.downtime_estimates import NO_DOWNTIME_LIMIT, DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
@@ -28,28 +30,26 @@ from .write_pause import CompanionPod, check_raft_log_window, choose_next_rollba
 
 @dataclass(frozen=True)
 class UpgradeOptions(Timing):
-    """How the update is to go; times in seconds."""
+    """The settings of one rolling update. Times are in seconds."""
 
     leader_last: bool = False
-    max_updated_members: int | None = (
-        None  # so many members may be on the update revision when it stops; None: all
-    )
-    rest_partition: int | None = 0  # the partition at rest; None: the strategy stays as it is
-    is_rollback: bool = False  # a rollback: the wanted revision has served before
-    member_downtime: DowntimeLimits = NO_DOWNTIME_LIMIT  # of one member
-    max_write_pause_seconds: float = 0.0  # for which writes may stand still, each time that a member goes
-    staged_digest: str = ""  # digest of the template that was noted as staged when it began
-    required_template_digest: str = ""  # digest of the only one that members may start on, whatever is noted
+    max_updated_members: int | None = None  # stop once this many members are updated; None updates all
+    rest_partition: int | None = 0  # the partition to set at the end; None keeps the update strategy
+    is_rollback: bool = False  # the members return to a revision that they ran before
+    member_downtime: DowntimeLimits = NO_DOWNTIME_LIMIT  # the downtime to assume for one member's restart
+    max_write_pause_seconds: float = 0.0  # how long writes may be paused for each member's restart
+    staged_digest: str = ""  # the pod template digest in the staged annotation when the run started
+    required_template_digest: str = ""  # the only pod template allowed; overrides the staged annotation
 
 
 @dataclass(frozen=True)
 class UpgradeState:
-    """One look, and the memory after it."""
+    """One observation of the cluster, with its health and the stability tracked up to that point."""
 
     observation: Observation
     health: Health
     stability: Stability
-    write_gap_reasons: tuple[Reason, ...] = ()  # what the canary writer holds against going on
+    write_gap_reasons: tuple[Reason, ...] = ()  # the write probe's reasons to stop before the next member
 
     @property
     def at(self) -> float | None:
@@ -59,8 +59,10 @@ class UpgradeState:
 
 @dataclass(frozen=True)
 class ReplacePod:
-    """Replace one member by deleting its pod (``uid``), else by a partition of its ``index``; the pod of a
-    ``companion`` goes too, so that writes stand still.
+    """The action that replaces one member's pod.
+
+    If ``uid`` is set, that pod is deleted. Otherwise the StatefulSet's partition is lowered to ``partition``.
+    If ``companion`` is set, that second pod is deleted too, which pauses writes.
     """
 
     ordinal: int
@@ -72,36 +74,36 @@ class ReplacePod:
 
 @dataclass(frozen=True)
 class RaisePartition:
-    """Raise the partition so that the controller takes nobody that it was not told to."""
+    """The action that raises the partition, so that the StatefulSet controller replaces no further pod."""
 
     partition: int
     reason: Reason
 
     @property
     def then(self) -> Hold:
-        """What follows once it is written."""
+        """The Hold that stops the update after the partition has been raised."""
         return Hold.from_reasons(self.reason)
 
 
 @dataclass(frozen=True)
 class RestoreStrategy:
-    """All members are on the update revision: back to the strategy at rest."""
+    """The action that restores the RollingUpdate strategy and its partition after all members are updated."""
 
     partition: int
 
 
 @dataclass(frozen=True)
 class ReachedTarget:
-    """As many members are updated as were asked for."""
+    """The end of a partial update: the requested number of members run the update revision."""
 
 
 @dataclass(frozen=True)
 class Done:
-    """Every member is on the update revision, proven and stable, and the strategy is at rest."""
+    """The end of a full update: all members are updated, healthy and stable, and the strategy is restored."""
 
 
 Action: t.TypeAlias = ReplacePod | RaisePartition | RestoreStrategy | Wait | Hold | ReachedTarget | Done
-# ``next_action`` of a result, which names stay whatever the types are called.
+# The values of ``next_action`` in a module's result. They are public, so they do not follow the class names.
 NEXT_ACTION_NAMES: t.Mapping[type, str] = {
     ReplacePod: "move",
     RaisePartition: "park",
@@ -113,292 +115,349 @@ NEXT_ACTION_NAMES: t.Mapping[type, str] = {
 }
 
 
-def decide(state: UpgradeState, goal: UpgradeOptions) -> Action:
-    """The next action; a write only as long as writes gain anything, but for parking, which takes nobody."""
-    action = _choose_action(state, goal)
+def decide(state: UpgradeState, options: UpgradeOptions) -> Action:
+    """Return the next action of the rolling update.
+
+    If the update has stopped making progress, return a Hold instead of another API write. Raising the
+    partition is always allowed, because it restarts no member.
+    """
+    action = _choose_action(state, options)
     if isinstance(action, (ReplacePod, RestoreStrategy)):
-        return model.check_for_stall(state.stability.stall, goal.step_timeout + goal.stable_seconds) or action
+        return (
+            model.check_for_stall(state.stability.stall, options.step_timeout + options.stable_seconds)
+            or action
+        )
     return action
 
 
-def _choose_action(state: UpgradeState, goal: UpgradeOptions) -> Action:
+def _choose_action(state: UpgradeState, options: UpgradeOptions) -> Action:
     sts = state.observation.sts
     if sts is None:
-        return Hold.from_reasons(Reason("set_missing", "the StatefulSet does not exist"))
+        return Hold.from_reasons(Reason("set_missing", "The StatefulSet does not exist."))
     if not sts.generation_observed or not sts.update_revision:
-        text = "the controller has not yet seen the newest specification"
-        return _wait_or_time_out(state, goal, Reason("set_not_observed", text))
+        message = f"The controller has not yet observed the latest spec of StatefulSet {sts.name}."
+        return _wait_or_time_out(state, options, Reason("set_not_observed", message))
 
-    moving = candidates.list_restarting_members(state.observation, sts, state.stability)
-    if why_park := _find_reason_to_raise_partition(state, goal, sts, moving):
-        last = candidates.list_exposed_by_partition(state.observation, sts)[-1]
-        return RaisePartition(members.get_partition_index(last, sts) + 1, why_park)
-    if _has_unstaged_template(sts, goal):
-        text = "the pod template is not the one that was staged: somebody else changed it"
-        return Hold.from_reasons(Reason("foreign_change", text))
+    restarting = candidates.list_restarting_members(state.observation, sts, state.stability)
+    if reason := _find_reason_to_raise_partition(state, options, sts, restarting):
+        highest_exposed = candidates.list_exposed_by_partition(state.observation, sts)[-1]
+        return RaisePartition(members.get_partition_index(highest_exposed, sts) + 1, reason)
+    if _has_unstaged_template(sts, options):
+        message = (
+            f"The pod template of StatefulSet {sts.name} differs from the one that was staged for this"
+            " operation. Another user or tool changed it."
+        )
+        return Hold.from_reasons(Reason("foreign_change", message))
     return (
-        _decide_during_restart(state, goal, sts, moving)
-        if moving
-        else _decide_between_restarts(state, goal, sts)
+        _decide_during_restart(state, options, sts, restarting)
+        if restarting
+        else _decide_between_restarts(state, options, sts)
     )
 
 
-def _has_unstaged_template(sts: StatefulSetView, goal: UpgradeOptions) -> bool:
-    """Who replaces the whole set, or makes it again, takes the note with it."""
-    wanted = goal.required_template_digest or sts.annotations.get(
-        STAGED_ANNOTATION, goal.staged_digest or sts.template_hash
+def _has_unstaged_template(sts: StatefulSetView, options: UpgradeOptions) -> bool:
+    """Return whether the pod template differs from the one that this run expects.
+
+    Replacing or recreating the StatefulSet removes the staged annotation. The digest that was read at the
+    start of the run is then used instead.
+    """
+    expected_digest = options.required_template_digest or sts.annotations.get(
+        STAGED_ANNOTATION, options.staged_digest or sts.template_hash
     )
-    return wanted != sts.template_hash
+    return expected_digest != sts.template_hash
 
 
 def _find_reason_to_raise_partition(
-    state: UpgradeState, goal: UpgradeOptions, sts: StatefulSetView, moving: list[Member]
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, restarting: list[Member]
 ) -> Reason | None:
-    """Why whoever the controller may take, and has not taken yet, must not go now."""
-    led = candidates.list_exposed_by_partition(state.observation, sts)
-    if not led:
+    """Return why the controller must not replace a pod that the partition exposes, or None if it may."""
+    exposed = candidates.list_exposed_by_partition(state.observation, sts)
+    if not exposed:
         return None
-    m = led[-1]
+    member = exposed[-1]
 
-    if _has_unstaged_template(sts, goal):
-        text = f"the controller would take member {m.ordinal} to a template that was not staged"
-        return Reason("foreign_change", text, m.ordinal)
-    if len(led) > 1:
-        takes = f"the partition is {sts.partition}, which would take {len(led)} members"
-        return Reason("foreign_change", f"{takes}: somebody else let it down", m.ordinal)
+    if _has_unstaged_template(sts, options):
+        message = (
+            f"The StatefulSet controller would restart member {member.ordinal} with a pod template that was"
+            " not staged by this collection."
+        )
+        return Reason("foreign_change", message, member.ordinal)
+    if len(exposed) > 1:
+        change = f"Another user or tool lowered the partition of StatefulSet {sts.name} to {sts.partition}"
+        return Reason(
+            "foreign_change", f"{change}, which would restart {len(exposed)} members.", member.ordinal
+        )
 
-    if not members.is_serving(m):
+    if not members.is_serving(member):
         return None
 
-    of_others = [r for r in state.health.reasons if r.member != m.ordinal]
-    against = [r for r in of_others if not get_rule(r.code).is_side_effect]
-    away = [other for other in moving if other.ordinal != m.ordinal]
-    if not against and not away:
+    other_reasons = [reason for reason in state.health.reasons if reason.member != member.ordinal]
+    problems = [reason for reason in other_reasons if not get_rule(reason.code).is_side_effect]
+    others_restarting = [other for other in restarting if other.ordinal != member.ordinal]
+    if not problems and not others_restarting:
         return None
-    meanwhile = against[0].message if against else f"member {away[0].ordinal} is on its way"
-    text = f"member {m.ordinal} was let go, but meanwhile: {meanwhile}"
-    return Reason("would_break_quorum", text, m.ordinal)
+    cause = problems[0].message if problems else f"member {others_restarting[0].ordinal} is restarting."
+    message = f"Member {member.ordinal} was about to be restarted, but that is no longer safe: {cause}"
+    return Reason("would_break_quorum", message, member.ordinal)
 
 
 def _decide_during_restart(
-    state: UpgradeState, goal: UpgradeOptions, sts: StatefulSetView, moving: list[Member]
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, restarting: list[Member]
 ) -> Action:
-    """A member is on its way; one that is broken on an unwanted revision the controller forgets."""
-    m = moving[0]
-    forgotten = len(moving) == 1 and _is_stuck_on_old_revision(m, sts)
-    cure = _decide_repair(state, goal, sts, m if forgotten else None)
-    if cure:
-        return cure
+    """Return the next action while a member is restarting, which is usually to wait for that member.
+
+    The StatefulSet controller never replaces a broken pod of an old revision, so that pod is deleted.
+    """
+    member = restarting[0]
+    is_stuck = len(restarting) == 1 and _is_stuck_on_old_revision(member, sts)
+    repair = _decide_repair(state, options, sts, member if is_stuck else None)
+    if repair:
+        return repair
 
     reasons = state.health.reasons
     if reasons:
-        ordinals = {m.ordinal for m in moving}
-        own = [reason for reason in reasons if reason.member in ordinals]
-        return _wait_or_time_out(state, goal, *(own or reasons))
-    if m.ordinal in state.stability.lagging_ordinals:
-        return _wait_or_time_out(state, goal, _build_not_caught_up_reason(m.ordinal))
-    text = f"the controller has not yet taken member {m.ordinal}"
-    return _wait_or_time_out(state, goal, Reason("set_not_observed", text, m.ordinal))
+        ordinals = {member.ordinal for member in restarting}
+        restart_reasons = [reason for reason in reasons if reason.member in ordinals]
+        return _wait_or_time_out(state, options, *(restart_reasons or reasons))
+    if member.ordinal in state.stability.lagging_ordinals:
+        return _wait_or_time_out(state, options, _build_not_caught_up_reason(member.ordinal))
+    message = f"The StatefulSet controller has not yet replaced the pod of member {member.ordinal}."
+    return _wait_or_time_out(state, options, Reason("set_not_observed", message, member.ordinal))
 
 
-def _is_stuck_on_old_revision(m: Member, sts: StatefulSetView) -> bool:
-    pod = m.pod
+def _is_stuck_on_old_revision(member: Member, sts: StatefulSetView) -> bool:
+    pod = member.pod
     if pod is None or pod.terminating or pod.ready:
         return False
-    return not members.is_up_to_date(m, sts)
+    return not members.is_up_to_date(member, sts)
 
 
-def _decide_between_restarts(state: UpgradeState, goal: UpgradeOptions, sts: StatefulSetView) -> Action:
-    verdict = state.health
-    memory = state.stability
+def _decide_between_restarts(state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView) -> Action:
+    health = state.health
+    stability = state.stability
     outdated = members.list_outdated_members(state.observation, sts)
-    updated = len(state.observation.members) - len(outdated)
-    after = None
-    if outdated and (goal.max_updated_members is None or updated < goal.max_updated_members):
-        after = candidates.choose_next_member(verdict, sts, outdated, goal.leader_last, goal.is_rollback)
+    updated_count = len(state.observation.members) - len(outdated)
+    next_member = None
+    if outdated and (options.max_updated_members is None or updated_count < options.max_updated_members):
+        next_member = candidates.choose_next_member(
+            health, sts, outdated, options.leader_last, options.is_rollback
+        )
 
-    if verdict.reasons or memory.lagging_ordinals:
-        cure = _decide_repair(state, goal, sts, after)
-        if cure:
-            return _check_next_restart_allowed(state, sts) or cure
-        late = map(_build_not_caught_up_reason, sorted(memory.lagging_ordinals))
-        return _wait_or_time_out(state, goal, *(verdict.reasons or late))
+    if health.reasons or stability.lagging_ordinals:
+        repair = _decide_repair(state, options, sts, next_member)
+        if repair:
+            return _check_next_restart_allowed(state, sts) or repair
+        lag_reasons = map(_build_not_caught_up_reason, sorted(stability.lagging_ordinals))
+        return _wait_or_time_out(state, options, *(health.reasons or lag_reasons))
 
-    if memory.healthy_seconds < goal.stable_seconds:
-        return _wait_until_stable(state, goal, memory.healthy_seconds)
+    if stability.healthy_seconds < options.stable_seconds:
+        return _wait_until_stable(state, options, stability.healthy_seconds)
 
     if not outdated:
-        if goal.rest_partition is None or (
-            sts.strategy == "RollingUpdate" and sts.partition == goal.rest_partition
+        if options.rest_partition is None or (
+            sts.strategy == "RollingUpdate" and sts.partition == options.rest_partition
         ):
             return Done()
-        return RestoreStrategy(goal.rest_partition)
-    if after is None:
+        return RestoreStrategy(options.rest_partition)
+    if next_member is None:
         return ReachedTarget()
-    if goal.is_rollback:
-        after = choose_next_rollback_member(
-            state.observation, memory, after, outdated, goal.member_downtime.max_seconds
+    if options.is_rollback:
+        next_member = choose_next_rollback_member(
+            state.observation, stability, next_member, outdated, options.member_downtime.max_seconds
         )
-    return _check_next_restart_allowed(state, sts) or _replace_pod_if_safe(state, goal, sts, after)
+    return _check_next_restart_allowed(state, sts) or _replace_pod_if_safe(state, options, sts, next_member)
 
 
 def _check_next_restart_allowed(state: UpgradeState, sts: StatefulSetView) -> Hold | None:
-    """What keeps the next step from beginning though the cluster is well."""
+    """Return a Hold if a pause, a missing ConfigMap or a write gap blocks the next restart, else None."""
     if sts.annotations.get(PAUSED_ANNOTATION) == "true":
-        text = "paused; the playbook ``pause`` with pc_paused=false lifts it, then run this again"
-        return Hold.from_reasons(Reason("paused", text))
+        message = (
+            f"Updates of StatefulSet {sts.name} are paused. To resume, run the ``pause`` playbook with"
+            " ``pc_paused=false``, then run this operation again."
+        )
+        return Hold.from_reasons(Reason("paused", message))
     if state.observation.missing_config_maps:
-        text = f"a member that goes could not start again: ConfigMap {state.observation.missing_config_maps[0]} does not exist"
-        return Hold.from_reasons(Reason("named_missing", text))
+        message = (
+            f"Cannot restart the next member: ConfigMap {state.observation.missing_config_maps[0]} does not"
+            " exist, so the new pod could not start."
+        )
+        return Hold.from_reasons(Reason("named_missing", message))
     return Hold(state.write_gap_reasons) if state.write_gap_reasons else None
 
 
 def _decide_repair(
-    state: UpgradeState, goal: UpgradeOptions, sts: StatefulSetView, broken: Member | None
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, broken_member: Member | None
 ) -> Action | None:
-    """What is to be done for a member that is ``broken``; on the way back for any that is down anyhow."""
-    cure = _decide_for_broken_member(state, goal, sts, broken) if broken else None
-    if cure is None and goal.is_rollback:
+    """Return the next action towards replacing a broken member's pod, or None if no pod qualifies.
+
+    A rollback also considers members other than ``broken_member`` that are already down.
+    """
+    repair = _decide_for_broken_member(state, options, sts, broken_member) if broken_member else None
+    if repair is None and options.is_rollback:
         return _replace_down_member_in_rollback(state, sts)
-    return cure
+    return repair
 
 
 def _decide_for_broken_member(
-    state: UpgradeState, goal: UpgradeOptions, sts: StatefulSetView, m: Member
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, member: Member
 ) -> Action | None:
-    """Replace the one member that is broken, once all others have proven themselves; None where that is not
-    the case at hand.
+    """Return the action that replaces the only broken member once all other members have been stable.
 
-    On the way back nobody needs to catch up on a revision that is to be left.
+    Return None if ``member`` is not the only broken member. A rollback does not wait for outdated members to
+    catch up, because their pods are about to be replaced.
     """
-    if goal.is_rollback and not state.health.reasons:
-        spared = {other.ordinal for other in members.list_outdated_members(state.observation, sts)}
-    elif candidates.is_only_broken_member(state.health, m):
-        spared = {m.ordinal}
+    if options.is_rollback and not state.health.reasons:
+        exempt_ordinals = {other.ordinal for other in members.list_outdated_members(state.observation, sts)}
+    elif candidates.is_only_broken_member(state.health, member):
+        exempt_ordinals = {member.ordinal}
     else:
         return None
 
-    others = {other.ordinal for other in state.observation.members} - spared
-    if not others <= state.stability.healthy_seconds_by_ordinal.keys():
+    other_ordinals = {other.ordinal for other in state.observation.members} - exempt_ordinals
+    if not other_ordinals <= state.stability.healthy_seconds_by_ordinal.keys():
         return None
-    proven = min(
-        (state.stability.healthy_seconds_by_ordinal[ordinal] for ordinal in others),
-        default=goal.stable_seconds,
+    healthy_seconds = min(
+        (state.stability.healthy_seconds_by_ordinal[ordinal] for ordinal in other_ordinals),
+        default=options.stable_seconds,
     )
 
-    if proven < goal.stable_seconds:
-        return _wait_until_stable(state, goal, proven)
-    return _replace_pod_if_safe(state, goal, sts, m)
+    if healthy_seconds < options.stable_seconds:
+        return _wait_until_stable(state, options, healthy_seconds)
+    return _replace_pod_if_safe(state, options, sts, member)
 
 
 def _replace_down_member_in_rollback(state: UpgradeState, sts: StatefulSetView) -> ReplacePod | None:
-    """On the way back a member that is down anyhow is replaced even where others are not well."""
+    """Return the action that rolls back a member that is already down, even if other members are unhealthy.
+
+    Return None if no such member can be replaced safely.
+    """
     if not members.can_update_in_any_order(sts):
         return None
-    m = candidates.find_replaceable_broken_member(state.observation, state.health, sts)
-    if m is None or m.pod is None:
+    member = candidates.find_replaceable_broken_member(state.observation, state.health, sts)
+    if member is None or member.pod is None:
         return None
-    why = "down already, and the way back is the cure"
-    return ReplacePod(m.ordinal, members.get_partition_index(m, sts), why, m.pod.uid)
+    explanation = "the member is already down, and the rollback may fix it"
+    return ReplacePod(member.ordinal, members.get_partition_index(member, sts), explanation, member.pod.uid)
 
 
 def _replace_pod_if_safe(
-    state: UpgradeState, goal: UpgradeOptions, sts: StatefulSetView, m: Member
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, member: Member
 ) -> Action:
-    restart = next((each for each in state.health.restart_safety if each.ordinal == m.ordinal), None)
-    if restart is None or not restart.is_safe:
-        against = restart.reason if restart else "not judged"
-        text = f"member {m.ordinal} may not go: {against}"
-        code = restart.code if restart else "would_break_quorum"
-        about = (
-            None if code == "nowhere_to_go" else m.ordinal
-        )  # it serves, so that no line of its own tells it
-        return _wait_or_time_out(state, goal, Reason(code, text, about))
+    safety = next((entry for entry in state.health.restart_safety if entry.ordinal == member.ordinal), None)
+    if safety is None or not safety.is_safe:
+        obstacle = safety.reason if safety else "the effect on the raft quorum was not evaluated."
+        message = f"Cannot restart member {member.ordinal}: {end_sentence(obstacle)}"
+        code = safety.code if safety else "would_break_quorum"
+        # An unschedulable member still serves and has no progress line. A reason without a member is logged.
+        reason_ordinal = None if code == "nowhere_to_go" else member.ordinal
+        return _wait_or_time_out(state, options, Reason(code, message, reason_ordinal))
 
-    index = members.get_partition_index(m, sts)
-    why = "every gate is open"
-    if goal.member_downtime.max_seconds and members.is_serving(m):
-        kept = check_raft_log_window(
+    partition = members.get_partition_index(member, sts)
+    explanation = "all safety checks passed"
+    if options.member_downtime.max_seconds and members.is_serving(member):
+        precaution = check_raft_log_window(
             state.observation,
             state.stability,
-            m,
-            goal.member_downtime,
-            goal.max_write_pause_seconds,
-            goal.is_rollback,
+            member,
+            options.member_downtime,
+            options.max_write_pause_seconds,
+            options.is_rollback,
         )
-        if isinstance(kept, CompanionPod) and m.pod:
-            why = f"{why}, and member {kept.ordinal} restarts beside it, so that writes stand still"
-            return ReplacePod(m.ordinal, index, why, m.pod.uid, kept)
-        if isinstance(kept, Wait):  # writers that come in bursts are never slow, nor steadily fast
-            return _wait_or_time_out(state, goal, *kept.reasons)
-        if isinstance(kept, Hold):
-            return kept
+        if isinstance(precaution, CompanionPod) and member.pod:
+            explanation = f"{explanation}; member {precaution.ordinal} is restarted too, to pause writes"
+            return ReplacePod(member.ordinal, partition, explanation, member.pod.uid, precaution)
+        # This wait needs a timeout: with bursts of writes, the rate is never low and never persistently high.
+        if isinstance(precaution, Wait):
+            return _wait_or_time_out(state, options, *precaution.reasons)
+        if isinstance(precaution, Hold):
+            return precaution
 
-    if not members.can_update_in_any_order(sts) and not members.is_at_or_above_partition(m.ordinal, sts):
-        return ReplacePod(m.ordinal, index, why)
+    if not members.can_update_in_any_order(sts) and not members.is_at_or_above_partition(member.ordinal, sts):
+        return ReplacePod(member.ordinal, partition, explanation)
 
-    if not members.is_serving(m):
-        why = "the controller does not replace a broken pod by itself"
-    uid = m.pod.uid if m.pod else ""
-    return ReplacePod(m.ordinal, index, why, uid)
+    if not members.is_serving(member):
+        explanation = "the pod is broken, and the StatefulSet controller does not replace broken pods"
+    uid = member.pod.uid if member.pod else ""
+    return ReplacePod(member.ordinal, partition, explanation, uid)
 
 
 def _build_not_caught_up_reason(ordinal: int) -> Reason:
-    text = f"member {ordinal} has not applied what its leader had when it joined"
-    return Reason("not_caught_up", text, ordinal)
+    message = f"Member {ordinal} has not yet applied all raft log entries that the leader had when it joined."
+    return Reason("not_caught_up", message, ordinal)
 
 
-def _wait_until_stable(state: UpgradeState, goal: UpgradeOptions, proven: float) -> Wait | Hold:
-    return model.wait_for_stable_window(state.stability.stall, goal.step_timeout, proven, goal.stable_seconds)
+def _wait_until_stable(state: UpgradeState, options: UpgradeOptions, healthy_seconds: float) -> Wait | Hold:
+    return model.wait_for_stable_window(
+        state.stability.stall, options.step_timeout, healthy_seconds, options.stable_seconds
+    )
 
 
-def _wait_or_time_out(state: UpgradeState, goal: UpgradeOptions, *reasons: Reason) -> Wait | Hold:
-    """Wait, but not for ever: less long in a state that seldom mends by itself, unless it is about to be
-    mended by us.
+def _wait_or_time_out(state: UpgradeState, options: UpgradeOptions, *reasons: Reason) -> Wait | Hold:
+    """Return a Wait, or a Hold once the step has timed out.
+
+    The shorter ``stuck_timeout`` applies to errors that rarely clear by themselves, unless the affected pod
+    is about to be replaced anyway.
     """
-    seen = state.observation
-    memory = state.stability
-    ours = {m.ordinal for m in seen.members if m.pod and m.pod.terminating}
-    if goal.is_rollback and seen.sts:
-        ours |= {m.ordinal for m in members.list_outdated_members(seen, seen.sts)}
+    observation = state.observation
+    stability = state.stability
+    ordinals_to_replace = {
+        member.ordinal for member in observation.members if member.pod and member.pod.terminating
+    }
+    if options.is_rollback and observation.sts:
+        ordinals_to_replace |= {
+            member.ordinal for member in members.list_outdated_members(observation, observation.sts)
+        }
 
-    stuck_for = min(memory.stuck_seconds, memory.stall.stalled_seconds)
-    for stuck in state.health.reasons:
-        if not get_rule(stuck.code).is_stuck or stuck.member in ours:
+    stuck_seconds = min(stability.stuck_seconds, stability.stall.stalled_seconds)
+    for problem in state.health.reasons:
+        if not get_rule(problem.code).is_stuck or problem.member in ordinals_to_replace:
             continue
-        if stuck_for >= goal.stuck_timeout:
-            others = [reason for reason in reasons if reason != stuck]
-            return Hold.from_reasons(stuck, *others)
-    return model.wait_or_time_out(memory.stall, goal.step_timeout, reasons)
+        if stuck_seconds >= options.stuck_timeout:
+            other_reasons = [reason for reason in reasons if reason != problem]
+            return Hold.from_reasons(problem, *other_reasons)
+    return model.wait_or_time_out(stability.stall, options.step_timeout, reasons)
 
 
 def update_stability(
-    before: Stability, seen: Observation, verdict: Health, goal: UpgradeOptions, wrote: bool = False
+    previous: Stability,
+    observation: Observation,
+    health: Health,
+    options: UpgradeOptions,
+    did_write: bool = False,
 ) -> Stability:
-    """The memory after this look; ``wrote`` is whether the action after the look before was a write."""
-    now = model.update_stability(before, seen, verdict)
-    return model.record_progress(before, now, _list_progress_facts(seen, verdict, now, goal), wrote)
+    """Return the stability after this observation, including the update's progress.
+
+    :param did_write: whether the action after the previous observation wrote to the API server.
+    """
+    current = model.update_stability(previous, observation, health)
+    return model.record_progress(
+        previous, current, _list_progress_facts(observation, health, current, options), did_write
+    )
 
 
 def _list_progress_facts(
-    seen: Observation, verdict: Health, memory: Stability, goal: UpgradeOptions
+    observation: Observation, health: Health, stability: Stability, options: UpgradeOptions
 ) -> t.Iterator[model.ProgressFact]:
-    """How far the update is: who is on its revision, and how far the others are while so many are."""
-    sts = seen.sts
+    """Yield facts that describe how far the update has come. A fact that is new counts as progress.
+
+    Each fact includes the number of updated members, so the same milestone counts again in the next step.
+    """
+    sts = observation.sts
     if sts is None:
         return
-    new = sum(members.is_up_to_date(m, sts) for m in seen.members)
-    yield "updated", new
-    yield "steady", new, len(memory.healthy_seconds_by_ordinal)
+    updated_count = sum(members.is_up_to_date(member, sts) for member in observation.members)
+    yield "updated", updated_count
+    yield "steady", updated_count, len(stability.healthy_seconds_by_ordinal)
     if sts.generation_observed:
-        yield "observed", new
-    if verdict.healthy and not memory.lagging_ordinals:
-        yield "healthy", new
-        if memory.healthy_seconds >= goal.stable_seconds:
-            yield "stable", new
+        yield "observed", updated_count
+    if health.healthy and not stability.lagging_ordinals:
+        yield "healthy", updated_count
+        if stability.healthy_seconds >= options.stable_seconds:
+            yield "stable", updated_count
 
-    for m in seen.members:
-        yield "member", new, m.ordinal, members.describe_pod_stage(m)
-        left = compute_max_lag(m, seen, verdict)
-        if left is not None and m.ordinal in memory.lagging_ordinals:
-            yield "behind", new, m.ordinal, left.bit_length()  # half as much is a gain, one entry is none
+    for member in observation.members:
+        yield "member", updated_count, member.ordinal, members.describe_pod_stage(member)
+        lag = compute_max_lag(member, observation, health)
+        if lag is not None and member.ordinal in stability.lagging_ordinals:
+            # Halving the lag counts as progress. Applying a single entry does not.
+            yield "behind", updated_count, member.ordinal, lag.bit_length()

@@ -1,11 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""For how long writes will stop, and the plan that says so. Pure.
+"""Estimates how long a rolling update interrupts writes, and builds the plan that shows the estimate. Pure.
 
-A leader that is back before its followers lose patience leads on in its term; one that is away for longer
-is replaced by an election (measured on RobustMQ v0.4.11, where leadership cannot be handed over). Patience
-is a lease of the longest election timeout, and on top of it the timeout that each process has drawn
-(openraft 0.9.24, ``raft_core.rs``: with 10 to 20 s, writes wait for 33 s and more).
+A leader that returns before its followers time out stays the leader, in the same term. A leader that is down
+for longer is replaced by an election. This was measured on RobustMQ v0.4.11, which cannot transfer
+leadership.
+
+A follower first waits for the leader lease, which equals the longest election timeout, and then for its own
+random election timeout (openraft 0.9.24, ``raft_core.rs``). With election timeouts of 10 to 20 s, writes are
+blocked for 33 s or more.
 """
 
 from __future__ import annotations
@@ -19,54 +22,65 @@ from ..operation.downtime_estimates import RestartCosts
 from ..server.versions import parse_image_tag
 from . import candidates
 
-AUTO_ORDER = "auto"  # the order that is expected to cost less
+AUTO_ORDER = "auto"  # selects the restart order with the shorter expected write gap
 
 
 class Forecast(t.NamedTuple):
-    """What is expected on average, so that the number of elections need not be whole."""
+    """The expected cost of a restart order. The values are averages, so ``elections`` can be a fraction."""
 
     elections: float
     write_gap_ms: int
 
 
 def estimate_order_cost(
-    order: t.Sequence[int], members: int, leads: t.Mapping[str, int | None], costs: RestartCosts
+    order: t.Sequence[int],
+    member_count: int,
+    leader_by_group: t.Mapping[str, int | None],
+    costs: RestartCosts,
 ) -> Forecast:
-    """Walk through an order: the elections of all groups, and the gap of the group that waits longest.
+    """Return the expected elections of all raft groups together, and the longest write gap of any group.
 
-    :param order: the ordinals that will go, in turn. :param members: how many there are in all. :param leads:
-        group -> the ordinal that leads it now.
+    :param order: the ordinals of the members to restart, in sequence.
+    :param member_count: the number of members in the cluster.
+    :param leader_by_group: the ordinal of each raft group's current leader.
     """
-    upsets = costs.extra_elections_per_restart * len(order)
+    extra_elections = costs.extra_elections_per_restart * len(order)
     elections = []
-    gaps = []
-    for leader in leads.values():
+    gaps_ms = []
+    for leader in leader_by_group.values():
         if leader in order:
-            own, gap = _estimate_group_cost(order.index(leader), len(order), members, costs)
-            elections.append(own + upsets)
-            gaps.append(gap + upsets * costs.estimate_election_ms(members - 1))
+            group_elections, gap_ms = _estimate_group_cost(
+                order.index(leader), len(order), member_count, costs
+            )
+            elections.append(group_elections + extra_elections)
+            gaps_ms.append(gap_ms + extra_elections * costs.estimate_election_ms(member_count - 1))
 
-    return Forecast(round(sum(elections), 2), round(max(gaps, default=0)))
+    return Forecast(round(sum(elections), 2), round(max(gaps_ms, default=0)))
 
 
-def _estimate_group_cost(at: int, going: int, members: int, costs: RestartCosts) -> tuple[float, float]:
-    """Elections and milliseconds of one group, from the turn of its leader on."""
-    followers = members - 1
-    if not followers or costs.downtime_ms <= costs.estimate_first_vote_ms(followers):
+def _estimate_group_cost(
+    leader_position: int, restart_count: int, member_count: int, costs: RestartCosts
+) -> tuple[float, float]:
+    """Return one raft group's expected elections and write gap in ms, from its leader's restart onwards."""
+    follower_count = member_count - 1
+    if not follower_count or costs.downtime_ms <= costs.estimate_first_vote_ms(follower_count):
         return 0, costs.downtime_ms
 
-    # Each follower is as likely to be the heir, and has a turn of its own if it is still to go.
-    later = [_estimate_group_cost(heir, going, members, costs) for heir in range(at + 1, going)]
-    elections = sum(elections for elections, _gap in later) / followers
-    gap = sum(gap for _elections, gap in later) / followers
-    return 1 + elections, costs.estimate_election_ms(followers) + gap
+    # Each follower is equally likely to win. A new leader that is restarted later causes another election.
+    successor_costs = [
+        _estimate_group_cost(position, restart_count, member_count, costs)
+        for position in range(leader_position + 1, restart_count)
+    ]
+    elections = sum(elections for elections, _gap_ms in successor_costs) / follower_count
+    gap_ms = sum(gap_ms for _elections, gap_ms in successor_costs) / follower_count
+    return 1 + elections, costs.estimate_election_ms(follower_count) + gap_ms
 
 
 def list_restart_orders(
-    ordinals: t.Sequence[int], leads: t.Mapping[str, int | None]
+    ordinals: t.Sequence[int], leader_by_group: t.Mapping[str, int | None]
 ) -> dict[str, tuple[int, ...]]:
-    """Both orders that an update can take: by ordinal, the highest first; and leaders last."""
-    leaders = list(leads.values())
+    """Return both possible restart orders by name: highest ordinal first, and raft leaders last."""
+    leaders = list(leader_by_group.values())
     return {
         "ordinal": tuple(sorted(ordinals, reverse=True)),
         "leader_last": tuple(sorted(ordinals, key=lambda ordinal: (leaders.count(ordinal), -ordinal))),
@@ -76,38 +90,45 @@ def list_restart_orders(
 def choose_least_disruptive_order(
     forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: RestartCosts
 ) -> str:
-    """The order in which writes wait less; by ordinal where it is the same, since that keeps a partition.
+    """Return the name of the restart order with the shorter expected write gap.
 
-    Also where members that are back may be cut off: leaders last took 20 s on v0.1.28, and the other 3 s.
+    A tie gives ``ordinal``, because that order keeps using the partition. The result is also ``ordinal`` if
+    a restarted member can be cut off from its leader: on RobustMQ v0.1.28, ``leader_last`` took 20 s and
+    ``ordinal`` took 3 s.
     """
-    saves = forecasts["leader_last"]["write_gap_ms"] < forecasts["ordinal"]["write_gap_ms"]
-    return "leader_last" if saves and not costs.reconnect_seconds else "ordinal"
+    has_shorter_gap = forecasts["leader_last"]["write_gap_ms"] < forecasts["ordinal"]["write_gap_ms"]
+    return "leader_last" if has_shorter_gap and not costs.reconnect_seconds else "ordinal"
 
 
 def build_plan(
-    seen: Observation,
-    verdict: Health,
+    observation: Observation,
+    health: Health,
     image: str,
     order: str,
     costs: RestartCosts,
-    clients_feel: str = "",
-    going: t.Sequence[int] | None = None,
+    client_impact_warning: str = "",
+    restart_ordinals: t.Sequence[int] | None = None,
 ) -> dict[str, t.Any]:
-    """Who goes when, what both orders are expected to cost, and what no order spares; ``clients_feel`` is the
-    profile's. :param going: ordinals; None is all.
+    """Return the plan: the restart sequence, the forecasts of both orders, and notes that apply to both.
+
+    :param client_impact_warning: the profile's note on how a restart affects clients.
+    :param restart_ordinals: the members to restart. None means all members.
     """
-    leads = _get_leader_ordinals(seen, verdict)
-    orders = list_restart_orders([m.ordinal for m in seen.members] if going is None else going, leads)
+    leader_by_group = _get_leader_ordinals(observation, health)
+    orders = list_restart_orders(
+        [member.ordinal for member in observation.members] if restart_ordinals is None else restart_ordinals,
+        leader_by_group,
+    )
 
     forecasts = {}
     for name, ordinals in orders.items():
-        expected = estimate_order_cost(ordinals, len(seen.members), leads, costs)
-        forecasts[name] = {"order": list(ordinals), **expected._asdict()}
+        forecast = estimate_order_cost(ordinals, len(observation.members), leader_by_group, costs)
+        forecasts[name] = {"order": list(ordinals), **forecast._asdict()}
 
     if order == AUTO_ORDER:
         order = choose_least_disruptive_order(forecasts, costs)
 
-    pods = {m.ordinal: m.pod for m in seen.members}
+    pods = {member.ordinal: member.pod for member in observation.members}
     members = []
     for ordinal in orders[order]:
         pod = pods[ordinal]
@@ -117,64 +138,78 @@ def build_plan(
                 "name": pod.name if pod else "",
                 "from": parse_image_tag(pod.image) if pod else None,
                 "to": parse_image_tag(image),
-                "leads": sorted(name for name, leader in leads.items() if leader == ordinal),
+                "leads": sorted(name for name, leader in leader_by_group.items() if leader == ordinal),
             }
         )
 
-    notes = format_log_window_warning(seen.snapshot_behavior, costs.downtime_ms)
+    notes = format_log_window_warning(observation.snapshot_behavior, costs.downtime_ms)
     if costs.reconnect_seconds:
         notes.append(
-            f"a member that is back may be cut off for up to {costs.reconnect_seconds} s, while its leader"
-            " calls the old address; the others write meanwhile"
+            f"A restarted member may be cut off from the cluster for up to {costs.reconnect_seconds} s,"
+            " because the raft leader still uses its old address. The other members accept writes meanwhile."
         )
-    if clients_feel:
-        notes.append(clients_feel)
+    if client_impact_warning:
+        notes.append(client_impact_warning)
     return {"order": order, "members": members, "forecast": forecasts, "notes": notes}
 
 
-def format_plan(made: t.Mapping[str, t.Any]) -> list[str]:
-    """The plan for people."""
-    found = []
-    for m in made["members"]:
-        name = m["name"] or m["ordinal"]
-        versions = m["to"] if m["from"] == m["to"] else f"{m['from'] or '?'} -> {m['to']}"
-        line = f"plan: {name}  {versions}"
-        if m["leads"]:
-            line += f", leads {', '.join(m['leads'])}"
-        found.append(line)
+def format_plan(plan: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the plan as progress lines: one per member, then the forecast and the notes."""
+    lines = []
+    for member in plan["members"]:
+        name = member["name"] or member["ordinal"]
+        versions = (
+            member["to"] if member["from"] == member["to"] else f"{member['from'] or '?'} -> {member['to']}"
+        )
+        line = f"plan: restart {name}  {versions}"
+        if member["leads"]:
+            line += f", raft leader of {', '.join(member['leads'])}"
+        lines.append(line)
 
-    order = made["order"]
-    forecasts = made["forecast"]
-    other = next(name for name in forecasts if name != order)
-    expected = _format_forecast(forecasts[order])
-    otherwise = _format_forecast(forecasts[other])
-    found.append(f"forecast: {expected} (order {other}: {otherwise})")
+    order = plan["order"]
+    forecasts = plan["forecast"]
+    other_order = next(name for name in forecasts if name != order)
+    chosen_cost = _format_forecast(forecasts[order])
+    other_cost = _format_forecast(forecasts[other_order])
+    lines.append(f"forecast: {chosen_cost} (with order {other_order}: {other_cost})")
 
-    found += [f"note: {note}" for note in made["notes"]]
-    return found
+    lines += [f"note: {note}" for note in plan["notes"]]
+    return lines
 
 
 def _format_forecast(forecast: t.Mapping[str, t.Any]) -> str:
-    return f"elections {forecast['elections']:g}, writes wait {forecast['write_gap_ms'] / 1000:.1f} s in all"
+    return (
+        f"{forecast['elections']:g} raft election(s),"
+        f" writes blocked for {forecast['write_gap_ms'] / 1000:.1f} s in total"
+    )
 
 
 def estimate_remaining_cost(
-    seen: Observation, verdict: Health, group: str, leader_last: bool, back: bool, costs: RestartCosts
+    observation: Observation,
+    health: Health,
+    group: str,
+    leader_last: bool,
+    is_rollback: bool,
+    costs: RestartCosts,
 ) -> dict[str, t.Any]:
-    """What the members that are still to go are expected to cost one group, from here on."""
+    """Return one raft group's expected elections and write gap for restarting all outdated members."""
     order: list[int] = []
-    if seen.sts:
-        left = cluster_members.list_outdated_members(seen, seen.sts)
-        while left:
-            after = candidates.choose_next_member(verdict, seen.sts, left, leader_last, back)
-            order.append(after.ordinal)
-            left.remove(after)
+    if observation.sts:
+        outdated = cluster_members.list_outdated_members(observation, observation.sts)
+        while outdated:
+            member = candidates.choose_next_member(
+                health, observation.sts, outdated, leader_last, is_rollback
+            )
+            order.append(member.ordinal)
+            outdated.remove(member)
 
-    leads = {name: leader for name, leader in _get_leader_ordinals(seen, verdict).items() if name == group}
-    expected = estimate_order_cost(order, len(seen.members), leads, costs)
-    return {"group": group, **expected._asdict()}
+    leader_by_group = {
+        name: leader for name, leader in _get_leader_ordinals(observation, health).items() if name == group
+    }
+    forecast = estimate_order_cost(order, len(observation.members), leader_by_group, costs)
+    return {"group": group, **forecast._asdict()}
 
 
-def _get_leader_ordinals(seen: Observation, verdict: Health) -> dict[str, int | None]:
-    ids = {m.id: m.ordinal for m in seen.members}
-    return {g.name: ids.get(g.leader or 0) for g in verdict.groups}
+def _get_leader_ordinals(observation: Observation, health: Health) -> dict[str, int | None]:
+    ordinal_by_id = {member.id: member.ordinal for member in observation.members}
+    return {group.name: ordinal_by_id.get(group.leader or 0) for group in health.groups}

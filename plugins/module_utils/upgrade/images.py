@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pod that brings an image to a node, and what its state says. Pure."""
+"""Builds the pod that pre-pulls an image on a node, and interprets that pod's status. Pure."""
 
 from __future__ import annotations
 
@@ -16,51 +16,66 @@ from ..server.profiles import Profile
 PULL_POD_LABEL = f"{KEY_PREFIX}pull"
 
 
-# Waiting reasons -> the image cannot be had. Those of PRESENT come only after it was brought.
+# A container's waiting reasons that mean that the image cannot be pulled.
 IMAGE_UNAVAILABLE_REASONS = {
     *("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull"),
     *("ImageInspectError", "RegistryUnavailable", "SignatureValidationFailed"),
 }
+# A container's waiting reasons that occur only after the image has been pulled.
 IMAGE_PRESENT_REASONS = {
     *("CreateContainerConfigError", "PreCreateHookError", "CreateContainerError", "PreStartHookError"),
     *("PostStartHookError", "RunContainerError", "CrashLoopBackOff"),
 }
-PULL_CONTAINER = "pull"  # the pod's container; an admission may put others beside it
+PULL_CONTAINER = "pull"  # the container's name; an admission webhook may add other containers to the pod
 
 
 class PullStatus(t.NamedTuple):
-    """How far a node is: here, coming, unavailable or failed, and Kubernetes' words."""
+    """The status of an image pull on one node, with the message that Kubernetes reports.
+
+    ``phase`` is ``here`` (pulled), ``coming`` (in progress), ``unavailable`` (the pull failed) or ``failed``
+    (the pre-pull pod did not run).
+    """
 
     phase: str
     message: str = ""
 
 
 def is_image_on_node(node: Object, image: str) -> bool:
-    """Does the node list the image? It lists the fifty biggest; one that is not listed may still be there."""
-    wanted = qualify_image_name(image)
-    listed = node.get("status", {}).get("images") or []
-    names = [name for entry in listed for name in entry.get("names") or []]
-    return any(qualify_image_name(name) == wanted for name in names)
+    """Return whether the node's status lists the image.
+
+    A node lists only its 50 largest images, so it may have the image even if the result is False.
+    """
+    qualified_name = qualify_image_name(image)
+    node_images = node.get("status", {}).get("images") or []
+    names = [name for entry in node_images for name in entry.get("names") or []]
+    return any(qualify_image_name(name) == qualified_name for name in names)
 
 
 def list_nodes_needing_image(pods: t.Iterable[Pod], image: str) -> set[str]:
-    """The nodes that must have the image before their members go to it. Who does not serve loses nothing by
-    waiting for it, and its node may be the reason.
+    """Return the nodes that must pull the image before their members are restarted with it.
+
+    Pods that are not Ready are skipped. A slow pull causes them no extra outage, and their node may be the
+    reason that they are not Ready.
     """
     return {pod.node for pod in pods if pod.ready and pod.node and pod.image != image}
 
 
 def qualify_image_name(image: str) -> str:
-    """An image's name with its registry, as nodes list it."""
-    first, slash, _rest = image.partition("/")
-    if slash and ("." in first or ":" in first or first == "localhost"):
+    """Return the image name including its registry, in the form that a node's status uses."""
+    first_part, slash, _rest = image.partition("/")
+    if slash and ("." in first_part or ":" in first_part or first_part == "localhost"):
         return image
     return f"docker.io/{image}" if slash else f"docker.io/library/{image}"
 
 
-def build_pull_pod(set_object: Object, profile: Profile, image: str, node: str, seconds: int) -> Object:
-    """A pod that says its version and ends: no member, without a volume, and gone with the set."""
-    meta = set_object["metadata"]
+def build_pull_pod(
+    statefulset: Object, profile: Profile, image: str, node: str, deadline_seconds: int
+) -> Object:
+    """Return a pod that makes the node pull the image, then prints the server version and exits.
+
+    The pod is not a member and mounts no volume. The StatefulSet owns it, so both are deleted together.
+    """
+    meta = statefulset["metadata"]
 
     return {
         "apiVersion": "v1",
@@ -69,29 +84,37 @@ def build_pull_pod(set_object: Object, profile: Profile, image: str, node: str, 
             "generateName": f"{meta['name']}-pull-",
             "namespace": meta["namespace"],
             "labels": {PULL_POD_LABEL: meta["name"]},
-            "ownerReferences": [build_owner_reference(set_object)],
+            "ownerReferences": [build_owner_reference(statefulset)],
         },
         "spec": build_short_lived_pod_spec(
-            set_object, profile, {"name": PULL_CONTAINER, "image": image}, node, seconds
+            statefulset, profile, {"name": PULL_CONTAINER, "image": image}, node, deadline_seconds
         ),
     }
 
 
 def read_pull_status(pod: Object | None) -> PullStatus:
-    """What a pull pod says of its node."""
+    """Return the status of the image pull from a pre-pull pod. A ``pod`` of None has been deleted."""
     if pod is None:
-        return PullStatus("failed", "the pod was deleted by somebody else")
+        return PullStatus("failed", "another user or controller deleted the pod")
 
     status = pod.get("status", {})
-    now: Object = get_container_status(pod, PULL_CONTAINER).get("state", {})
-    waiting: Object = now.get("waiting", {})
+    container_state: Object = get_container_status(pod, PULL_CONTAINER).get("state", {})
+    waiting: Object = container_state.get("waiting", {})
     reason = waiting.get("reason", "")
-    words = waiting.get("message", "")
+    message = waiting.get("message", "")
     if reason in IMAGE_UNAVAILABLE_REASONS:
-        return PullStatus("unavailable", f"{reason}: {words}")
+        return PullStatus("unavailable", f"{reason}: {message}")
 
-    if "running" in now or get_exit_code(pod, PULL_CONTAINER) is not None or reason in IMAGE_PRESENT_REASONS:
+    if (
+        "running" in container_state
+        or get_exit_code(pod, PULL_CONTAINER) is not None
+        or reason in IMAGE_PRESENT_REASONS
+    ):
         return PullStatus("here")
     if status.get("phase") in ("Failed", "Succeeded"):
-        return PullStatus("failed", f"{status.get('reason', 'Failed')}: {status.get('message', 'no words')}")
-    return PullStatus("coming", ": ".join(filter(None, (reason, words))) or "the node has not begun")
+        return PullStatus(
+            "failed", f"{status.get('reason', 'Failed')}: {status.get('message', 'no details were reported')}"
+        )
+    return PullStatus(
+        "coming", ": ".join(filter(None, (reason, message))) or "the kubelet has not started the pod yet"
+    )

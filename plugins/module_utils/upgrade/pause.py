@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_pause``: sets or removes the annotation that pauses updates."""
+"""Implements ``pc_pause``: sets or removes the annotation that pauses updates."""
 
 from __future__ import annotations
 
@@ -13,35 +13,42 @@ from ..k8s.client import require_statefulset
 from ..k8s.statefulset_patch import patch_without_restart
 
 
-def set_paused(job: ModuleContext) -> dict[str, t.Any]:
-    """Note it, on the version that was read: a set's status moves while its pods do, and each move is a new
-    version.
+def set_paused(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Pause or resume updates by annotating the StatefulSet, and return the module's result.
+
+    Conflicts are retried, because every change of the StatefulSet's status creates a new resourceVersion.
     """
-    return retry_on_conflict(lambda: _write_pause_annotations(job))
+    return retry_on_conflict(lambda: _write_pause_annotations(ctx))
 
 
-def _write_pause_annotations(job: ModuleContext) -> dict[str, t.Any]:
-    found = require_statefulset(job.kube, job.namespace, job.name)
-    wanted = _build_pause_annotations(job.params["paused"], get_annotation(found, "state"))
-    differing = {
-        name: value for name, value in wanted.items() if (value or "") != get_annotation(found, name)
+def _write_pause_annotations(ctx: ModuleContext) -> dict[str, t.Any]:
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    desired = _build_pause_annotations(ctx.params["paused"], get_annotation(statefulset, "state"))
+    changes = {
+        name: value for name, value in desired.items() if (value or "") != get_annotation(statefulset, name)
     }
-    if differing and not job.check_mode:
-        annotations = {KEY_PREFIX + name: value for name, value in differing.items()}
+    if changes and not ctx.check_mode:
+        annotations = {KEY_PREFIX + name: value for name, value in changes.items()}
         patch = {
-            "metadata": {"resourceVersion": found["metadata"]["resourceVersion"], "annotations": annotations}
+            "metadata": {
+                "resourceVersion": statefulset["metadata"]["resourceVersion"],
+                "annotations": annotations,
+            }
         }
-        patch_without_restart(job.kube, found, patch)
+        patch_without_restart(ctx.kube, statefulset, patch)
     return {
-        "changed": bool(differing),
-        "paused": bool(wanted["paused"]),
-        "state": wanted["state"] or "",
-        "summary": "updates are held" if wanted["paused"] else "updates are not held",
+        "changed": bool(changes),
+        "paused": bool(desired["paused"]),
+        "state": desired["state"] or "",
+        "summary": "Updates are paused." if desired["paused"] else "Updates are not paused.",
     }
 
 
 def _build_pause_annotations(paused: bool, state: str) -> dict[str, str | None]:
-    """Notes by name; None removes one. A state that is not ours to end stays."""
+    """Return the desired annotations, keyed without their prefix. A value of None removes an annotation.
+
+    Resuming clears the state annotation only if its value is ``paused``.
+    """
     if paused:
         return {"paused": "true", "state": "paused"}
     return {"paused": None, "state": None if state == "paused" else state or None}

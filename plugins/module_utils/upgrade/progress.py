@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Progress of an upgrade: lines for people, and what goes into its receipt. Pure."""
+"""Builds the progress lines of a rolling update, and the steps of its receipt. Pure."""
 
 from __future__ import annotations
 
@@ -26,143 +26,146 @@ from .decide import Action, Done, ReachedTarget, ReplacePod, RestoreStrategy
 
 @dataclass(frozen=True)
 class LoggedProgress:
-    """What was said last, so that only news is said; ``since`` is when each member began to move."""
+    """The progress that has been logged so far, so that only changes are logged. The keys are ordinals."""
 
     member_phases: t.Mapping[int, str] = field(default_factory=dict)
     restart_started_at: t.Mapping[int, float] = field(default_factory=dict)
-    initial_versions: t.Mapping[int, str] = field(
-        default_factory=dict
-    )  # ordinal -> the version that it ran at first
+    initial_versions: t.Mapping[int, str] = field(default_factory=dict)  # image tags before the update
     last_wait_line: str = ""
 
 
 def build_progress_lines(
-    told: LoggedProgress, seen: Observation, verdict: Health, memory: Stability, action: Action
+    logged: LoggedProgress, observation: Observation, health: Health, stability: Stability, action: Action
 ) -> tuple[LoggedProgress, list[str]]:
-    """The lines to say now, and what has been said after them."""
-    sts = seen.sts
+    """Return the updated record of logged progress, and the new lines to log."""
+    sts = observation.sts
     if sts is None:
-        return told, []
+        return logged, []
 
-    phases = dict(told.member_phases)
-    since = dict(told.restart_started_at)
-    before = {m.ordinal: parse_image_tag(m.pod.image) for m in seen.members if m.pod}
-    before |= told.initial_versions
+    phases = dict(logged.member_phases)
+    started_at = dict(logged.restart_started_at)
+    initial_versions = {
+        member.ordinal: parse_image_tag(member.pod.image) for member in observation.members if member.pod
+    }
+    initial_versions |= logged.initial_versions
 
     lines: list[str] = []
-    for m in seen.members:
-        if isinstance(action, ReplacePod) and action.ordinal == m.ordinal:
+    for member in observation.members:
+        if isinstance(action, ReplacePod) and action.ordinal == member.ordinal:
             phase = "goes"
             detail = action.reason
         else:
-            phase, detail = describe_member_state(m, sts, verdict, memory, seen)
+            phase, detail = describe_member_state(member, sts, health, stability, observation)
 
-        if phase == "goes" or (phase in MEMBER_DOWN_STATES and m.ordinal not in since):
-            since[m.ordinal] = seen.timestamp
-        if m.ordinal in since and phase not in ("old", phases.get(m.ordinal)):
-            was, will = before.get(m.ordinal, "?"), parse_image_tag(sts.image)
-            versions = will if was == will else f"{was} -> {will}"
-            passed = format_elapsed_time(seen.timestamp - since[m.ordinal])
-            lines.append(f"{sts.name}-{m.ordinal}  {versions}  {detail}, {passed}")
+        if phase == "goes" or (phase in MEMBER_DOWN_STATES and member.ordinal not in started_at):
+            started_at[member.ordinal] = observation.timestamp
+        if member.ordinal in started_at and phase not in ("old", phases.get(member.ordinal)):
+            old_version, new_version = initial_versions.get(member.ordinal, "?"), parse_image_tag(sts.image)
+            versions = new_version if old_version == new_version else f"{old_version} -> {new_version}"
+            elapsed = format_elapsed_time(observation.timestamp - started_at[member.ordinal])
+            lines.append(f"{sts.name}-{member.ordinal}  {versions}  {detail}, {elapsed}")
 
         if phase == "whole":
-            since.pop(m.ordinal, None)
-        phases[m.ordinal] = phase
+            started_at.pop(member.ordinal, None)
+        phases[member.ordinal] = phase
 
-    waiting = "" if since and not isinstance(action, Hold) else _format_wait_line(action)
-    if waiting and waiting != told.last_wait_line:
-        lines.append(waiting)
-    return LoggedProgress(phases, since, before, waiting), lines
+    wait_line = "" if started_at and not isinstance(action, Hold) else _format_wait_line(action)
+    if wait_line and wait_line != logged.last_wait_line:
+        lines.append(wait_line)
+    return LoggedProgress(phases, started_at, initial_versions, wait_line), lines
 
 
 def _format_wait_line(action: Action) -> str:
-    """Why nothing is done now, where no member's own line says it."""
+    """Return a line that says why the update is waiting or has stopped.
+
+    Return an empty string for any other action, and for a wait that another progress line already explains.
+    """
     if not isinstance(action, (Hold, Wait)) or not action.reasons:
         return ""
 
-    first = action.reasons[0]
+    reason = action.reasons[0]
     if isinstance(action, Hold):
-        return f"holds: {first.code}: {first.message}"
-    if first.member is not None or "upgrade" in get_rule(first.code).silent_in_operations:
+        return f"stopped: {reason.code}: {reason.message}"
+    if reason.member is not None or "upgrade" in get_rule(reason.code).silent_in_operations:
         return ""
-    return f"waits: {first.code}: {first.message}"
+    return f"waiting: {reason.code}: {reason.message}"
 
 
 StepReceipts = tuple[StepReceipt, ...]
 
 
 def update_step_receipts(
-    steps: StepReceipts, seen: Observation, verdict: Health, memory: Stability, action: Action
+    steps: StepReceipts, observation: Observation, health: Health, stability: Stability, action: Action
 ) -> StepReceipts:
-    """The steps after this look and the action that follows it."""
+    """Return the receipt's steps, updated with this observation and the action that follows it."""
     if steps:
-        steps = (*steps[:-1], _record_milestones(steps[-1], seen, verdict, memory, action))
+        steps = (*steps[:-1], _record_milestones(steps[-1], observation, health, stability, action))
 
     if not isinstance(action, ReplacePod):
         return steps
     if steps and steps[-1].ordinal == action.ordinal and "stable" not in steps[-1].phase_reached_at:
-        return steps  # it goes once more
-    return (*steps, _start_step_receipt(action.ordinal, seen, verdict))
+        return steps  # the same member is restarted again within its step
+    return (*steps, _start_step_receipt(action.ordinal, observation, health))
 
 
-def _start_step_receipt(ordinal: int, seen: Observation, verdict: Health) -> StepReceipt:
-    m = find_member(seen, ordinal)
-    begun = StepReceipt(
+def _start_step_receipt(ordinal: int, observation: Observation, health: Health) -> StepReceipt:
+    member = find_member(observation, ordinal)
+    step = StepReceipt(
         ordinal=ordinal,
-        started_at=seen.timestamp,
-        before=_capture_member_state(m, seen, verdict),
-        phase_reached_at={"gate": seen.timestamp},
-        led_groups=tuple(group.name for group in verdict.groups if m and group.leader == m.id),
+        started_at=observation.timestamp,
+        before=_capture_member_state(member, observation, health),
+        phase_reached_at={"gate": observation.timestamp},
+        led_groups=tuple(group.name for group in health.groups if member and group.leader == member.id),
     )
-    return _record_lag_and_leaders(begun, seen, verdict)
+    return _record_lag_and_leaders(step, observation, health)
 
 
-def _record_lag_and_leaders(step: StepReceipt, seen: Observation, verdict: Health) -> StepReceipt:
-    """What is drawn over time: how far the member is behind, and who leads."""
-    m = find_member(seen, step.ordinal)
-    late = compute_max_lag(m, seen, verdict) if m else None
-    step = replace(step, lag_series=append_lag_point(step.lag_series, seen.timestamp, late))
+def _record_lag_and_leaders(step: StepReceipt, observation: Observation, health: Health) -> StepReceipt:
+    """Return the step with the member's raft lag and each raft group's leader added to its time series."""
+    member = find_member(observation, step.ordinal)
+    lag = compute_max_lag(member, observation, health) if member else None
+    step = replace(step, lag_series=append_lag_point(step.lag_series, observation.timestamp, lag))
 
-    ordinals = {m.id: m.ordinal for m in seen.members}
+    ordinal_by_id = {member.id: member.ordinal for member in observation.members}
     leaders = []
-    for group in verdict.groups:
-        leader = ordinals.get(group.leader or 0)
-        leaders.append(RaftLeaderChange(seen.timestamp, group.name, leader, group.term))
+    for group in health.groups:
+        leader = ordinal_by_id.get(group.leader or 0)
+        leaders.append(RaftLeaderChange(observation.timestamp, group.name, leader, group.term))
     return step.record_leaders(leaders)
 
 
-def _capture_member_state(m: Member | None, seen: Observation, verdict: Health) -> MemberStatus:
-    facts = collect_group_statuses(seen, verdict)
-    if m is None or m.pod is None:
-        return MemberStatus("", "", facts)
-    return MemberStatus(m.pod.revision, m.pod.image, facts)
+def _capture_member_state(member: Member | None, observation: Observation, health: Health) -> MemberStatus:
+    group_statuses = collect_group_statuses(observation, health)
+    if member is None or member.pod is None:
+        return MemberStatus("", "", group_statuses)
+    return MemberStatus(member.pod.revision, member.pod.image, group_statuses)
 
 
 def _record_milestones(
-    step: StepReceipt, seen: Observation, verdict: Health, memory: Stability, action: Action
+    step: StepReceipt, observation: Observation, health: Health, stability: Stability, action: Action
 ) -> StepReceipt:
     if "stable" in step.phase_reached_at:
         return step
-    step = _record_lag_and_leaders(step, seen, verdict)
+    step = _record_lag_and_leaders(step, observation, health)
     if isinstance(action, Hold):
         step = step.record_delay_reasons(*action.reasons)
 
-    m = find_member(seen, step.ordinal)
-    if m is None or m.pod is None:
-        return step.record_phase("gone", seen.timestamp)
-    if m.pod.terminating or seen.sts is None or not is_up_to_date(m, seen.sts):
+    member = find_member(observation, step.ordinal)
+    if member is None or member.pod is None:
+        return step.record_phase("gone", observation.timestamp)
+    if member.pod.terminating or observation.sts is None or not is_up_to_date(member, observation.sts):
         return step
 
-    step = step.record_phase("gone", seen.timestamp).record_phase("created", seen.timestamp)
-    if m.pod.ready:
-        step = step.record_phase("ready", seen.timestamp)
-    votes = bool(verdict.groups) and all(m.id in group.voters for group in verdict.groups)
-    if m.raft and votes:
-        step = step.record_phase("joined", seen.timestamp)
-    if "joined" in step.phase_reached_at and m.ordinal not in memory.lagging_ordinals:
-        step = step.record_phase("caught_up", seen.timestamp)
+    step = step.record_phase("gone", observation.timestamp).record_phase("created", observation.timestamp)
+    if member.pod.ready:
+        step = step.record_phase("ready", observation.timestamp)
+    is_voter = bool(health.groups) and all(member.id in group.voters for group in health.groups)
+    if member.raft and is_voter:
+        step = step.record_phase("joined", observation.timestamp)
+    if "joined" in step.phase_reached_at and member.ordinal not in stability.lagging_ordinals:
+        step = step.record_phase("caught_up", observation.timestamp)
 
-    another = isinstance(action, ReplacePod) and action.ordinal != step.ordinal
-    if another or isinstance(action, (Done, ReachedTarget, RestoreStrategy)):
-        step = step.record_phase("stable", seen.timestamp)
-    return replace(step, after=_capture_member_state(m, seen, verdict))
+    starts_next_member = isinstance(action, ReplacePod) and action.ordinal != step.ordinal
+    if starts_next_member or isinstance(action, (Done, ReachedTarget, RestoreStrategy)):
+        step = step.record_phase("stable", observation.timestamp)
+    return replace(step, after=_capture_member_state(member, observation, health))

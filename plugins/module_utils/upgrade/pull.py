@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new image brought to every node before the first member stops: how long a restart takes decides between
-no election and a long one.
+"""Pre-pulls a new image on every member's node before the first member is restarted.
+
+A leader that restarts quickly keeps its leadership. A restart that has to pull the image can cause a long
+raft election.
 """
 
 from __future__ import annotations
@@ -11,136 +13,162 @@ import typing as t
 
 from ..aliases import Log, Object
 from ..cluster.views import parse_pod
-from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable
+from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
 from ..server.profiles import Profile, find_server_container
 from ..wait import Clock
 from . import images
 from .images import PULL_POD_LABEL, PullStatus
 
-ROLLBACK_PULL_TIMEOUT_SECONDS = 60.0  # for the image of before to come to nodes that have forgotten it
-POD_DEADLINE_MARGIN_SECONDS = (
-    30  # seconds after which a pod ends by itself, where nobody is left to remove it
-)
+ROLLBACK_PULL_TIMEOUT_SECONDS = 60.0  # for nodes to pull the previous image if they no longer have it
+# A pre-pull pod terminates by itself this long after the timeout, in case no run is left to delete it.
+POD_DEADLINE_MARGIN_SECONDS = 30
 
 
 def pre_pull_image(
     kube: Kube,
     profile: Profile,
-    set_object: Object,
+    statefulset: Object,
     image: str,
     nodes: t.Iterable[str],
     timeout: float,
-    tell: Log,
-    there: t.Container[str] = (),
+    log: Log,
+    nodes_running_image: t.Container[str] = (),
 ) -> dict[str, float]:
-    """Have it on all these nodes; those that have it already are not asked, unless they ask the registry for
-    each pod. Returns node -> seconds that it took.
+    """Pull the image on these nodes, and return how many seconds the pull took on each node.
 
-    :param there: nodes on which it runs.
-    :raises Refused: ``image_unavailable`` or ``image_not_brought``, with the node and Kubernetes' own words.
+    Nodes that already have the image are skipped, unless the image pull policy is ``Always``.
+
+    :param nodes_running_image: nodes that are known to have the image, because a member runs it there.
+    :raises Refused: ``image_unavailable`` or ``image_not_brought``, with the node and Kubernetes' message.
     """
-    meta = set_object["metadata"]
+    meta = statefulset["metadata"]
     _delete_pull_pods(kube, _list_leftover_pull_pods(kube, meta["namespace"], meta["name"]))
-    lasts = max(1, round(timeout)) + POD_DEADLINE_MARGIN_SECONDS
-    wanted = {
-        node: images.build_pull_pod(set_object, profile, image, node, lasts) for node in sorted(set(nodes))
+    deadline_seconds = max(1, round(timeout)) + POD_DEADLINE_MARGIN_SECONDS
+    desired_pods = {
+        node: images.build_pull_pod(statefulset, profile, image, node, deadline_seconds)
+        for node in sorted(set(nodes))
     }
-    if not _is_pull_policy_always(kube, wanted.values()):
-        wanted = {
+    if not _is_pull_policy_always(kube, desired_pods.values()):
+        desired_pods = {
             node: pod
-            for node, pod in wanted.items()
-            if node not in there and not _is_image_cached_on_node(kube, node, image)
+            for node, pod in desired_pods.items()
+            if node not in nodes_running_image and not _is_image_cached_on_node(kube, node, image)
         }
-    if not wanted:
+    if not desired_pods:
         return {}
-    tell(f"bringing {image} to {', '.join(wanted)}")
+    log(f"pulling image {image} on these nodes: {', '.join(desired_pods)}")
 
-    pods: dict[str, Object] = {}
+    pod_by_node: dict[str, Object] = {}
     try:
-        for node, pod in wanted.items():
-            pods[node] = _create_pull_pod(kube, pod, node)
-        return _wait_for_pulls(kube, meta["namespace"], meta["name"], image, pods, timeout, tell)
+        for node, pod in desired_pods.items():
+            pod_by_node[node] = _create_pull_pod(kube, pod, node)
+        return _wait_for_pulls(kube, meta["namespace"], meta["name"], image, pod_by_node, timeout, log)
     finally:
-        _delete_pull_pods(kube, pods.values())
+        _delete_pull_pods(kube, pod_by_node.values())
 
 
 def pre_pull_rollback_image(
-    kube: Kube, profile: Profile, set_object: Object, image: str, pods: t.Iterable[Object], tell: Log
+    kube: Kube, profile: Profile, statefulset: Object, image: str, member_pods: t.Iterable[Object], log: Log
 ) -> None:
-    """A member that serves goes only where its node can have the image of before, which registries and nodes
-    forget with time. What else keeps a pod from trying that is no reason to stay.
+    """Pull the image of the rollback revision on the nodes of the members that are Ready.
 
-    :param pods: the members'. :raises Refused: a node cannot.
+    Registries and nodes remove old images over time, and a working member must not be restarted with an image
+    that is gone. Any other failure of the pre-pull is only logged and does not block the rollback.
+
+    :raises Refused: a node cannot pull the image.
     """
-    nodes = images.list_nodes_needing_image([parse_pod(pod, profile.container_name) for pod in pods], image)
+    nodes = images.list_nodes_needing_image(
+        [parse_pod(pod, profile.container_name) for pod in member_pods], image
+    )
     try:
-        pre_pull_image(kube, profile, set_object, image, nodes, ROLLBACK_PULL_TIMEOUT_SECONDS, tell)
+        pre_pull_image(kube, profile, statefulset, image, nodes, ROLLBACK_PULL_TIMEOUT_SECONDS, log)
     except PcError as exc:
         if exc.reason == "image_unavailable":
             raise
-        tell(f"{exc.reason}: {exc}")
+        log(f"warning: {exc.reason}: {exc}")
 
 
 def _wait_for_pulls(
-    kube: Kube, namespace: str, name: str, image: str, pods: dict[str, Object], timeout: float, tell: Log
+    kube: Kube,
+    namespace: str,
+    name: str,
+    image: str,
+    pod_by_node: dict[str, Object],
+    timeout: float,
+    log: Log,
 ) -> dict[str, float]:
-    version = ""
-    clock = Clock(pause=lambda seconds: kube.wait_for_change("Pod", namespace, version, seconds))
-    start = clock.now()
+    resource_version = ""
+    clock = Clock(pause=lambda seconds: kube.wait_for_change("Pod", namespace, resource_version, seconds))
+    started_at = clock.now()
 
-    took: dict[str, float] = {}
+    seconds_by_node: dict[str, float] = {}
     while True:
-        found = kube.list_objects("Pod", namespace, f"{PULL_POD_LABEL}={name}")
-        version = found.resource_version
-        live = {pod["metadata"]["uid"]: pod for pod in found.items}
-        elapsed = clock.now() - start
-        waiting = []
-        for node, pod in pods.items():
-            if node in took:
+        pod_list = kube.list_objects("Pod", namespace, f"{PULL_POD_LABEL}={name}")
+        resource_version = pod_list.resource_version
+        pod_by_uid = {pod["metadata"]["uid"]: pod for pod in pod_list.items}
+        elapsed = clock.now() - started_at
+        pending = []
+        for node, pod in pod_by_node.items():
+            if node in seconds_by_node:
                 continue
-            state = images.read_pull_status(live.get(pod["metadata"]["uid"]))
-            _raise_if_pull_failed(node, image, state)
-            if state.phase == "here":
-                took[node] = round(elapsed, 3)
-                tell(f"{node} has {image} after {elapsed:.1f} s")
+            status = images.read_pull_status(pod_by_uid.get(pod["metadata"]["uid"]))
+            _raise_if_pull_failed(node, image, status)
+            if status.phase == "here":
+                seconds_by_node[node] = round(elapsed, 3)
+                log(f"node {node} pulled image {image} in {elapsed:.1f} s")
             else:
-                waiting.append(f"{node}: {state.message}")
+                pending.append(f"node {node}: {status.message}")
 
-        if not waiting:
-            return took
+        if not pending:
+            return seconds_by_node
         if elapsed >= timeout:
-            text = f"{image} was not there within {round(timeout)} s on {'; '.join(waiting)}"
-            hint = (
-                "look at the node's events, or give it more time: ``image_timeout`` (``pc_image_timeout``);"
-                " nothing was changed"
+            message = (
+                f"Timed out after {round(timeout)} s while pulling image {image} on"
+                f" {end_sentence('; '.join(pending))}"
             )
-            raise Refused("image_not_brought", text, hint)
+            hint = (
+                "Check the node's events, or increase ``pc_image_timeout`` (module option"
+                " ``image_timeout``). Nothing was changed."
+            )
+            raise Refused("image_not_brought", message, hint)
         clock.pause(max(0.05, min(1.0, timeout - elapsed)))
 
 
-def _raise_if_pull_failed(node: str, image: str, state: PullStatus) -> None:
-    if state.phase == "unavailable":
-        hint = "correct the image's name, its registry or the pull secret; nothing was changed"
-        raise Refused("image_unavailable", f"{node} cannot have {image}: {state.message}", hint)
-    if state.phase == "failed":
-        hint = "make room on that node, or let a pod of this namespace run there; nothing was changed"
+def _raise_if_pull_failed(node: str, image: str, status: PullStatus) -> None:
+    if status.phase == "unavailable":
+        hint = "Check the image name, the registry and the image pull secret. Nothing was changed."
         raise Refused(
-            "image_not_brought", f"{node} did not run the pod that brings {image}: {state.message}", hint
+            "image_unavailable",
+            f"Cannot pull image {image} on node {node}: {end_sentence(status.message)}",
+            hint,
+        )
+    if status.phase == "failed":
+        hint = (
+            "Free up capacity on the node, or allow pods of this namespace to run on it. Nothing was changed."
+        )
+        raise Refused(
+            "image_not_brought",
+            f"The pod that pre-pulls image {image} did not run on node {node}:"
+            f" {end_sentence(status.message)}",
+            hint,
         )
 
 
 def _is_pull_policy_always(kube: Kube, pods: t.Iterable[Object]) -> bool:
-    """Do nodes ask the registry though they have the image? The members' template may say so, or an admission
-    of every pod. Then a member that goes comes back only where the registry answers.
+    """Return whether a server-side dry run of the first pod shows the image pull policy ``Always``.
+
+    The members' pod template or an admission controller can set that policy. A restarted member then starts
+    only if the registry responds, even if its node already has the image.
     """
     for pod in pods:
         try:
-            would_be = kube.create(pod, dry_run=True)
-        except (Forbidden, InvalidObject):  # which is told where one has to be made
+            admitted_pod = kube.create(pod, dry_run=True)
+        except (Forbidden, InvalidObject):  # reported later, if a pre-pull pod has to be created
             return False
         return bool(
-            find_server_container(would_be["spec"], images.PULL_CONTAINER).get("imagePullPolicy") == "Always"
+            find_server_container(admitted_pod["spec"], images.PULL_CONTAINER).get("imagePullPolicy")
+            == "Always"
         )
     return False
 
@@ -150,26 +178,29 @@ def _create_pull_pod(kube: Kube, pod: Object, node: str) -> Object:
         return kube.create(pod)
     except InvalidObject as exc:
         hint = (
-            "a quota or an admission policy refuses the pod that brings the image: allow it, or let members"
-            " fetch it themselves, ``bring_image: false`` (``pc_bring_image=false``); nothing was changed"
+            "A ResourceQuota or an admission policy rejects the pod that pre-pulls the image. Allow that pod,"
+            " or set ``pc_bring_image=false`` (module option ``bring_image: false``) to let each member pull"
+            " the image when it restarts. Nothing was changed."
         )
-        raise Refused("image_not_brought", f"{node}: {exc}", hint) from exc
+        raise Refused(
+            "image_not_brought", f"Cannot create the pod that pre-pulls the image on node {node}: {exc}", hint
+        ) from exc
 
 
 def _is_image_cached_on_node(kube: Kube, node: str, image: str) -> bool:
     try:
         return images.is_image_on_node(kube.get("Node", node) or {}, image)
     except (Forbidden, Unreachable):
-        return False  # a pod will show it
+        return False  # the pre-pull pod will find out
 
 
 def _list_leftover_pull_pods(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Pods of a run that was killed."""
+    """Return the pre-pull pods that an interrupted run left behind."""
     return kube.list_objects("Pod", namespace, f"{PULL_POD_LABEL}={name}").items
 
 
 def _delete_pull_pods(kube: Kube, pods: t.Iterable[Object]) -> None:
     for pod in pods:
-        # What stays ends by itself and goes with the set, and the next run tries again.
+        # A leftover pod terminates by itself. The next run deletes it, and so does deleting the StatefulSet.
         with contextlib.suppress(PcError):
             kube.delete({**pod, "kind": "Pod"})

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Collects the receipt of an upgrade, and runs the write probe during it."""
+"""Collects the receipt of a rolling update, and runs the write probe during the update."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ from .progress import update_step_receipts
 
 
 class UpgradeRecorder:
-    """Records a receipt of the upgrade and runs the canary writer during it."""
+    """The listener that records a rolling update in a receipt and runs the write probe."""
 
     def __init__(self, run: RunContext) -> None:
-        job = self._ctx = run.ctx
+        ctx = self._ctx = run.ctx
         self._run = run
         self._options = UpgradeOptions()
         self._write_probe: WriteProbe | None = None
@@ -35,30 +35,33 @@ class UpgradeRecorder:
 
         self._receipt = Receipt(
             operation=f"{run.operation}-{secrets.token_hex(3)}",
-            name=job.name,
-            namespace=job.namespace,
-            started=job.kube.now(),
+            name=ctx.name,
+            namespace=ctx.namespace,
+            started=ctx.kube.now(),
             ended=None,
             state="rolling",
-            clients_feel=job.profile.client_impact_warning,
+            clients_feel=ctx.profile.client_impact_warning,
         )
 
-    def prepare(self, first: Observation, goal: UpgradeOptions) -> None:
-        """Record where the loop starts."""
-        self._options = goal
-        ordinals = tuple(m.ordinal for m in first.members)
-        self._receipt = replace(self._receipt, started=first.timestamp, members=ordinals)
+    def prepare(self, first_observation: Observation, options: UpgradeOptions) -> None:
+        """Record the update's options, start time and members."""
+        self._options = options
+        ordinals = tuple(member.ordinal for member in first_observation.members)
+        self._receipt = replace(self._receipt, started=first_observation.timestamp, members=ordinals)
 
     @property
     def receipt(self) -> dict[str, t.Any]:
-        """As far as it is written; empty while nothing was done."""
+        """The receipt so far, with its warnings. Empty until the first member is restarted."""
         if not self._receipt.steps:
             return {}
-        return {**receipt.build_receipt_data(self._receipt), "concerns": [r.message for r in self._warnings]}
+        return {
+            **receipt.build_receipt_data(self._receipt),
+            "concerns": [warning.message for warning in self._warnings],
+        }
 
     @property
     def operation_id(self) -> str:
-        """The operation's name with a random suffix, as the receipt has it."""
+        """The ID in the receipt: the operation's name with a random suffix."""
         return self._receipt.operation
 
     @property
@@ -67,7 +70,7 @@ class UpgradeRecorder:
         return bool(self._receipt.steps)
 
     def on_iteration(self, state: UpgradeState, action: Action) -> None:
-        """One look and the action that follows."""
+        """Update the receipt with one observation and the action that follows it."""
         if isinstance(action, ReplacePod):
             self._record_member_restart(state, action)
 
@@ -75,31 +78,36 @@ class UpgradeRecorder:
             self._receipt.steps, state.observation, state.health, state.stability, action
         )
         if steps and self._write_probe:
-            gap = self._write_probe.longest_gap_ms
-            latency = self._write_probe.latency_ms
-            last = replace(steps[-1], write_gap_ms=gap, write_latency_ms=latency)
-            steps = (*steps[:-1], last)
+            gap_ms = self._write_probe.longest_gap_ms
+            latency_ms = self._write_probe.latency_ms
+            last_step = replace(steps[-1], write_gap_ms=gap_ms, write_latency_ms=latency_ms)
+            steps = (*steps[:-1], last_step)
         self._receipt = replace(self._receipt, steps=steps, requests=self._ctx.kube.request_count)
 
     def _record_member_restart(self, state: UpgradeState, action: ReplacePod) -> None:
-        """A member is told to go, for the first time or once more."""
+        """Start measuring the write gap of a member's restart, and emit a Kubernetes Event for it."""
         steps = self._receipt.steps
         if not steps:
             self._start_forecast_and_probe(state.observation, state.health)
 
-        again = bool(steps) and steps[-1].ordinal == action.ordinal
-        if self._write_probe and not (again and action.uid):
+        is_same_member = bool(steps) and steps[-1].ordinal == action.ordinal
+        if self._write_probe and not (is_same_member and action.uid):
             self._write_probe.start_measurement_window()
         self._emit_event(
-            state.observation, "Normal", "step", f"member {action.ordinal} goes: {action.reason}"
+            state.observation, "Normal", "step", f"Restarting member {action.ordinal}: {action.reason}."
         )
 
     def list_stop_reasons(self) -> tuple[Reason, ...]:
-        """A write gap past the limit."""
-        limit = self._ctx.params["max_write_gap_ms"]
-        gap = max((step.write_gap_ms or 0 for step in self._receipt.steps), default=0)
-        if limit and gap > limit:
-            return (Reason("write_gap", f"writes have waited {gap} ms, {limit} ms are allowed"),)
+        """Return a reason to stop if the write probe measured a gap longer than ``max_write_gap_ms``."""
+        limit_ms = self._ctx.params["max_write_gap_ms"]
+        gap_ms = max((step.write_gap_ms or 0 for step in self._receipt.steps), default=0)
+        if limit_ms and gap_ms > limit_ms:
+            return (
+                Reason(
+                    "write_gap",
+                    f"Writes were blocked for {gap_ms} ms during a restart. The limit is {limit_ms} ms.",
+                ),
+            )
         return ()
 
     def verify_writes(self) -> tuple[Reason, ...]:
@@ -110,19 +118,20 @@ class UpgradeRecorder:
         self._receipt = replace(
             self._receipt, writer={**self._write_probe.build_summary(), "lost": _count_lost_writes(findings)}
         )
-        self._warnings += [r for r in findings if r.code != "write_lost"]
-        return tuple(r for r in findings if r.code == "write_lost")
+        self._warnings += [finding for finding in findings if finding.code != "write_lost"]
+        return tuple(finding for finding in findings if finding.code == "write_lost")
 
-    def annotate_pvcs(self, ended: LoopResult[UpgradeState]) -> None:
-        """Note on the claims what writes to them now, also where it holds half-way; not to be able to is
-        worth knowing, and no failure.
+    def annotate_pvcs(self, loop_result: LoopResult[UpgradeState]) -> None:
+        """Annotate each PVC with the server image that now writes to it, even if the update stopped early.
+
+        A failure to write the annotations is only a warning.
         """
-        if ended.write_count:
-            wrote = build_annotations_from_members(ended.state.observation)
-            said = call_or_describe_error(
-                Reason, write_data_annotations, self._ctx.kube, self._ctx.namespace, wrote
+        if loop_result.write_count:
+            annotations = build_annotations_from_members(loop_result.state.observation)
+            outcome = call_or_describe_error(
+                Reason, write_data_annotations, self._ctx.kube, self._ctx.namespace, annotations
             )
-            self._warnings += [said] if isinstance(said, Reason) else []
+            self._warnings += [outcome] if isinstance(outcome, Reason) else []
 
     def finish_receipt(self, state: str, code: str, ended_at: float) -> Receipt:
         """Record how the operation ended, and return the final receipt."""
@@ -130,44 +139,48 @@ class UpgradeRecorder:
         return self._receipt
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
-        """Add warnings, each code only once."""
+        """Add warnings to the receipt, at most one for each reason code."""
         for concern in concerns:
-            if concern.code not in {known.code for known in self._warnings}:
+            if concern.code not in {warning.code for warning in self._warnings}:
                 self._warnings.append(concern)
 
-    def _start_forecast_and_probe(self, seen: Observation, verdict: Health) -> None:
-        job = self._ctx
-        goal = self._options
-        config_map = seen.sts.config_map if seen.sts else ""
-        costs = read_restart_costs(job.kube, job.namespace, seen, job.profile, config_map)
-        expected = estimate_remaining_cost(
-            seen, verdict, job.profile.kv_raft_group, goal.leader_last, goal.is_rollback, costs
+    def _start_forecast_and_probe(self, observation: Observation, health: Health) -> None:
+        ctx = self._ctx
+        options = self._options
+        config_map = observation.sts.config_map if observation.sts else ""
+        costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
+        forecast = estimate_remaining_cost(
+            observation, health, ctx.profile.kv_raft_group, options.leader_last, options.is_rollback, costs
         )
-        self._receipt = replace(self._receipt, forecast=expected)
+        self._receipt = replace(self._receipt, forecast=forecast)
 
-        if job.params["write_probe"]:
-            pods = [f"{job.name}-{ordinal}" for ordinal in self._receipt.members]
-            writer = WriteProbe(job.new_client(), job.namespace, job.profile, pods, self._receipt.operation)
-            self._write_probe = writer.start()
-            self._run.callback(writer.stop)
+        if ctx.params["write_probe"]:
+            pod_names = [f"{ctx.name}-{ordinal}" for ordinal in self._receipt.members]
+            probe = WriteProbe(
+                ctx.new_client(), ctx.namespace, ctx.profile, pod_names, self._receipt.operation
+            )
+            self._write_probe = probe.start()
+            self._run.callback(probe.stop)
 
-    def _emit_event(self, seen: Observation, kind: str, code: str, message: str) -> None:
-        sts = seen.sts
+    def _emit_event(self, observation: Observation, event_type: str, code: str, message: str) -> None:
+        sts = observation.sts
         if sts is None:
             return
 
-        about = {
+        meta = {
             "name": sts.name,
             "namespace": self._ctx.namespace,
             "uid": sts.uid,
             "resourceVersion": sts.resource_version,
         }
 
-        concern = receipts_and_events.emit_event(self._ctx.kube, {"metadata": about}, kind, code, message)
-        self.add_concerns([concern] if concern else [])
+        warning = receipts_and_events.emit_event(
+            self._ctx.kube, {"metadata": meta}, event_type, code, message
+        )
+        self.add_concerns([warning] if warning else [])
 
 
-def _count_lost_writes(lost: t.Sequence[Reason]) -> int | None:
-    """Keys in which an acknowledged write is missing; None where that could not be found out."""
-    codes = [r.code for r in lost]
+def _count_lost_writes(findings: t.Sequence[Reason]) -> int | None:
+    """Return the number of keys that lost an acknowledged write, or None if that could not be verified."""
+    codes = [finding.code for finding in findings]
     return None if "write_unverified" in codes else codes.count("write_lost")

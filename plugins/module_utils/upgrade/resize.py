@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Other CPU and memory for members that go on running. Pure.
+"""Decides how to change the members' CPU and memory in place, without restarting them. Pure.
 
-The template is staged as for any update. Each pod that has got its resources is then counted as of the new
-revision, so that the update finds nobody left to restart; whoever is not, it restarts as ever.
+The new pod template is staged as for any update. Each pod that has been resized is then labelled with the
+update revision, so the rolling update skips it. Pods that were not resized are restarted as usual.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from ..aliases import Object
 from ..cluster import members, names
 from ..cluster.history import drop_fields_with_values
 from ..cluster.model import Reason
+from ..errors import end_sentence
 from ..k8s.objects import get_container_status
 from ..k8s.quantities import parse_quantity
 from ..operation import steps
@@ -24,12 +25,12 @@ from ..operation.model import Hold
 from ..operation.steps import Action, Done, StepState, WriteAction
 from ..server.profiles import find_server_container
 
-EMPTY_VALUES: tuple[t.Any, ...] = (None, {})  # a template with these values is the same as without them
+EMPTY_VALUES: tuple[t.Any, ...] = (None, {})  # in a pod template, these are equivalent to an absent field
 
 
 @dataclass(frozen=True)
 class ResizePod(WriteAction):
-    """Ask the kubelet for these resources."""
+    """The action that asks the kubelet to resize a pod in place."""
 
     pod: Object
     resources: Object
@@ -37,91 +38,133 @@ class ResizePod(WriteAction):
 
 @dataclass(frozen=True)
 class RevertResize(ResizePod):
-    """Ask for those that it has: the others would come one day, when nobody watches."""
+    """The action that cancels a pending resize, so that the kubelet does not apply it later, unsupervised."""
 
     then: Hold
 
 
 def get_member_resources(template: Object) -> Object:
-    """Those of the member's container, in a pod or its template."""
+    """Return the resources of the server container in a pod or pod template."""
     return find_server_container(template["spec"], names.MEMBER_CONTAINER).get("resources") or {}
 
 
-def copy_with_resources(template: Object, wanted: Object) -> Object:
-    """A pod or its template, with these."""
-    found = copy.deepcopy(template)
-    find_server_container(found["spec"], names.MEMBER_CONTAINER)["resources"] = wanted
-    return found
+def copy_with_resources(template: Object, resources: Object) -> Object:
+    """Return a copy of a pod or pod template in which the server container has these resources."""
+    updated = copy.deepcopy(template)
+    find_server_container(updated["spec"], names.MEMBER_CONTAINER)["resources"] = resources
+    return updated
 
 
 def is_resource_only_change(old: Object, new: Object) -> bool:
-    """Do two templates differ in the member's resources, and in nothing else?"""
-    same = drop_fields_with_values(copy_with_resources(old, {}), EMPTY_VALUES) == drop_fields_with_values(
-        copy_with_resources(new, {}), EMPTY_VALUES
-    )
-    return same and get_member_resources(old) != get_member_resources(new)
+    """Return whether two pod templates differ in the server container's resources and in nothing else."""
+    is_otherwise_equal = drop_fields_with_values(
+        copy_with_resources(old, {}), EMPTY_VALUES
+    ) == drop_fields_with_values(copy_with_resources(new, {}), EMPTY_VALUES)
+    return is_otherwise_equal and get_member_resources(old) != get_member_resources(new)
 
 
-def _parse_quantities(given: Object) -> dict[tuple[str, str], t.Any]:
+def _parse_quantities(resources: Object) -> dict[tuple[str, str], t.Any]:
     return {
-        (k, name): parse_quantity(v) for k in ("requests", "limits") for name, v in given.get(k, {}).items()
+        (section, name): parse_quantity(quantity)
+        for section in ("requests", "limits")
+        for name, quantity in resources.get(section, {}).items()
     }
 
 
 def explain_required_restart(old: Object, new: Object) -> str:
-    """Why such a change is none for a process that runs, in words; what Kubernetes refuses it says itself."""
+    """Return why this change of resources needs a restart, or an empty string if it does not.
+
+    Resizes that the API server rejects are not covered here. A server-side dry run finds those.
+    """
     before, after = _parse_quantities(get_member_resources(old)), _parse_quantities(get_member_resources(new))
-    memory, endless = ("limits", "memory"), float("inf")
-    if after.get(memory, endless) < before.get(memory, endless):
-        return "less memory may end a process that runs"
+    memory_limit, unlimited = ("limits", "memory"), float("inf")
+    if after.get(memory_limit, unlimited) < before.get(memory_limit, unlimited):
+        return "lowering the memory limit could kill the running process"
     if before.keys() - after.keys():
-        return "a request or a limit is taken away"
+        return "a resource request or limit is being removed"
 
     policies = find_server_container(new["spec"], names.MEMBER_CONTAINER).get("resizePolicy") or ()
-    if any(each["restartPolicy"] != "NotRequired" for each in policies):
-        return "its resizePolicy asks for a restart"
-    return "it reads its resources when it starts" if "resourceFieldRef" in json.dumps(new) else ""
-
-
-def decide(look: StepState, template: str, pods: t.Container[str]) -> Action:
-    """The next action. :param template: digest of what was staged. :param pods: UIDs that can be resized."""
-    sts = look.sts
-    if sts.template_hash != template:
-        return Hold.from_reasons(Reason("foreign_change", "somebody has changed the pod template meanwhile"))
-    if not sts.generation_observed:
-        return steps.wait_or_stop(
-            look, Reason("set_not_observed", "the controller has not seen the template")
-        )
-
-    left = [look.find_pod(m.ordinal) for m in reversed(members.list_outdated_members(look.observation, sts))]
-    pod = next((each for each in left if each and each["metadata"]["uid"] in pods), None)
-    if pod is None:
-        return Done("the pods have their new resources, and nobody was restarted for it")
-
-    wanted = get_member_resources(look.statefulset["spec"]["template"])
-    if _parse_quantities(wanted).items() <= _parse_quantities(get_member_resources(pod)).items():
-        return _decide_after_resize_request(look, pod, wanted)
-    if sts.annotations.get(names.PAUSED_ANNOTATION) == "true":
-        return Done("paused")
-    return steps.check_health_gate(look) or ResizePod(
-        f"{pod['metadata']['name']}  is resized as it runs", pod, wanted
+    if any(policy["restartPolicy"] != "NotRequired" for policy in policies):
+        return "the container's resizePolicy requires a restart"
+    return (
+        "the pod reads its resources at startup, through a resourceFieldRef"
+        if "resourceFieldRef" in json.dumps(new)
+        else ""
     )
 
 
-def _decide_after_resize_request(look: StepState, pod: Object, wanted: Object) -> Action:
+def decide(state: StepState, template_digest: str, pod_uids: t.Container[str]) -> Action:
+    """Return the next action of an in-place resize.
+
+    :param template_digest: the digest of the staged pod template.
+    :param pod_uids: the UIDs of the pods that can be resized.
+    """
+    sts = state.sts
+    if sts.template_hash != template_digest:
+        return Hold.from_reasons(
+            Reason(
+                "foreign_change",
+                f"Another user or tool changed the pod template of StatefulSet {sts.name} during the resize.",
+            )
+        )
+    if not sts.generation_observed:
+        return steps.wait_or_stop(
+            state,
+            Reason(
+                "set_not_observed",
+                f"The controller has not yet observed the new pod template of StatefulSet {sts.name}.",
+            ),
+        )
+
+    outdated_pods = [
+        state.find_pod(member.ordinal)
+        for member in reversed(members.list_outdated_members(state.observation, sts))
+    ]
+    pod = next((pod for pod in outdated_pods if pod and pod["metadata"]["uid"] in pod_uids), None)
+    if pod is None:
+        return Done("The pods were resized in place. No member was restarted.")
+
+    desired = get_member_resources(state.statefulset["spec"]["template"])
+    if _parse_quantities(desired).items() <= _parse_quantities(get_member_resources(pod)).items():
+        return _decide_after_resize_request(state, pod, desired)
+    if sts.annotations.get(names.PAUSED_ANNOTATION) == "true":
+        return Done("No more pods are resized, because updates are paused.")
+    return steps.check_health_gate(state) or ResizePod(
+        f"{pod['metadata']['name']}  is being resized in place", pod, desired
+    )
+
+
+def _decide_after_resize_request(state: StepState, pod: Object, desired: Object) -> Action:
     name = pod["metadata"]["name"]
-    has = (
+    actual = (
         get_container_status(pod, find_server_container(pod["spec"], names.MEMBER_CONTAINER)["name"]).get(
             "resources"
         )
         or {}
     )
-    said = [each for each in pod["status"].get("conditions") or () if each["type"].startswith("PodResize")]
-    if not said and _parse_quantities(wanted).items() <= _parse_quantities(has).items():
-        return steps.build_revision_label_patch(look, pod)
+    conditions = [
+        condition
+        for condition in pod["status"].get("conditions") or ()
+        if condition["type"].startswith("PodResize")
+    ]
+    if not conditions and _parse_quantities(desired).items() <= _parse_quantities(actual).items():
+        return steps.build_revision_label_patch(state, pod)
 
-    words = "; ".join(f"{each['reason']}: {each.get('message', '')}" for each in said if each.get("reason"))
-    reason = Reason("not_resized", f"{name}: {words or 'its kubelet is at it'}")
-    if words and has and look.stability.stall.stalled_seconds >= look.options.stuck_timeout:
-        return RevertResize(f"{name}  keeps the resources that it has", pod, has, Hold.from_reasons(reason))
-    return steps.wait_or_stop(look, reason)
+    kubelet_message = "; ".join(
+        f"{condition['reason']}: {condition.get('message', '')}"
+        for condition in conditions
+        if condition.get("reason")
+    )
+    reason = Reason(
+        "not_resized",
+        f"Pod {name} has not been resized:"
+        f" {end_sentence(kubelet_message) or 'the kubelet is working on it.'}",
+    )
+    if kubelet_message and actual and state.stability.stall.stalled_seconds >= state.options.stuck_timeout:
+        return RevertResize(
+            f"{name}  keeps its current resources; the resize is cancelled",
+            pod,
+            actual,
+            Hold.from_reasons(reason),
+        )
+    return steps.wait_or_stop(state, reason)

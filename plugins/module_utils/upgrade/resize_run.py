@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asks whether pods can be resized as they run, and has it done."""
+"""Checks whether the members' pods can be resized in place, and resizes them."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..cluster import history, views
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..errors import PcError, Unreachable
+from ..errors import PcError, Unreachable, end_sentence
 from ..k8s.objects import get_true_conditions
 from ..operation.pod_specs import REVISION_LABEL
 from ..operation.steps import Action, StepState, WriteAction
@@ -19,63 +19,80 @@ from . import resize
 from .resize import ResizePod
 
 IN_PLACE_PLAN_LINE = (
-    "only CPU and memory change: each pod is resized as it runs; nobody restarts, and no write waits"
+    "Only CPU and memory change, so each pod is resized in place. No member restarts, and writes are not"
+    " blocked."
 )
 
 
-def describe_resize_plan(job: ModuleContext, live: Object, template: Object) -> list[str]:
-    """What a plan says of it; nothing where more changes than resources."""
-    old = live["spec"]["template"]
-    if not resize.is_resource_only_change(old, template):
+def describe_resize_plan(ctx: ModuleContext, statefulset: Object, template: Object) -> list[str]:
+    """Return a note for the plan that says whether the pods are resized in place or restarted.
+
+    Return an empty list unless the new pod template changes resources and nothing else.
+    """
+    old_template = statefulset["spec"]["template"]
+    if not resize.is_resource_only_change(old_template, template):
         return []
-    why = resize.explain_required_restart(old, template) or _find_resize_blocker(
-        job, _list_member_pods(job, live), template
+    blocker = resize.explain_required_restart(old_template, template) or _find_resize_blocker(
+        ctx, _list_member_pods(ctx, statefulset), template
     )
-    if why:
-        return [f"members restart for their new resources: {why}"]
-    return [f"{IN_PLACE_PLAN_LINE}; the forecast is for a canary, and for pc_in_place=false"]
+    if blocker:
+        return [f"The members must be restarted to get their new resources: {end_sentence(blocker)}"]
+    return [f"{IN_PLACE_PLAN_LINE} The forecast applies only to a canary update or with pc_in_place=false."]
 
 
-def resize_pods_in_place(job: ModuleContext, live: Object) -> Object:
-    """Resize whoever differs from the staged template in nothing else; a module's result, or nothing."""
-    template = live["spec"]["template"]
-    if not views.is_template_staged(live) or not history.has_unfinished_rollout(live):
+def resize_pods_in_place(ctx: ModuleContext, statefulset: Object) -> Object:
+    """Resize the pods that differ from the staged pod template only in their resources.
+
+    Return a module result, or an empty dict if no in-place resize is needed or possible.
+    """
+    template = statefulset["spec"]["template"]
+    if not views.is_template_staged(statefulset) or not history.has_unfinished_rollout(statefulset):
         return {}
 
     revisions = history.list_owned_revisions(
-        job.kube.list_objects("ControllerRevision", job.namespace).items, live
+        ctx.kube.list_objects("ControllerRevision", ctx.namespace).items, statefulset
     )
-    before = {each["metadata"]["name"]: history.get_revision_template(each) for each in revisions}
-    near = {
+    template_by_revision = {
+        revision["metadata"]["name"]: history.get_revision_template(revision) for revision in revisions
+    }
+    resizable_revisions = {
         name
-        for name, old in before.items()
-        if resize.is_resource_only_change(old, template)
-        and not resize.explain_required_restart(old, template)
+        for name, old_template in template_by_revision.items()
+        if resize.is_resource_only_change(old_template, template)
+        and not resize.explain_required_restart(old_template, template)
     }
     pods = [
         pod
-        for pod in (_list_member_pods(job, live) if near else ())
-        if pod["metadata"]["labels"].get(REVISION_LABEL) in near
+        for pod in (_list_member_pods(ctx, statefulset) if resizable_revisions else ())
+        if pod["metadata"]["labels"].get(REVISION_LABEL) in resizable_revisions
     ]
-    if not pods or _find_resize_blocker(job, pods, template):
+    if not pods or _find_resize_blocker(ctx, pods, template):
         return {}
 
-    resizing = InPlaceResize(job, views.hash_pod_template(template), {pod["metadata"]["uid"] for pod in pods})
-    return resizing.run(resizing.observe(None), "")
+    operation = InPlaceResize(
+        ctx, views.hash_pod_template(template), {pod["metadata"]["uid"] for pod in pods}
+    )
+    return operation.run(operation.observe(None), "")
 
 
-def _list_member_pods(job: ModuleContext, live: Object) -> list[Object]:
-    return list(views.find_owned_pods(job.kube.list_objects("Pod", job.namespace).items, live).values())
+def _list_member_pods(ctx: ModuleContext, statefulset: Object) -> list[Object]:
+    return list(
+        views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
+    )
 
 
-def _find_resize_blocker(job: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
-    """Why not, in the API server's words: an older one, another class of service, a quota, a right."""
+def _find_resize_blocker(ctx: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
+    """Return why one of the pods cannot be resized in place, or an empty string if all of them can.
+
+    A server-side dry run detects an API server that is too old, a change of the QoS class, an exceeded quota
+    and a missing permission. The result is then the API server's error message.
+    """
     for pod in pods:
         if "Ready" not in get_true_conditions(pod):
-            return f"{pod['metadata']['name']} is not Ready, and a new pod may be its cure"
+            return f"pod {pod['metadata']['name']} is not Ready, and replacing the pod may fix that"
         try:
-            _request_resize(job, pod, resize.get_member_resources(template), dry_run=True)
-            job.kube.merge_patch("Pod", job.namespace, pod["metadata"]["name"], {}, dry_run=True)
+            _request_resize(ctx, pod, resize.get_member_resources(template), dry_run=True)
+            ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], {}, dry_run=True)
         except Unreachable:
             raise
         except PcError as exc:
@@ -83,39 +100,39 @@ def _find_resize_blocker(job: ModuleContext, pods: t.Iterable[Object], template:
     return ""
 
 
-def _request_resize(job: ModuleContext, pod: Object, wanted: Object, dry_run: bool = False) -> None:
+def _request_resize(ctx: ModuleContext, pod: Object, resources: Object, dry_run: bool = False) -> None:
     meta = {} if dry_run else {"resourceVersion": pod["metadata"]["resourceVersion"]}
     patch = {
         "metadata": meta,
-        "spec": {"containers": resize.copy_with_resources(pod, wanted)["spec"]["containers"]},
+        "spec": {"containers": resize.copy_with_resources(pod, resources)["spec"]["containers"]},
     }
-    job.kube.merge_patch("Pod", job.namespace, pod["metadata"]["name"], patch, dry_run, subresource="resize")
+    ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], patch, dry_run, subresource="resize")
 
 
 class InPlaceResize(StepwiseOperation):
-    """Of some pods, by their UIDs, to the template of this digest."""
+    """The operation that resizes the given pods, one at a time, to match the staged pod template."""
 
     operation_name = "resize"
 
-    def __init__(self, job: ModuleContext, template: str, pods: t.Container[str]) -> None:
-        super().__init__(job)
-        self._template_digest = template
-        self._pod_uids = pods
+    def __init__(self, ctx: ModuleContext, template_digest: str, pod_uids: t.Container[str]) -> None:
+        super().__init__(ctx)
+        self._template_digest = template_digest
+        self._pod_uids = pod_uids
 
-    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
-        """Whoever has staged the template has refused."""
+    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+        """Return no reasons, because the preconditions were checked when the pod template was staged."""
         return ()
 
-    def describe_plan(self, look: StepState) -> list[str]:
-        """The same for all."""
+    def describe_plan(self, state: StepState) -> list[str]:
+        """Return the plan, which is the same single line for every resize."""
         return [IN_PLACE_PLAN_LINE]
 
-    def choose_next_action(self, look: StepState) -> Action:
-        """See ``resize``."""
-        return resize.decide(look, self._template_digest, self._pod_uids)
+    def choose_next_action(self, state: StepState) -> Action:
+        """Return the next action of the in-place resize."""
+        return resize.decide(state, self._template_digest, self._pod_uids)
 
-    def apply_write(self, action: WriteAction, look: StepState) -> None:
-        """Its own action too."""
+    def apply_write(self, action: WriteAction, state: StepState) -> None:
+        """Send the resize request for a ResizePod action. The base class handles all other writes."""
         if isinstance(action, ResizePod):
             _request_resize(self.ctx, action.pod, action.resources)
-        super().apply_write(action, look)
+        super().apply_write(action, state)

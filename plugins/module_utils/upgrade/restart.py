@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which pods a restart makes anew: to the rules of an update they are pods that are to go. Pure."""
+"""Selects the pods that a restart recreates. The rolling update treats these pods as outdated. Pure."""
 
 from __future__ import annotations
 
@@ -11,69 +11,84 @@ from ..cluster.names import RESTARTING_ANNOTATION
 from ..cluster.views import parse_timestamp
 from ..errors import Refused
 
-RESUME_WINDOW_SECONDS = (
-    3600.0  # seconds for which a member counts as restarted by a run that did not come to its end
-)
+# A resumed restart skips the members that the interrupted run restarted within this time.
+RESUME_WINDOW_SECONDS = 3600.0
 
 
 class RestartPlan(t.NamedTuple):
-    """A pod that is made anew has another UID, so that nobody goes twice whoever goes on."""
+    """The pods to restart, identified by UID.
 
-    pod_uids: frozenset[str] = frozenset()  # UIDs of those that are to go
-    annotation: str = ""  # the same, as the set says it until all is done
-    is_resumed: bool = False  # by an earlier run
+    A recreated pod has a new UID, so no member is restarted twice, even if another run resumes the restart.
+    """
 
-    def list_pending_ordinals(self, seen: Observation) -> list[int]:
-        """Ordinals of the members that are still to go."""
-        return [m.ordinal for m in seen.members if m.pod and m.pod.uid in self.pod_uids]
+    pod_uids: frozenset[str] = frozenset()
+    annotation: str = ""  # the scope and the UIDs, stored on the StatefulSet until the restart is done
+    is_resumed: bool = False  # an earlier run started the same restart and did not finish
+
+    def list_pending_ordinals(self, observation: Observation) -> list[int]:
+        """Return the ordinals of the members that have not been restarted yet."""
+        return [
+            member.ordinal for member in observation.members if member.pod and member.pod.uid in self.pod_uids
+        ]
 
 
-def plan_restart(seen: Observation, what: str, ordinals: t.Container[int]) -> RestartPlan:
-    """The restart of these members. :param what: is restarted, in one word: another run goes on with it."""
-    pods = [m.pod.uid for m in seen.members if m.pod and m.ordinal in ordinals]
+def plan_restart(observation: Observation, scope: str, ordinals: t.Container[int]) -> RestartPlan:
+    """Return the plan for restarting the members with these ordinals.
+
+    :param scope: one word that identifies the request, such as ``all``. A later run with the same scope
+        resumes this restart.
+    """
+    pod_uids = [member.pod.uid for member in observation.members if member.pod and member.ordinal in ordinals]
     return RestartPlan(
-        frozenset(pods), " ".join([what, *pods]), _read_unfinished_restart_uids(seen, what) is not None
+        frozenset(pod_uids),
+        " ".join([scope, *pod_uids]),
+        _read_unfinished_restart_uids(observation, scope) is not None,
     )
 
 
-def list_already_restarted(seen: Observation, what: str) -> list[int]:
-    """Ordinals of the members that a run of the same has restarted, where it did not come to its end.
+def list_already_restarted(observation: Observation, scope: str) -> list[int]:
+    """Return the ordinals of the members that an unfinished run with the same scope restarted recently.
 
-    Who asks again much later means all of them: what is to reach them by it may be newer than that run.
+    Older restarts do not count, because the user may now be restarting to apply a change that was made since.
     """
-    noted = _read_unfinished_restart_uids(seen, what)
-    if noted is None:
+    planned_uids = _read_unfinished_restart_uids(observation, scope)
+    if planned_uids is None:
         return []
     return [
-        m.ordinal
-        for m in seen.members
-        if m.pod and m.pod.uid not in noted and _is_recently_restarted(m.pod, seen.timestamp)
+        member.ordinal
+        for member in observation.members
+        if member.pod
+        and member.pod.uid not in planned_uids
+        and _is_recently_restarted(member.pod, observation.timestamp)
     ]
 
 
 def _is_recently_restarted(pod: Pod, now: float) -> bool:
-    """Is it young, and not one that another new pod may cure?"""
-    made = parse_timestamp(pod.created_at)
-    return made is not None and now - made < RESUME_WINDOW_SECONDS and not pod.problem_code
+    """Return whether the pod was created within the resume window and has no error that a restart may fix."""
+    created_at = parse_timestamp(pod.created_at)
+    return created_at is not None and now - created_at < RESUME_WINDOW_SECONDS and not pod.problem_code
 
 
-def _read_unfinished_restart_uids(seen: Observation, what: str) -> t.Container[str] | None:
-    """UIDs of the pods that were to go in a run of the same; None where none was left half-way."""
-    noted = seen.sts.annotations.get(RESTARTING_ANNOTATION, "").split() if seen.sts else []
-    return noted[1:] if noted[:1] == [what] else None
+def _read_unfinished_restart_uids(observation: Observation, scope: str) -> t.Container[str] | None:
+    """Return the pod UIDs that an unfinished restart with this scope planned, or None if there is none."""
+    fields = observation.sts.annotations.get(RESTARTING_ANNOTATION, "").split() if observation.sts else []
+    return fields[1:] if fields[:1] == [scope] else None
 
 
-def select_ordinals(seen: Observation, ordinal: int | None) -> list[int]:
-    """Ordinals of the members that are meant. :param ordinal: None is all.
+def select_ordinals(observation: Observation, ordinal: int | None) -> list[int]:
+    """Return the ordinals to restart: the given ordinal, or all ordinals if it is None.
 
-    :raises Refused: there is no such member.
+    :raises Refused: the cluster has no members, or no member with this ordinal.
     """
-    known = [m.ordinal for m in seen.members]
-    if not known:
-        raise Refused("no_members", "the StatefulSet is scaled to zero: there is nobody to restart")
+    existing = [member.ordinal for member in observation.members]
+    if not existing:
+        raise Refused("no_members", "Cannot restart any member: the StatefulSet is scaled to zero replicas.")
     if ordinal is None:
-        return known
-    if ordinal not in known:
-        ordinals = ", ".join(map(str, known))
-        raise Refused("ordinal_unknown", f"there is no member {ordinal}; the ordinals are {ordinals}")
+        return existing
+    if ordinal not in existing:
+        choices = ", ".join(map(str, existing))
+        raise Refused(
+            "ordinal_unknown",
+            f"Cannot restart member {ordinal}: it does not exist. The valid ordinals are {choices}.",
+        )
     return [ordinal]

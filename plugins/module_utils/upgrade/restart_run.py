@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_restart``: restarts members one at a time, or moves them off some nodes."""
+"""Implements ``pc_restart``: restarts members one at a time, or moves them off the given nodes."""
 
 from __future__ import annotations
 
@@ -21,175 +21,214 @@ from ..progress import Progress
 from . import checks, forecast, restart, stage
 from .run import build_upgrade_options, run_rollout, validate_timing_options
 
-STATE_BY_OPERATION = {"restart": "restarting", "drain": "draining"}  # what the StatefulSet says meanwhile
+# The value of the StatefulSet's state annotation while each operation runs.
+STATE_BY_OPERATION = {"restart": "restarting", "drain": "draining"}
 
 
-def restart_members(job: ModuleContext) -> dict[str, t.Any]:
-    """Look, then restart members, or those of some nodes."""
-    want, progress = job.params, job.progress
-    if want["nodes"] is not None and not want["nodes"]:
-        raise BadInput("nodes", [], "names no node", "name those that are to be free of members: ``pc_node``")
-    if want["nodes"] and want["ordinal"] is not None:
+def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Restart one or all members, or drain the members from ``nodes``, and return the module's result."""
+    params, progress = ctx.params, ctx.progress
+    if params["nodes"] is not None and not params["nodes"]:
         raise BadInput(
-            "ordinal", want["ordinal"], "goes with a restart, and a drain has nodes", "leave it out"
+            "nodes", [], "it must name at least one node.", "Set ``pc_node`` to the nodes to drain."
         )
-    validate_timing_options(job)
+    if params["nodes"] and params["ordinal"] is not None:
+        raise BadInput(
+            "ordinal",
+            params["ordinal"],
+            "it cannot be combined with nodes, because a drain selects the members by node.",
+            "Omit ``ordinal`` to drain nodes, or omit ``nodes`` to restart one member.",
+        )
+    validate_timing_options(ctx)
 
-    operation = "drain" if want["nodes"] else "restart"
-    if not job.check_mode:  # whoever is at work is named, and not what it makes of the members
-        with run_with_lease(job, operation):
+    operation = "drain" if params["nodes"] else "restart"
+    # Try the Lease first. If another operation is running, the error then names it instead of its symptoms.
+    if not ctx.check_mode:
+        with run_with_lease(ctx, operation):
             pass
-    live = require_statefulset(job.kube, job.namespace, job.name)
-    seen, verdict = stage.observe_settled_health(job, records_installs=not job.check_mode)
-    return (_run_drain if want["nodes"] else _run_restart)(job, InitialState(live, seen, verdict), progress)
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    observation, health = stage.observe_settled_health(ctx, records_installs=not ctx.check_mode)
+    return (_run_drain if params["nodes"] else _run_restart)(
+        ctx, InitialState(statefulset, observation, health), progress
+    )
 
 
 class InitialState(t.NamedTuple):
-    """The cluster before anything is done."""
+    """The state of the cluster before the restart or drain changes anything."""
 
-    statefulset: Object  # the StatefulSet as the API server has it
+    statefulset: Object  # the raw API object
     observation: Observation
     health: Health
 
 
-def _run_restart(job: ModuleContext, before: InitialState, progress: Progress) -> dict[str, t.Any]:
-    seen, ordinal = before.observation, job.params["ordinal"]
-    meant = restart.select_ordinals(seen, ordinal)
-    what = "all" if ordinal is None else str(ordinal)
-    done = restart.list_already_restarted(seen, what)
-    chosen = restart.plan_restart(seen, what, [each for each in meant if each not in done])
+def _run_restart(ctx: ModuleContext, initial: InitialState, progress: Progress) -> dict[str, t.Any]:
+    observation, ordinal = initial.observation, ctx.params["ordinal"]
+    requested = restart.select_ordinals(observation, ordinal)
+    scope = "all" if ordinal is None else str(ordinal)
+    already_restarted = restart.list_already_restarted(observation, scope)
+    restart_plan = restart.plan_restart(
+        observation, scope, [candidate for candidate in requested if candidate not in already_restarted]
+    )
     raise_first(
         [
-            *checks.check_members_schedulable(seen, chosen.list_pending_ordinals(seen)),
-            *_check_preconditions(job, before, chosen),
+            *checks.check_members_schedulable(observation, restart_plan.list_pending_ordinals(observation)),
+            *_check_preconditions(ctx, initial, restart_plan),
         ]
     )
-    if chosen.is_resumed:
-        whom = ", ".join(map(str, done)) or "nobody"
-        progress.log(f"goes on with the restart that was begun; restarted within the last hour: {whom}")
-    return _plan_and_restart_pods(job, before, chosen, "restart", progress)
+    if restart_plan.is_resumed:
+        skipped = ", ".join(map(str, already_restarted)) or "none"
+        progress.log(
+            f"resuming an unfinished restart; members already restarted within the last hour: {skipped}"
+        )
+    return _plan_and_restart_pods(ctx, initial, restart_plan, "restart", progress)
 
 
-def _run_drain(job: ModuleContext, before: InitialState, progress: Progress) -> dict[str, t.Any]:
-    """Restart who is on these nodes, which take nobody back."""
-    seen, cordon = before.observation, job.params["cordon"]
-    names = sorted(set(job.params["nodes"]))
-    around = read_node_layout(job.kube, before.statefulset, seen)
-    moves = drain.plan_member_moves(around, names)
-    chosen = restart.plan_restart(seen, f"on:{','.join(names)}", [move.ordinal for move in moves])
-    there = [name for name in names if name in around.nodes]  # one may have gone since it was begun
-    refusals = drain.check_drain_preconditions(
-        job.name, around, there if chosen.is_resumed else names, cordon, moves
+def _run_drain(ctx: ModuleContext, initial: InitialState, progress: Progress) -> dict[str, t.Any]:
+    """Restart the members on the given nodes. The nodes are cordoned, so the new pods start elsewhere."""
+    observation, cordon = initial.observation, ctx.params["cordon"]
+    node_names = sorted(set(ctx.params["nodes"]))
+    layout = read_node_layout(ctx.kube, initial.statefulset, observation)
+    moves = drain.plan_member_moves(layout, node_names)
+    restart_plan = restart.plan_restart(
+        observation, f"on:{','.join(node_names)}", [move.ordinal for move in moves]
     )
-    raise_first([*refusals, *(_check_preconditions(job, before, chosen) if moves else ())])
+    # A node may have been deleted since an unfinished drain was started.
+    existing_nodes = [name for name in node_names if name in layout.nodes]
+    refusals = drain.check_drain_preconditions(
+        ctx.name, layout, existing_nodes if restart_plan.is_resumed else node_names, cordon, moves
+    )
+    raise_first([*refusals, *(_check_preconditions(ctx, initial, restart_plan) if moves else ())])
 
-    cordoned = cordon and _cordon_nodes(job, around, there)
-    if not moves and not chosen.is_resumed:
-        return _build_nothing_to_drain_result(before, names, cordoned)
-    if chosen.is_resumed:
-        progress.log("goes on with the drain that was begun")
-    for line in drain.format_move_plan(job.name, moves):
+    did_cordon = cordon and _cordon_nodes(ctx, layout, existing_nodes)
+    if not moves and not restart_plan.is_resumed:
+        return _build_nothing_to_drain_result(initial, node_names, did_cordon)
+    if restart_plan.is_resumed:
+        progress.log("resuming an unfinished drain")
+    for line in drain.format_move_plan(ctx.name, moves):
         progress.log(line)
-    with report_changed_on_error(changed=cordoned):
-        done = _plan_and_restart_pods(job, before, chosen, "drain", progress)
-    done = {**done, "changed": cordoned or done["changed"], "moves": [move._asdict() for move in moves]}
+    with report_changed_on_error(changed=did_cordon):
+        result = _plan_and_restart_pods(ctx, initial, restart_plan, "drain", progress)
+    result = {
+        **result,
+        "changed": did_cordon or result["changed"],
+        "moves": [move._asdict() for move in moves],
+    }
     return (
-        done
-        if job.check_mode
-        else {**done, "free": _verify_drained_nodes(job, before.statefulset, names, done, progress)}
+        result
+        if ctx.check_mode
+        else {**result, "free": _verify_drained_nodes(ctx, initial.statefulset, node_names, result, progress)}
     )
 
 
 def _check_preconditions(
-    job: ModuleContext, before: InitialState, chosen: restart.RestartPlan
+    ctx: ModuleContext, initial: InitialState, restart_plan: restart.RestartPlan
 ) -> list[Refused]:
-    """Why a member that goes would not come back as it is, or the others could not do without it.
+    """Return errors if a restarted member would not come back unchanged, or if the cluster is unhealthy.
 
-    What was begun may have a member away, and waits for it.
+    A resumed restart skips the health check. A member may still be down, and the rolling update waits for it.
     """
-    as_it_is = stage.StagedTemplate(before.statefulset, before.statefulset, {})
-    going = [
-        m for m in before.observation.members if m.ordinal in chosen.list_pending_ordinals(before.observation)
+    unchanged_template = stage.StagedTemplate(initial.statefulset, initial.statefulset, {})
+    pending_members = [
+        member
+        for member in initial.observation.members
+        if member.ordinal in restart_plan.list_pending_ordinals(initial.observation)
     ]
     return [
-        *members.check_no_update_in_progress(before.observation),
-        *stage.check_pods_can_start(job.kube, as_it_is),
-        *(() if chosen.is_resumed else checks.check_cluster_health(before.observation, before.health, going)),
+        *members.check_no_update_in_progress(initial.observation),
+        *stage.check_pods_can_start(ctx.kube, unchanged_template),
+        *(
+            ()
+            if restart_plan.is_resumed
+            else checks.check_cluster_health(initial.observation, initial.health, pending_members)
+        ),
     ]
 
 
 def _plan_and_restart_pods(
-    job: ModuleContext, before: InitialState, chosen: restart.RestartPlan, operation: str, progress: Progress
+    ctx: ModuleContext,
+    initial: InitialState,
+    restart_plan: restart.RestartPlan,
+    operation: str,
+    progress: Progress,
 ) -> dict[str, t.Any]:
-    """Say who goes and what it costs, and go."""
-    seen, sts = before.observation, before.observation.sts
-    image, config_map, template = (sts.image, sts.config_map, sts.template_hash) if sts else ("", "", "")
-    costs = read_restart_costs(job.kube, job.namespace, seen, job.profile, config_map)
-    going = chosen.list_pending_ordinals(seen)
+    """Log the restart order and its forecast, restart the pods, and return the module's result."""
+    observation, sts = initial.observation, initial.observation.sts
+    image, config_map, digest = (sts.image, sts.config_map, sts.template_hash) if sts else ("", "", "")
+    costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
+    ordinals = restart_plan.list_pending_ordinals(observation)
     plan = forecast.build_plan(
-        seen, before.health, image, "leader_last", costs, job.profile.client_impact_warning, going
+        observation, initial.health, image, "leader_last", costs, ctx.profile.client_impact_warning, ordinals
     )
     for line in forecast.format_plan(plan):
         progress.log(line)
 
-    # what an update has left to do is done; else the strategy is not a restart's to change
-    rest = job.params["rest_partition"]
-    aim = replace(
-        build_upgrade_options(job, leader_last=True, max_updated_members=None),
-        rest_partition=rest if rest or history.has_unfinished_rollout(before.statefulset) else None,
-        required_template_digest=template,
+    # A restart changes the update strategy only if the user set a partition, or to finish an earlier update.
+    partition = ctx.params["rest_partition"]
+    options = replace(
+        build_upgrade_options(ctx, leader_last=True, max_updated_members=None),
+        rest_partition=partition
+        if partition or history.has_unfinished_rollout(initial.statefulset)
+        else None,
+        required_template_digest=digest,
     )
     return {
-        **run_rollout(job, lambda _first: aim, STATE_BY_OPERATION[operation], operation, chosen),
+        **run_rollout(
+            ctx, lambda _observation: options, STATE_BY_OPERATION[operation], operation, restart_plan
+        ),
         "plan": plan,
     }
 
 
-def _cordon_nodes(job: ModuleContext, around: drain.NodeLayout, names: t.Iterable[str]) -> bool:
-    """Let these nodes take no new pods; True where one of them did."""
-    taking = [name for name in names if drain.is_node_schedulable(around, name)]
+def _cordon_nodes(ctx: ModuleContext, layout: drain.NodeLayout, node_names: t.Iterable[str]) -> bool:
+    """Cordon the nodes, and return whether any of them was still schedulable."""
+    schedulable = [name for name in node_names if drain.is_node_schedulable(layout, name)]
     patch = {"spec": {"unschedulable": True}}
-    for name in taking:
-        job.kube.merge_patch("Node", "", name, patch, dry_run=True)
-    for name in taking if not job.check_mode else ():
-        job.kube.merge_patch("Node", "", name, patch)
-    return bool(taking)
+    for name in schedulable:
+        ctx.kube.merge_patch("Node", "", name, patch, dry_run=True)
+    for name in schedulable if not ctx.check_mode else ():
+        ctx.kube.merge_patch("Node", "", name, patch)
+    return bool(schedulable)
 
 
 def _build_nothing_to_drain_result(
-    before: InitialState, names: list[str], cordoned: bool
+    initial: InitialState, node_names: list[str], did_cordon: bool
 ) -> dict[str, t.Any]:
-    nobody = Reason("node_without_member", f"no member is on {', '.join(names)}")
+    reason = Reason(
+        "node_without_member", f"There is nothing to drain: no member runs on {', '.join(node_names)}."
+    )
     return {
-        "changed": cordoned,
+        "changed": did_cordon,
         "state": "done",
-        "reason": nobody.code,
-        "msg": nobody.message,
-        "free": names,
+        "reason": reason.code,
+        "msg": reason.message,
+        "free": node_names,
         "moves": [],
         "plan": {},
         "receipt": {},
         "receipt_path": "",
-        "summary": report.format_health_summary(before.observation, before.health),
-        "healthy": before.health.healthy,
+        "summary": report.format_health_summary(initial.observation, initial.health),
+        "healthy": initial.health.healthy,
     }
 
 
 def _verify_drained_nodes(
-    job: ModuleContext, live: Object, names: list[str], done: Object, progress: Progress
+    ctx: ModuleContext, statefulset: Object, node_names: list[str], result: Object, progress: Progress
 ) -> list[str]:
-    """The nodes on which no member is now.
+    """Return those of the given nodes that no longer run a member.
 
-    :raises Refused: somebody has opened one that was free.
+    :raises Refused: the drain finished, but a node was uncordoned meanwhile and runs a member again.
     """
-    pods = views.find_owned_pods(job.kube.list_objects("Pod", job.namespace).items, live).values()
-    taken = {pod["spec"].get("nodeName") for pod in pods}
-    free = [name for name in names if name not in taken]
-    if free:
-        progress.log(f"free of members: {', '.join(free)}")
-    if done["state"] == "done" and free != names:
-        again = ", ".join(name for name in names if name in taken)
+    pods = views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
+    occupied_nodes = {pod["spec"].get("nodeName") for pod in pods}
+    drained_nodes = [name for name in node_names if name not in occupied_nodes]
+    if drained_nodes:
+        progress.log(f"no member runs on these nodes now: {', '.join(drained_nodes)}")
+    if result["state"] == "done" and drained_nodes != node_names:
+        reoccupied = ", ".join(name for name in node_names if name in occupied_nodes)
         raise Refused(
-            "node_open", f"a member has come back to {again}: somebody has opened it", partial_result=done
+            "node_open",
+            f"A member was scheduled on node {reoccupied} again, because another user or tool made the node"
+            " schedulable during the drain.",
+            partial_result=result,
         )
-    return free
+    return drained_nodes

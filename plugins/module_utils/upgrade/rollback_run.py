@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_rollback``: restores an earlier pod template and moves the members back to it."""
+"""Implements ``pc_rollback``: restores an earlier pod template and restarts the members with it."""
 
 from __future__ import annotations
 
@@ -20,77 +20,82 @@ from .pull import pre_pull_rollback_image
 from .run import build_no_rollback_result, build_upgrade_options, run_rollout
 
 
-def roll_back(job: ModuleContext) -> dict[str, t.Any]:
-    """Find the revision, put its template back, bring the members back."""
-    kube = job.kube
-    live = require_statefulset(kube, job.namespace, job.name)
-    if job.params["unfinished_only"] and not history.has_unfinished_rollout(live):
-        return build_no_rollback_result(job)
+def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Restore an earlier revision's pod template, restart the members on it, and return the result."""
+    kube = ctx.kube
+    statefulset = require_statefulset(kube, ctx.namespace, ctx.name)
+    if ctx.params["unfinished_only"] and not history.has_unfinished_rollout(statefulset):
+        return build_no_rollback_result(ctx)
     revisions = history.list_owned_revisions(
-        kube.list_objects("ControllerRevision", job.namespace).items, live
+        kube.list_objects("ControllerRevision", ctx.namespace).items, statefulset
     )
-    target = history.choose_rollback_revision(revisions, live, job.params["revision"])
+    target = history.choose_rollback_revision(revisions, statefulset, ctx.params["revision"])
     template = history.get_revision_template(target)
     staged = stage.dry_run_template(
         kube,
-        live,
+        statefulset,
         template,
         stage.StageOptions(
             leader_last=True, state_annotation="rolling-back", rollback_revision=target["metadata"]["name"]
         ),
     )
-    pods = views.find_owned_pods(kube.list_objects("Pod", job.namespace).items, live).values()
-    running = {views.find_server_container(p["spec"], job.profile.container_name)["image"] for p in pods}
-    wanted = views.find_server_container(template["spec"], job.profile.container_name)["image"]
-    moved = [
-        r
-        for r in versions.check_version_change(job.profile, running, wanted, True, True)
-        if r.reason == "storage_format_moved"
+    pods = views.find_owned_pods(kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
+    running_images = {
+        views.find_server_container(pod["spec"], ctx.profile.container_name)["image"] for pod in pods
+    }
+    target_image = views.find_server_container(template["spec"], ctx.profile.container_name)["image"]
+    storage_format_errors = [
+        error
+        for error in versions.check_version_change(ctx.profile, running_images, target_image, True, True)
+        if error.reason == "storage_format_moved"
     ]
-    what = f"revision {target['metadata']['name']}"
-    where = settings.ClusterSpec(
-        job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
+    template_description = f"revision {target['metadata']['name']}"
+    spec = settings.ClusterSpec(
+        ctx.namespace, ctx.name, statefulset["spec"].get("replicas", 1), "cluster.local", ctx.profile
     )
-    again = stage.rebuild_missing_config_map(kube, where, template)
+    rebuilt_config_maps = stage.rebuild_missing_config_map(kube, spec, template)
     raise_first(
         [
-            *moved,
-            *stage.check_pods_can_start(kube, staged, again, what),
-            *stage.check_peer_count(kube, job.profile, staged),
+            *storage_format_errors,
+            *stage.check_pods_can_start(kube, staged, rebuilt_config_maps, template_description),
+            *stage.check_peer_count(kube, ctx.profile, staged),
         ]
     )
-    change = active_config.TemplateChange(kube, job.profile, live, template, again)
-    if not history.has_unfinished_rollout(live):  # an unfinished change of the raft groups must be undone
+    change = active_config.TemplateChange(kube, ctx.profile, statefulset, template, rebuilt_config_maps)
+    # An unfinished rollout skips these checks: if it changed the raft groups, that change must be undone.
+    if not history.has_unfinished_rollout(statefulset):
         raise_first(change.list_refusals())
-    facts = {
+    details = {
         "warnings": change.open_engine_port(dry_run=True),
         "revision": target["metadata"]["name"],
         "changes": sorted(
             plan.iter_changed_paths(
-                "", live["spec"]["template"], staged.patched_statefulset["spec"]["template"]
+                "", statefulset["spec"]["template"], staged.patched_statefulset["spec"]["template"]
             )
         ),
     }
-    if job.check_mode:
-        raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
+    if ctx.check_mode:
+        raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
         return {
             "changed": staged.changed,
             "state": "planned",
             "next_action": "stage" if staged.changed else "step",
-            **facts,
+            **details,
         }
     if staged.changed:
-        say = job.progress.log
-        with run_with_lease(job, "rollback"):
-            pre_pull_rollback_image(kube, job.profile, staged.patched_statefulset, wanted, pods, say)
+        log = ctx.progress.log
+        with run_with_lease(ctx, "rollback"):
+            pre_pull_rollback_image(kube, ctx.profile, staged.patched_statefulset, target_image, pods, log)
             change.open_engine_port(dry_run=False)
             stage.apply_config_maps(
-                kube, again or stage.build_rollback_config_map(kube, where, template), force=False
+                kube,
+                rebuilt_config_maps or stage.build_rollback_config_map(kube, spec, template),
+                force=False,
             )
             stage.write_template(kube, staged)
 
-    def goal(seen: Observation) -> t.Any:
-        return build_upgrade_options(job, False, None, is_rollback=True)
+    def build_options(observation: Observation) -> t.Any:
+        return build_upgrade_options(ctx, False, None, is_rollback=True)
 
-    done = run_rollout(job, goal, "rolling-back", "rollback", changed=staged.changed)
-    return {**done, **facts}
+    result = run_rollout(ctx, build_options, "rolling-back", "rollback", changed=staged.changed)
+    return {**result, **details}

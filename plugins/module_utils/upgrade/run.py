@@ -1,14 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An upgrade from its goal to its result: forecast, receipt and canary accompany it."""
+"""Runs a rolling update and builds the module's result, including the forecast, receipt and write probe."""
 
 from __future__ import annotations
 
 import typing as t
 from dataclasses import replace
 
-from ..cluster import evaluation as cluster_verdict
-from ..cluster import report
+from ..cluster import evaluation, report
 from ..cluster.content import has_incomplete_snapshots
 from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Observation, Reason
@@ -52,134 +51,150 @@ NO_RESTART = RestartPlan()
 
 
 def build_upgrade_options(
-    job: ModuleContext, leader_last: bool, max_updated_members: int | None, is_rollback: bool = False
+    ctx: ModuleContext, leader_last: bool, max_updated_members: int | None, is_rollback: bool = False
 ) -> UpgradeOptions:
-    """The goal that a module's options mean."""
-    want = job.params
+    """Return the options of a rolling update, built from the module's parameters."""
+    params = ctx.params
     return UpgradeOptions(
         leader_last=leader_last,
         max_updated_members=max_updated_members,
-        rest_partition=want["rest_partition"],
+        rest_partition=params["rest_partition"],
         is_rollback=is_rollback,
-        max_write_pause_seconds=want["pause_writes"],
-        **read_timing(want),
+        max_write_pause_seconds=params["pause_writes"],
+        **read_timing(params),
     )
 
 
-def validate_timing_options(job: ModuleContext) -> None:
-    """:raises BadInput: the stable window does not fit into a step."""
-    stable, step = job.params["stable_seconds"], job.params["step_timeout"]
-    if not 0 <= stable < step:
-        problem = f"does not fit into the {step} s of a step"
-        raise BadInput("stable_seconds", stable, problem, "give ``step_timeout`` (``pc_step_timeout``) more")
+def validate_timing_options(ctx: ModuleContext) -> None:
+    """Check that the cluster can be stable for ``stable_seconds`` within one step's timeout.
 
-
-def _adapt_options_to_cluster(job: ModuleContext, seen: Observation, aim: UpgradeOptions) -> UpgradeOptions:
-    """With what only the cluster says: how many members a partition guards, where it is to guard any; and for
-    how long one may be away, where that matters.
+    :raises BadInput: ``stable_seconds`` is negative, or is not less than ``step_timeout``.
     """
-    if aim.rest_partition and seen.sts:
-        aim = replace(aim, rest_partition=max(aim.rest_partition, seen.sts.replicas))
-    if not has_incomplete_snapshots(job.profile.raft_snapshots):
-        return aim
-    expected = downtime_estimates.estimate_restart_downtime_ms(
-        job.profile.restart_downtime_ms, [m.pod for m in seen.members]
-    )
-    receipts = call_or_describe_error(
-        Refused, receipts_and_events.list_stored_receipts, job.kube, job.namespace, job.name
-    )
-    known = [] if isinstance(receipts, Refused) else receipts
-    return replace(aim, member_downtime=downtime_estimates.compute_downtime_limits(expected, known))
+    stable_seconds, step_timeout = ctx.params["stable_seconds"], ctx.params["step_timeout"]
+    if not 0 <= stable_seconds < step_timeout:
+        problem = f"it must be 0 or more, and less than the step timeout of {step_timeout} s."
+        raise BadInput(
+            "stable_seconds",
+            stable_seconds,
+            problem,
+            "Change ``pc_stable_seconds``, or increase ``pc_step_timeout`` (module option ``step_timeout``).",
+        )
 
 
-def build_no_rollback_result(job: ModuleContext) -> dict[str, t.Any]:
-    """Nothing is taken back; how the members are is told all the same."""
-    nothing = Reason(
-        "nothing_unfinished", "nothing unfinished: the last update has come to its end, or there was none"
+def _adapt_options_to_cluster(
+    ctx: ModuleContext, observation: Observation, options: UpgradeOptions
+) -> UpgradeOptions:
+    """Return the options, completed with the values that depend on the cluster.
+
+    A ``rest_partition`` other than 0 is raised to cover all members. If the server's raft snapshots are
+    incomplete, the expected downtime of a member is added.
+    """
+    if options.rest_partition and observation.sts:
+        options = replace(options, rest_partition=max(options.rest_partition, observation.sts.replicas))
+    if not has_incomplete_snapshots(ctx.profile.raft_snapshots):
+        return options
+    downtime_ms = downtime_estimates.estimate_restart_downtime_ms(
+        ctx.profile.restart_downtime_ms, [member.pod for member in observation.members]
     )
-    seen, verdict = stage.observe_settled_health(job, records_installs=False)
+    receipts_or_error = call_or_describe_error(
+        Refused, receipts_and_events.list_stored_receipts, ctx.kube, ctx.namespace, ctx.name
+    )
+    receipts = [] if isinstance(receipts_or_error, Refused) else receipts_or_error
+    return replace(options, member_downtime=downtime_estimates.compute_downtime_limits(downtime_ms, receipts))
+
+
+def build_no_rollback_result(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Return the result of a rollback that has nothing to do. The result still reports cluster health."""
+    reason = Reason(
+        "nothing_unfinished",
+        "There is no unfinished update to roll back: the last update finished, or none was started.",
+    )
+    observation, health = stage.observe_settled_health(ctx, records_installs=False)
     return {
         "changed": False,
         "state": "done",
-        "reason": nothing.code,
-        "msg": nothing.message,
+        "reason": reason.code,
+        "msg": reason.message,
         "revision": "",
         "changes": [],
-        "summary": report.format_health_summary(seen, verdict),
-        "healthy": verdict.healthy,
+        "summary": report.format_health_summary(observation, health),
+        "healthy": health.healthy,
         "receipt": {},
         "receipt_path": "",
     }
 
 
 def run_rollout(
-    job: ModuleContext,
-    goal: t.Callable[[Observation], UpgradeOptions],
+    ctx: ModuleContext,
+    build_options: t.Callable[[Observation], UpgradeOptions],
     state: str,
     operation: str,
-    restart: RestartPlan = NO_RESTART,
+    restart_plan: RestartPlan = NO_RESTART,
     changed: bool = False,
 ) -> dict[str, t.Any]:
-    """Replace pods one at a time until the goal is reached. In check mode, report the next action.
+    """Replace pods one at a time, and return the module's result. In check mode, report the next action.
 
-    :param goal: returns the goal for the first observation.
+    :param build_options: returns the update's options, given the first observation.
     :param state: the value of the StatefulSet's state annotation while the operation runs.
-    :param restart: the pods to replace although they run the newest revision.
+    :param restart_plan: the pods to replace although they run the newest revision.
     :param changed: the caller has already written something that belongs to this operation.
     :raises Refused: the operation stopped, and not because the user paused it.
     """
-    if job.check_mode:
-        return run_procedure(_Rollout(job, goal, state, operation, restart))
+    if ctx.check_mode:
+        return run_procedure(_Rollout(ctx, build_options, state, operation, restart_plan))
 
-    validate_timing_options(job)
-    rollout = _Rollout(job, goal, state, operation, restart)
+    validate_timing_options(ctx)
+    rollout = _Rollout(ctx, build_options, state, operation, restart_plan)
     rollout.changed = changed
     result = run_procedure(rollout)
-    closed = close_unused_engine_ports(job.kube, job.profile, job.namespace, job.name)
-    return {**result, "changed": result["changed"] or closed}
+    did_close_ports = close_unused_engine_ports(ctx.kube, ctx.profile, ctx.namespace, ctx.name)
+    return {**result, "changed": result["changed"] or did_close_ports}
 
 
 class _Rollout(Procedure[UpgradeState]):
-    """One run of the loop behind upgrade, rollback, restart and drain."""
+    """One run of the rolling update that upgrade, rollback, restart and drain share."""
 
     always_loops = True
 
     def __init__(
         self,
-        job: ModuleContext,
-        build_goal: t.Callable[[Observation], UpgradeOptions],
+        ctx: ModuleContext,
+        build_options: t.Callable[[Observation], UpgradeOptions],
         state: str,
         operation: str,
-        restart: RestartPlan,
+        restart_plan: RestartPlan,
     ) -> None:
-        super().__init__(RunContext(job, operation, blocks_evictions=True))
+        super().__init__(RunContext(ctx, operation, blocks_evictions=True))
         self.title = f"the {operation}"
         self.result = {"receipt": {}, "receipt_path": ""}
-        self._ctx = job
-        self._build_options = build_goal
+        self._ctx = ctx
+        self._build_options = build_options
         self._running_state = state
-        self._restart_plan = restart
-        self._observer = replace(self.run.observer, restart_pod_uids=restart.pod_uids)
+        self._restart_plan = restart_plan
+        self._observer = replace(self.run.observer, restart_pod_uids=restart_plan.pod_uids)
         self._recorder = UpgradeRecorder(self.run)
         self.watchers = [self._recorder]
         self._final_state = ""
         self._lost_writes: tuple[Reason, ...] = ()
 
     def plan(self) -> Plan:
-        """Report the next action in check mode. In a real run, the loop decides it."""
-        job = self._ctx
-        seen = self._first_observation = self._observer.observe()
-        if not job.check_mode:
-            return Plan(False, {}, seen.evictions_blocked)
+        """Report the next action in check mode. In a real run, the reconcile loop chooses the actions."""
+        ctx = self._ctx
+        observation = self._first_observation = self._observer.observe()
+        if not ctx.check_mode:
+            return Plan(False, {}, observation.evictions_blocked)
 
-        verdict = cluster_verdict.evaluate_health(seen, job.health_limits())
-        goal = _adapt_options_to_cluster(job, seen, self._build_options(seen))
-        action = decide(UpgradeState(seen, verdict, update_stability(Stability(), seen, verdict, goal)), goal)
+        health = evaluation.evaluate_health(observation, ctx.health_limits())
+        options = _adapt_options_to_cluster(ctx, observation, self._build_options(observation))
+        action = decide(
+            UpgradeState(observation, health, update_stability(Stability(), observation, health, options)),
+            options,
+        )
         preview: dict[str, t.Any] = {
             "next_action": NEXT_ACTION_NAMES[type(action)],
-            "reasons": [r.to_dict() for r in getattr(action, "reasons", ())],
-            "summary": report.format_health_summary(seen, verdict),
-            "healthy": verdict.healthy,
+            "reasons": [reason.to_dict() for reason in getattr(action, "reasons", ())],
+            "summary": report.format_health_summary(observation, health),
+            "healthy": health.healthy,
         }
         if hasattr(action, "ordinal"):
             preview["ordinal"] = action.ordinal
@@ -188,69 +203,70 @@ class _Rollout(Procedure[UpgradeState]):
         return Plan(isinstance(action, (ReplacePod, RestoreStrategy)), preview)
 
     def start(self) -> RollingUpdate:
-        """Complete the goal from the cluster's state, and return the update."""
-        job = self._ctx
-        first = (
+        """Complete the options from the cluster's state, and return the rolling update."""
+        ctx = self._ctx
+        # If evictions were blocked, the Lease has been taken since the first observation, which took time.
+        observation = (
             self._observer.observe() if self._first_observation.evictions_blocked else self._first_observation
-        )  # the Lease took time
-        goal = _adapt_options_to_cluster(job, first, self._build_options(first))
-        goal = replace(
-            goal,
-            step_timeout=model.compute_effective_step_timeout(
-                goal.step_timeout, job.profile.reconnect_seconds, goal.stable_seconds
-            ),
-            staged_digest=first.sts.annotations.get(STAGED_ANNOTATION, "") if first.sts else "",
         )
-        self._recorder.prepare(first, goal)
+        options = _adapt_options_to_cluster(ctx, observation, self._build_options(observation))
+        options = replace(
+            options,
+            step_timeout=model.compute_effective_step_timeout(
+                options.step_timeout, ctx.profile.reconnect_seconds, options.stable_seconds
+            ),
+            staged_digest=observation.sts.annotations.get(STAGED_ANNOTATION, "") if observation.sts else "",
+        )
+        self._recorder.prepare(observation, options)
         self._rolling_update = RollingUpdate(
-            job.kube,
+            ctx.kube,
             self._observer,
-            job.health_limits(),
-            goal,
+            ctx.health_limits(),
+            options,
             self.run,
             self._recorder,
-            job.progress,
+            ctx.progress,
             self._running_state,
             self._restart_plan.annotation,
-            first,
+            observation,
         )
         return self._rolling_update
 
     def update_result(self, ended: LoopResult[UpgradeState]) -> None:
-        """Annotate the StatefulSet and the PVCs, verify the probe's writes, and report the health."""
+        """Annotate the StatefulSet and the PVCs, verify the write probe's writes, and report the health."""
         self._final_state = self._rolling_update.record_final_state(ended.action)
         self._recorder.annotate_pvcs(ended)
         self._lost_writes = self._recorder.verify_writes()
 
-        seen = ended.state.observation
+        observation = ended.state.observation
         # This run blocked evictions itself, and allows them again before it returns.
-        verdict = cluster_verdict.without_concern(ended.state.health, "budget_closed")
+        health = evaluation.without_concern(ended.state.health, "budget_closed")
         self.result |= {
-            "summary": report.format_health_summary(seen, verdict),
-            "healthy": verdict.healthy,
-            "screen": report.build_status_screen(seen, verdict),
+            "summary": report.format_health_summary(observation, health),
+            "healthy": health.healthy,
+            "screen": report.build_status_screen(observation, health),
         }
 
     def describe_end(self, ended: LoopResult[UpgradeState]) -> Ending:
-        """The run fails even now if the write probe lost an acknowledged write."""
+        """Return the outcome of a finished update, which is a failure if an acknowledged write was lost."""
         return self._build_ending((), self._lost_writes)
 
     def describe_stop(self, hold: Hold) -> Ending:
-        """A pause that the user asked for is not a failure."""
+        """Return the outcome of an update that stopped. A pause that the user requested is not a failure."""
         is_plain_pause = self._final_state == "paused" and not self._lost_writes
         return self._build_ending(hold.reasons, () if is_plain_pause else (*self._lost_writes, *hold.reasons))
 
     def _build_ending(self, stop_reasons: t.Sequence[Reason], failures: t.Sequence[Reason]) -> Ending:
         return Ending(
             self._final_state,
-            f"{self._recorder.operation_id} ended: {self._final_state}",
+            f"Operation {self._recorder.operation_id} ended in state {self._final_state}.",
             code=stop_reasons[0].code if stop_reasons else "",
             error=build_stop_error(self.title, failures) if failures else None,
             event_reason=self._final_state,
         )
 
     def needs_receipt(self, ending: Ending) -> bool:
-        """A run leaves a receipt if it followed a member's restart, or failed after a write."""
+        """Return whether to store a receipt: the run restarted a member, or it failed after a change."""
         has_failed = ending.state == "failed" or ending.error is not None
         return self._recorder.has_steps or (self.changed and has_failed)
 
@@ -259,29 +275,36 @@ class _Rollout(Procedure[UpgradeState]):
         return self._recorder.finish_receipt(ending.state, ending.code, ended_at)
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
-        """These modules return their warnings inside the receipt."""
+        """Add warnings to the receipt, which is where the rolling update modules return them."""
         self._recorder.add_concerns(concerns)
         self.result["receipt"] = self._recorder.receipt
 
 
-def restart_one_member(job: ModuleContext, ordinal: int) -> None:
-    """For a module that has only some of ``STEP_SPEC``. :raises Refused: a gate is shut."""
-    usual = {name: option.get("default") for name, option in ROLLOUT_SPEC.items()}
-    job = replace(job, params=usual | job.params)
-    live = require_statefulset(job.kube, job.namespace, job.name)
-    seen = job.new_observer(records_installs=True).observe()
+def restart_one_member(ctx: ModuleContext, ordinal: int) -> None:
+    """Restart one member for another module. Missing ``ROLLOUT_SPEC`` options get their defaults.
+
+    :raises Refused: a precondition or a safety check failed.
+    """
+    default_params = {name: option.get("default") for name, option in ROLLOUT_SPEC.items()}
+    ctx = replace(ctx, params=default_params | ctx.params)
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    observation = ctx.new_observer(records_installs=True).observe()
     raise_first(
         [
-            *check_no_update_in_progress(seen),
-            *stage.check_pods_can_start(job.kube, stage.StagedTemplate(live, live, {})),
+            *check_no_update_in_progress(observation),
+            *stage.check_pods_can_start(ctx.kube, stage.StagedTemplate(statefulset, statefulset, {})),
         ]
     )
 
-    goal = replace(
-        build_upgrade_options(job, True, None),
+    options = replace(
+        build_upgrade_options(ctx, True, None),
         rest_partition=None,
-        required_template_digest=seen.sts.template_hash if seen.sts else "",
+        required_template_digest=observation.sts.template_hash if observation.sts else "",
     )
     run_rollout(
-        job, lambda _first: goal, "restarting", "restart", plan_restart(seen, str(ordinal), [ordinal])
+        ctx,
+        lambda _observation: options,
+        "restarting",
+        "restart",
+        plan_restart(observation, str(ordinal), [ordinal]),
     )

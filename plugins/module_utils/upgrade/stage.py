@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes a new template behind a partition, and reads what its forecast stands on."""
+"""Checks and stages a new pod template: writes it to the StatefulSet so that no pod is restarted yet."""
 
 from __future__ import annotations
 
@@ -8,8 +8,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object, Options
-from ..cluster import evaluation as cluster_verdict
-from ..cluster import views
+from ..cluster import evaluation, views
 from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Observation
 from ..cluster.names import STAGED_ANNOTATION
@@ -31,23 +30,23 @@ from ..wait import Clock, wait_until_stable
 from . import checks
 from . import template as upgrade_template
 
-HEALTH_TIMEOUT_SECONDS = 15.0  # seconds for a member that has answered late, or an election
+HEALTH_TIMEOUT_SECONDS = 15.0  # for a transient problem to clear, such as a slow response or an election
 
 
 @dataclass(frozen=True)
 class StageOptions:
-    """What the operator means to allow, and how the members are to go."""
+    """The options for staging a pod template: which version changes are allowed, and the restart order."""
 
     allow_downgrade: bool = False
     allow_unknown_version: bool = False
     leader_last: bool = False
     state_annotation: str = "rolling"
-    rollback_revision: str = ""  # the revision that a rollback brings members back to
+    rollback_revision: str = ""  # the target revision of a rollback; empty for an update
 
 
 @dataclass(frozen=True)
 class StagedTemplate:
-    """What staging would write, or has written."""
+    """The patch that stages a pod template, with the StatefulSet before and after that patch."""
 
     statefulset: Object
     patched_statefulset: Object
@@ -55,7 +54,7 @@ class StagedTemplate:
 
     @property
     def changed(self) -> bool:
-        """Is there another template to be staged, or one of somebody else's to be adopted?"""
+        """Whether the pod template changes, or a template that another tool wrote has to be adopted."""
         template = self.patched_statefulset["spec"]["template"]
         if self.statefulset["spec"]["template"] != template:
             return True
@@ -64,182 +63,241 @@ class StagedTemplate:
         ) and not views.is_template_staged(self.statefulset)
 
 
-def dry_run_template(kube: Kube, live: Object, template: Object, rules: StageOptions) -> StagedTemplate:
-    """Ask the API server what this template would be, without writing it."""
+def dry_run_template(
+    kube: Kube, statefulset: Object, template: Object, options: StageOptions
+) -> StagedTemplate:
+    """Return the patch that stages the pod template, and its result from a server-side dry run."""
 
-    def patch(digest: str) -> Object:
+    def build_patch(digest: str) -> Object:
         return upgrade_template.build_staging_patch(
-            live, template, digest, rules.leader_last, rules.state_annotation, rules.rollback_revision
+            statefulset,
+            template,
+            digest,
+            options.leader_last,
+            options.state_annotation,
+            options.rollback_revision,
         )
 
-    meta = live["metadata"]
-    would_be = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], patch(""), dry_run=True)
-    digest = views.hash_pod_template(would_be["spec"]["template"])
-    return StagedTemplate(live, would_be, patch(digest))
+    meta = statefulset["metadata"]
+    patched = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], build_patch(""), dry_run=True)
+    digest = views.hash_pod_template(patched["spec"]["template"])
+    return StagedTemplate(statefulset, patched, build_patch(digest))
 
 
 def check_preconditions(
     kube: Kube,
     profile: Profile,
-    seen: Observation,
-    verdict: Health,
+    observation: Observation,
+    health: Health,
     staged: StagedTemplate,
-    rules: StageOptions,
-    coming: t.Sequence[Object] = (),
+    options: StageOptions,
+    planned_config_maps: t.Sequence[Object] = (),
 ) -> list[Refused]:
-    """Every reason against putting this template behind the partition; none is a go. :param coming:
-    ConfigMaps that are written with it.
+    """Return every failed precondition for staging the pod template. Empty means that it can be staged.
+
+    :param planned_config_maps: the ConfigMaps that will be written together with the template.
     """
     template = staged.patched_statefulset["spec"]["template"]
     namespace = staged.statefulset["metadata"]["namespace"]
-    wanted = views.find_server_container(template["spec"], profile.container_name)
-    running = {m.pod.image for m in seen.members if m.pod}
-    requests = wanted.get("resources", {}).get("requests", {})
+    container = views.find_server_container(template["spec"], profile.container_name)
+    running_images = {member.pod.image for member in observation.members if member.pod}
+    requests = container.get("resources", {}).get("requests", {})
 
-    found = [
+    refusals = [
         *versions.check_version_change(
-            profile, running, wanted["image"], rules.allow_downgrade, rules.allow_unknown_version
+            profile,
+            running_images,
+            container["image"],
+            options.allow_downgrade,
+            options.allow_unknown_version,
         ),
-        *checks.check_external_template_change(seen, namespace),
-        *checks.check_members_schedulable(seen, {m.ordinal for m in seen.members}),
-        *check_pods_can_start(kube, staged, coming),
+        *checks.check_external_template_change(observation, namespace),
+        *checks.check_members_schedulable(observation, {member.ordinal for member in observation.members}),
+        *check_pods_can_start(kube, staged, planned_config_maps),
         *check_requests_fit_a_node(requests, kube.list_objects("Node").items),
-        *checks.check_cluster_health(seen, verdict, seen.members[-1:], staged.statefulset),
+        *checks.check_cluster_health(observation, health, observation.members[-1:], staged.statefulset),
     ]
-    return ignore_node_size_if_autoscaled(kube, found)
+    return ignore_node_size_if_autoscaled(kube, refusals)
 
 
 def check_pods_can_start(
-    kube: Kube, staged: StagedTemplate, coming: t.Sequence[Object] = (), what: str = "the pod template"
+    kube: Kube,
+    staged: StagedTemplate,
+    planned_config_maps: t.Sequence[Object] = (),
+    template_description: str = "the pod template",
 ) -> list[Refused]:
-    """Why no member could start on this template, so that none may go for it."""
-    wanted = staged.patched_statefulset
-    named = find_config_references(wanted["spec"]["template"])
-    found = check_references_exist(kube, wanted["metadata"]["namespace"], named, coming, what)
-    found += [
-        Refused(r.code, r.message)
-        for r in check_unfinished_operations(staged.statefulset["metadata"].get("annotations") or {})
+    """Return errors if a restarted member could not start with the staged pod template.
+
+    :param planned_config_maps: the ConfigMaps that will be written together with the template.
+    :param template_description: how error messages refer to the template.
+    """
+    patched = staged.patched_statefulset
+    references = find_config_references(patched["spec"]["template"])
+    refusals = check_references_exist(
+        kube, patched["metadata"]["namespace"], references, planned_config_maps, template_description
+    )
+    refusals += [
+        Refused(reason.code, reason.message)
+        for reason in check_unfinished_operations(staged.statefulset["metadata"].get("annotations") or {})
     ]
-    if words := admission_checks.find_pod_admission_error(kube, wanted):
-        text = f"a member that goes would not come back: {words}"
-        hint = (
-            "put right what these words name; where they are meant for this account's own pods alone, use one"
-            " that may not create pods: of that nothing is asked"
+    if admission_error := admission_checks.find_pod_admission_error(kube, patched):
+        message = (
+            f"Cannot restart a member, because the API server would reject its new pod: {admission_error}"
         )
-        found.append(Refused("pod_cannot_be_created", text, hint))
-    return found
+        hint = (
+            "Fix the problem that the API server reports. If the rejection applies only to pods that your own"
+            " account creates, use an account without permission to create pods, which skips this check."
+        )
+        refusals.append(Refused("pod_cannot_be_created", message, hint))
+    return refusals
 
 
 def check_peer_count(kube: Kube, profile: Profile, staged: StagedTemplate) -> list[Refused]:
-    """Why a revision from before a change of the number of members is none to go back to."""
-    current, wanted = (
-        views.find_config_volume(sts["spec"]["template"])["configMap"].get("name")
-        for sts in (staged.statefulset, staged.patched_statefulset)
+    """Return an error if the rollback revision's configuration is for a different number of members."""
+    current_name, target_name = (
+        views.find_config_volume(statefulset["spec"]["template"])["configMap"].get("name")
+        for statefulset in (staged.statefulset, staged.patched_statefulset)
     )
-    if not wanted or wanted == current:
+    if not target_name or target_name == current_name:
         return []
 
-    mounted = kube.get("ConfigMap", wanted, staged.statefulset["metadata"]["namespace"])
-    listed, there = len(parse_peer_addresses(profile, mounted)), staged.statefulset["spec"].get("replicas", 1)
-    if listed in (0, there):
+    config_map = kube.get("ConfigMap", target_name, staged.statefulset["metadata"]["namespace"])
+    peer_count, replicas = (
+        len(parse_peer_addresses(profile, config_map)),
+        staged.statefulset["spec"].get("replicas", 1),
+    )
+    if peer_count in (0, replicas):
         return []
-    hint = "name what it had to ``upgrade``; the number of members is changed by the playbook scale"
+    hint = (
+        "To return to that revision's image and settings, pass them to the ``upgrade`` playbook. To change"
+        " the number of members, use the ``scale`` playbook."
+    )
     return [
-        Refused("replicas_changed", f"its configuration lists {listed} members, and there are {there}", hint)
+        Refused(
+            "replicas_changed",
+            f"Cannot roll back: the revision's ConfigMap {target_name} lists {peer_count} members, but the"
+            f" cluster now has {replicas}.",
+            hint,
+        )
     ]
 
 
-def observe_settled_health(job: ModuleContext, records_installs: bool) -> tuple[Observation, Health]:
-    """A look, judged: the last one, where what speaks against health may pass by itself within seconds."""
-    limits = job.health_limits()
-    observer = job.new_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
+def observe_settled_health(ctx: ModuleContext, records_installs: bool) -> tuple[Observation, Health]:
+    """Return an observation and its health, after waiting briefly for transient problems to clear."""
+    limits = ctx.health_limits()
+    observer = ctx.new_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
 
-    def judged() -> tuple[Observation, Health]:
-        seen = observer.observe()
-        return seen, cluster_verdict.evaluate_health(seen, limits)
+    def observe_health() -> tuple[Observation, Health]:
+        observation = observer.observe()
+        return observation, evaluation.evaluate_health(observation, limits)
 
     return wait_until_stable(
-        observe=judged,
-        is_good=lambda last: last[1].healthy or not is_transient(last[1].reasons),
+        observe=observe_health,
+        is_good=lambda latest: latest[1].healthy or not is_transient(latest[1].reasons),
         stable_seconds=0,
         timeout_seconds=HEALTH_TIMEOUT_SECONDS,
         clock=Clock(),
     ).last_observation
 
 
-def rebuild_missing_config_map(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]:
-    """The copy of the configuration that this template mounts, where somebody has deleted it and the current
-    configuration still has its content.
+def rebuild_missing_config_map(kube: Kube, spec: ClusterSpec, template: Object) -> list[Object]:
+    """Return the immutable ConfigMap that the pod template mounts, rebuilt because it was deleted.
+
+    Return an empty list if that ConfigMap exists, or if the cluster's main ConfigMap no longer has the same
+    content.
     """
     name = views.find_config_volume(template)["configMap"].get("name", "")
-    if not name or kube.exists("ConfigMap", name, where.namespace):
+    if not name or kube.exists("ConfigMap", name, spec.namespace):
         return []
 
-    current = kube.get("ConfigMap", where.config_map_name, where.namespace) or {}
-    made = build_config_maps(where, current.get("data", {}), True)
-    copies = made[1:]
-    return [each for each in copies if each["metadata"]["name"] == name]
+    main_config_map = kube.get("ConfigMap", spec.config_map_name, spec.namespace) or {}
+    config_maps = build_config_maps(spec, main_config_map.get("data", {}), True)
+    immutable_copies = config_maps[1:]
+    return [config_map for config_map in immutable_copies if config_map["metadata"]["name"] == name]
 
 
 def build_changed_config_maps(
-    kube: Kube, where: ClusterSpec, template: Object, want: Options, again: list[Object]
+    kube: Kube, spec: ClusterSpec, template: Object, params: Options, rebuilt_config_maps: list[Object]
 ) -> list[Object]:
-    """The ConfigMaps that a changed configuration needs; none where none is asked for.
+    """Return the ConfigMaps for a changed server configuration, or an empty list if it stays the same.
 
-    :param template: that members have now. :param again: the ConfigMap that they mount, where it is to be
-        made again.
-    :raises BadInput: a key is not one of the server that will read it. :raises Refused: what members have now
-        is not known, and would be lost.
+    :param template: the members' current pod template.
+    :param rebuilt_config_maps: the mounted ConfigMap, if it was deleted and is about to be recreated.
+    :raises BadInput: the target server version does not support a requested key.
+    :raises Refused: the current configuration is missing, or the new image would ignore one of its settings.
     """
-    values, level = want["config"] or {}, want["log_level"]
-    current_image = views.find_server_container(template["spec"], where.profile.container_name)["image"]
-    image = want["image"] or current_image
+    overrides, log_level = params["config"] or {}, params["log_level"]
+    current_image = views.find_server_container(template["spec"], spec.profile.container_name)["image"]
+    image = params["image"] or current_image
     version = versions.parse_image_version(image)
-    if not values and not level and not want["image"]:
+    if not overrides and not log_level and not params["image"]:
         return []
 
     name = views.find_config_volume(template)["configMap"]["name"]
-    mounted = again[0] if again else kube.get("ConfigMap", name, where.namespace) if name else None
-    if mounted is None and name:
-        raise Refused("named_missing", f"ConfigMap {name}, which members mount, does not exist")
-    now = (mounted or {}).get("data", {})
-    lost = find_unsupported_key(where.profile, upgrade_template.parse_server_config(where, now), version)
-    if lost and not values and not level:
-        text = (
-            f"the configuration that members have now has {lost}, which {image} would ignore without a word"
-        )
-        hint = "give the setting's new place with ``config`` (``pc_config``), in the same change"
-        raise Refused("config_other_version", text, hint)
-
-    at_risk = upgrade_template.find_settings_to_preserve(
-        where, MemberConfig(name, now, current_image), values, version
+    mounted = (
+        rebuilt_config_maps[0]
+        if rebuilt_config_maps
+        else kube.get("ConfigMap", name, spec.namespace)
+        if name
+        else None
     )
-    if values or level or at_risk:
-        return upgrade_template.build_config_maps(where, now, values, level, version, at_risk)
+    if mounted is None and name:
+        raise Refused(
+            "named_missing",
+            f"Cannot read the current configuration: ConfigMap {name}, which the members mount, does not"
+            " exist.",
+        )
+    current_data = (mounted or {}).get("data", {})
+    unsupported_key = find_unsupported_key(
+        spec.profile, upgrade_template.parse_server_config(spec, current_data), version
+    )
+    if unsupported_key and not overrides and not log_level:
+        message = (
+            f"Cannot update to image {image}: that version would silently ignore the setting"
+            f" {unsupported_key} in the current configuration."
+        )
+        hint = (
+            "In the same run, use ``pc_config`` (module option ``config``) to give the setting under the key"
+            " that the new version expects."
+        )
+        raise Refused("config_other_version", message, hint)
+
+    preserved_settings = upgrade_template.find_settings_to_preserve(
+        spec, MemberConfig(name, current_data, current_image), overrides, version
+    )
+    if overrides or log_level or preserved_settings:
+        return upgrade_template.build_config_maps(
+            spec, current_data, overrides, log_level, version, preserved_settings
+        )
     return []
 
 
-def build_rollback_config_map(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]:
-    """The current text becomes that of the revision again, where the revision has a copy of its own."""
-    name = views.find_config_volume(template)["configMap"]["name"]
-    copy = kube.get("ConfigMap", name, where.namespace) if name else None
-    if copy is None or name == where.config_map_name:
-        return []
-    labels = copy["metadata"].get("labels", {})
-    meta = {"name": where.config_map_name, "namespace": where.namespace, "labels": labels}
-    return [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": copy.get("data", {})}]
+def build_rollback_config_map(kube: Kube, spec: ClusterSpec, template: Object) -> list[Object]:
+    """Return the cluster's main ConfigMap, reset to the configuration that the rollback revision mounts.
 
-
-def apply_config_maps(kube: Kube, configs: t.Sequence[Object], force: bool, dry_run: bool = False) -> None:
-    """The ConfigMaps that the template names.
-
-    :raises Conflict: another field manager has set them.
+    Return an empty list if the revision has no ConfigMap of its own.
     """
-    for config in configs:
-        kube.apply(config, dry_run=dry_run, force=force)
+    name = views.find_config_volume(template)["configMap"]["name"]
+    mounted = kube.get("ConfigMap", name, spec.namespace) if name else None
+    if mounted is None or name == spec.config_map_name:
+        return []
+    labels = mounted["metadata"].get("labels", {})
+    meta = {"name": spec.config_map_name, "namespace": spec.namespace, "labels": labels}
+    return [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": mounted.get("data", {})}]
+
+
+def apply_config_maps(
+    kube: Kube, config_maps: t.Sequence[Object], force: bool, dry_run: bool = False
+) -> None:
+    """Write the ConfigMaps with server-side apply.
+
+    :raises Conflict: another field manager owns one of the fields.
+    """
+    for config_map in config_maps:
+        kube.apply(config_map, dry_run=dry_run, force=force)
 
 
 def write_template(kube: Kube, staged: StagedTemplate) -> Object:
-    """The template."""
+    """Patch the StatefulSet with the staged pod template, and return the updated StatefulSet."""
     meta = staged.statefulset["metadata"]
     return kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], staged.patch)

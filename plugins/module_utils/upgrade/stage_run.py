@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_stage``: checks a new pod template and writes it without restarting a member."""
+"""Implements ``pc_stage``: checks a new pod template and writes it without restarting a member."""
 
 from __future__ import annotations
 
@@ -25,122 +25,131 @@ from .forecast import build_plan, format_plan
 from .pull import pre_pull_image
 
 
-def stage_template(job: ModuleContext) -> dict[str, t.Any]:
-    """Check, look, rehearse, refuse; then bring the image and write."""
-    want = job.params
-    if want["image"]:
-        settings.validate_image(want["image"])
-    config.validate_log_level(want["log_level"])
-    if want["probes"] is not None:
-        render.build_probes(job.profile, want["probes"], None)
-    kube, progress = job.kube, job.progress
-    live = require_statefulset(kube, job.namespace, job.name)
-    where = settings.ClusterSpec(
-        job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
+def stage_template(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Check the new pod template, pre-pull its image, stage it, and return the module's result."""
+    params = ctx.params
+    if params["image"]:
+        settings.validate_image(params["image"])
+    config.validate_log_level(params["log_level"])
+    if params["probes"] is not None:
+        render.build_probes(ctx.profile, params["probes"], None)
+    kube, progress = ctx.kube, ctx.progress
+    statefulset = require_statefulset(kube, ctx.namespace, ctx.name)
+    spec = settings.ClusterSpec(
+        ctx.namespace, ctx.name, statefulset["spec"].get("replicas", 1), "cluster.local", ctx.profile
     )
-    config_map = views.find_config_volume(live["spec"]["template"])["configMap"]["name"]
-    again = stage.rebuild_missing_config_map(kube, where, live["spec"]["template"])
-    configs = stage.build_changed_config_maps(kube, where, live["spec"]["template"], want, again)
-    template = want["template"] or upgrade_template.build_updated_template(
-        where, live["spec"]["template"], want, configs[-1]["metadata"]["name"] if configs else ""
+    config_map_name = views.find_config_volume(statefulset["spec"]["template"])["configMap"]["name"]
+    rebuilt_config_maps = stage.rebuild_missing_config_map(kube, spec, statefulset["spec"]["template"])
+    config_maps = stage.build_changed_config_maps(
+        kube, spec, statefulset["spec"]["template"], params, rebuilt_config_maps
     )
-    rules = stage.StageOptions(want["allow_downgrade"], want["allow_unknown_version"])
-    staged = stage.dry_run_template(kube, live, template, rules)
-    configs = [*configs, *again]
-    seen, verdict = stage.observe_settled_health(job, records_installs=not job.check_mode)
-    costs = read_restart_costs(kube, job.namespace, seen, job.profile, config_map)
+    template = params["template"] or upgrade_template.build_updated_template(
+        spec,
+        statefulset["spec"]["template"],
+        params,
+        config_maps[-1]["metadata"]["name"] if config_maps else "",
+    )
+    options = stage.StageOptions(params["allow_downgrade"], params["allow_unknown_version"])
+    staged = stage.dry_run_template(kube, statefulset, template, options)
+    config_maps = [*config_maps, *rebuilt_config_maps]
+    observation, health = stage.observe_settled_health(ctx, records_installs=not ctx.check_mode)
+    costs = read_restart_costs(kube, ctx.namespace, observation, ctx.profile, config_map_name)
     container = views.find_server_container(
-        staged.patched_statefulset["spec"]["template"]["spec"], job.profile.container_name
+        staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
     )
-    made = build_plan(
-        seen, verdict, container["image"], want["order"], costs, job.profile.client_impact_warning
+    plan = build_plan(
+        observation, health, container["image"], params["order"], costs, ctx.profile.client_impact_warning
     )
-    if made["order"] == "leader_last":
-        staged = stage.dry_run_template(kube, live, template, replace(rules, leader_last=True))
+    if plan["order"] == "leader_last":
+        staged = stage.dry_run_template(kube, statefulset, template, replace(options, leader_last=True))
     warnings: list[str] = []
     if staged.changed:
         change = active_config.TemplateChange(
-            kube, job.profile, live, staged.patched_statefulset["spec"]["template"], configs
+            kube, ctx.profile, statefulset, staged.patched_statefulset["spec"]["template"], config_maps
         )
         raise_first(change.list_refusals())
-        made["notes"] += resize_run.describe_resize_plan(
-            job, live, staged.patched_statefulset["spec"]["template"]
+        plan["notes"] += resize_run.describe_resize_plan(
+            ctx, statefulset, staged.patched_statefulset["spec"]["template"]
         )
-        raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
-        stage.apply_config_maps(kube, configs, want["force"], dry_run=True)
+        raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
+        stage.apply_config_maps(kube, config_maps, params["force"], dry_run=True)
         raise_first(
             [
-                *stage.check_preconditions(kube, job.profile, seen, verdict, staged, rules, configs),
-                *_check_recent_backup(job),
+                *stage.check_preconditions(
+                    kube, ctx.profile, observation, health, staged, options, config_maps
+                ),
+                *_check_recent_backup(ctx),
             ]
         )
         warnings = change.open_engine_port(dry_run=True)
-        for line in format_plan(made):
+        for line in format_plan(plan):
             progress.log(line)
-        if not job.check_mode:
-            _pull_image_and_write_template(job, seen, staged, configs, change, progress)
-    elif again or (
-        seen.sts and members.list_outdated_members(seen, seen.sts)
-    ):  # a canary may have waited for days
-        raise_first(stage.check_pods_can_start(kube, staged, again))
-        if not job.check_mode:
-            stage.apply_config_maps(kube, again, want["force"])
+        if not ctx.check_mode:
+            _pull_image_and_write_template(ctx, observation, staged, config_maps, change, progress)
+    elif rebuilt_config_maps or (
+        observation.sts and members.list_outdated_members(observation, observation.sts)
+    ):
+        # Check again: the template may have been staged days ago, for a canary update.
+        raise_first(stage.check_pods_can_start(kube, staged, rebuilt_config_maps))
+        if not ctx.check_mode:
+            stage.apply_config_maps(kube, rebuilt_config_maps, params["force"])
     return {
-        "changed": staged.changed or bool(again),
+        "changed": staged.changed or bool(rebuilt_config_maps),
         "staged": views.hash_pod_template(staged.patched_statefulset["spec"]["template"]),
-        "previous": upgrade_template.get_previous_revision(live),
+        "previous": upgrade_template.get_previous_revision(statefulset),
         "changes": sorted(
             deploy_plan.iter_changed_paths(
-                "", live["spec"]["template"], staged.patched_statefulset["spec"]["template"]
+                "", statefulset["spec"]["template"], staged.patched_statefulset["spec"]["template"]
             )
         ),
-        "plan": made,
+        "plan": plan,
         "warnings": warnings,
     }
 
 
-def _check_recent_backup(job: ModuleContext) -> list[Refused]:
-    """Is there a backup to return to, as young and as proven as was asked for?"""
-    want = job.params
-    if not want["backup_max_age"] and not want["proof_max_age"]:
+def _check_recent_backup(ctx: ModuleContext) -> list[Refused]:
+    """Return errors if the newest backup or the last successful restore test is older than allowed."""
+    params = ctx.params
+    if not params["backup_max_age"] and not params["proof_max_age"]:
         return []
-    # here: who asks for none need not load them
+    # Imported here, so that runs without a backup requirement do not load the backup package.
     from ..backup import catalog
     from ..backup.store import BackupStore
 
-    store = BackupStore(job.kube, job.namespace, job.name)
-    known = store.read_signing_keys(want["signing_key_file"])
-    now = job.kube.now()
-    rows = [catalog.build_backup_row(each, known, now) for each in store.list_backups(known)]
-    return catalog.check_backup_freshness(rows, want["backup_max_age"], want["proof_max_age"], now)
+    store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
+    signing_keys = store.read_signing_keys(params["signing_key_file"])
+    now = ctx.kube.now()
+    rows = [
+        catalog.build_backup_row(backup, signing_keys, now) for backup in store.list_backups(signing_keys)
+    ]
+    return catalog.check_backup_freshness(rows, params["backup_max_age"], params["proof_max_age"], now)
 
 
 def _pull_image_and_write_template(
-    job: ModuleContext,
-    seen: Observation,
+    ctx: ModuleContext,
+    observation: Observation,
     staged: stage.StagedTemplate,
-    configs: list[Object],
+    config_maps: list[Object],
     change: active_config.TemplateChange,
     progress: Progress,
 ) -> None:
     image = views.find_server_container(
-        staged.patched_statefulset["spec"]["template"]["spec"], job.profile.container_name
+        staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
     )["image"]
-    pods = [m.pod for m in seen.members if m.pod and m.pod.node]
-    with run_with_lease(job, "stage"):
-        if job.params["bring_image"]:
+    pods = [member.pod for member in observation.members if member.pod and member.pod.node]
+    with run_with_lease(ctx, "stage"):
+        if ctx.params["bring_image"]:
             pre_pull_image(
-                job.kube,
-                job.profile,
+                ctx.kube,
+                ctx.profile,
                 staged.patched_statefulset,
                 image,
                 {pod.node for pod in pods},
-                job.params["image_timeout"],
+                ctx.params["image_timeout"],
                 progress.log,
                 {pod.node for pod in pods if pod.image == image},
             )
         change.open_engine_port(dry_run=False)
-        stage.apply_config_maps(
-            job.kube, configs, job.params["force"]
-        )  # first: a revision never names what is not there
-        stage.write_template(job.kube, staged)
+        # Write the ConfigMaps first, so that no revision ever refers to a ConfigMap that does not exist.
+        stage.apply_config_maps(ctx.kube, config_maps, ctx.params["force"])
+        stage.write_template(ctx.kube, staged)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_partition_step``: updates members to the staged revision."""
+"""Implements ``pc_partition_step``: updates members to the staged revision."""
 
 from __future__ import annotations
 
@@ -14,33 +14,50 @@ from .resize_run import resize_pods_in_place
 from .run import build_upgrade_options, run_rollout, validate_timing_options
 
 
-def step_partition(job: ModuleContext) -> dict[str, t.Any]:
-    """Find out how far to go, then go."""
-    live = require_statefulset(job.kube, job.namespace, job.name)
-    leader_last = live["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
+def step_partition(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Update as many members as the option ``to`` requests, and return the module's result."""
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    leader_last = statefulset["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
 
-    def goal(seen: Observation) -> t.Any:
+    def build_options(observation: Observation) -> t.Any:
         return build_upgrade_options(
-            job, leader_last, _resolve_max_updated_members(job.params["to"], seen, leader_last)
+            ctx, leader_last, _resolve_max_updated_members(ctx.params["to"], observation, leader_last)
         )
 
-    if job.check_mode:
-        return run_rollout(job, goal, "rolling", "update")
+    if ctx.check_mode:
+        return run_rollout(ctx, build_options, "rolling", "update")
 
-    validate_timing_options(job)
-    first = resize_pods_in_place(job, live) if job.params["in_place"] and job.params["to"] == "all" else {}
-    with report_changed_on_error(changed=bool(first.get("changed"))):
-        done = run_rollout(job, goal, "rolling", "update")
-    return {**done, **{name: first[name] for name in ("changed", "receipt_path") if first and not done[name]}}
+    validate_timing_options(ctx)
+    resize_result = (
+        resize_pods_in_place(ctx, statefulset) if ctx.params["in_place"] and ctx.params["to"] == "all" else {}
+    )
+    with report_changed_on_error(changed=bool(resize_result.get("changed"))):
+        result = run_rollout(ctx, build_options, "rolling", "update")
+    return {
+        **result,
+        **{
+            key: resize_result[key]
+            for key in ("changed", "receipt_path")
+            if resize_result and not result[key]
+        },
+    }
 
 
-def _resolve_max_updated_members(to: str, seen: Observation, leader_last: bool) -> int | None:
-    """How many members may be on the staged revision at the end; None is all."""
-    done = sum(1 for m in seen.members if seen.sts and m.pod and m.pod.revision == seen.sts.update_revision)
+def _resolve_max_updated_members(to: str, observation: Observation, leader_last: bool) -> int | None:
+    """Return how many members should run the staged revision after this run. None means all members."""
+    updated_count = sum(
+        1
+        for member in observation.members
+        if observation.sts and member.pod and member.pod.revision == observation.sts.update_revision
+    )
     if to in ("all", "next", "canary"):
-        return {"all": None, "next": done + 1, "canary": max(1, done)}[to]
-    ordinals = [str(m.ordinal) for m in seen.members]
+        return {"all": None, "next": updated_count + 1, "canary": max(1, updated_count)}[to]
+    ordinals = [str(member.ordinal) for member in observation.members]
     if to not in ordinals or leader_last:
-        hint = "use next or all" if leader_last else f"ordinals are {', '.join(ordinals)}; or use next or all"
-        raise BadInput("to", to, "is no way to say how far", hint)
+        hint = (
+            "Set ``to`` to ``next`` or ``all``. An ordinal does not work when raft leaders are updated last."
+            if leader_last
+            else f"Set ``to`` to ``next``, ``all`` or one of the ordinals {', '.join(ordinals)}."
+        )
+        raise BadInput("to", to, "it is not a valid target for this update.", hint)
     return len(ordinals) - ordinals.index(to)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new pod template, put where no pod is restarted by it: what was asked, over what is there. Pure."""
+"""Builds an updated pod template, its ConfigMaps, and the patch that stages it without a restart. Pure."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from ..server.defaults import Settings
 from ..server.profiles import Version
 
 PROBE_FIELDS = ("readinessProbe", "livenessProbe", "startupProbe")
-# What the API server fills in, or omits, when it stores a probe.
+# The default values that the API server fills in, or omits, when it stores a probe.
 PROBE_DEFAULTS = {
     "initialDelaySeconds": 0,
     "timeoutSeconds": 1,
@@ -39,68 +39,70 @@ PROBE_DEFAULTS = {
 }
 
 
-def build_updated_template(where: ClusterSpec, template: Object, want: Options, config_map: str) -> Object:
-    """The template with what was asked for, and nothing else: whoever made it, all other fields stay.
+def build_updated_template(
+    spec: ClusterSpec, template: Object, params: Options, config_map_name: str
+) -> Object:
+    """Return a copy of the pod template with the requested changes. All other fields stay as they are.
 
-    :param want: ``image``, ``resources``, ``probes``, ``env``, ``grace_period``, ``pre_stop``; None leaves a
-        field as it is.
-    :param config_map: the ConfigMap to mount; empty leaves that as it is.
-    :raises BadInput: an option cannot work.
+    :param params: ``image``, ``resources``, ``probes``, ``env``, ``grace_period`` and ``pre_stop``. A value
+        of None leaves the field unchanged.
+    :param config_map_name: the ConfigMap to mount. An empty string keeps the current ConfigMap.
+    :raises BadInput: a parameter is invalid.
     """
-    new: Object = copy.deepcopy(template)
-    container = views.find_server_container(new["spec"], where.profile.container_name)
-    if want.get("image"):
-        wanted = settings.validate_image(want["image"])
-        render.adapt_readiness_probe_to_version(
-            where.profile, container, versions.parse_image_version(wanted)
-        )
-        container["image"] = wanted
+    updated: Object = copy.deepcopy(template)
+    container = views.find_server_container(updated["spec"], spec.profile.container_name)
+    if params.get("image"):
+        image = settings.validate_image(params["image"])
+        render.adapt_readiness_probe_to_version(spec.profile, container, versions.parse_image_version(image))
+        container["image"] = image
 
-    if want.get("resources") is not None:
-        container["resources"] = validate_resources("resources", want["resources"])
+    if params.get("resources") is not None:
+        container["resources"] = validate_resources("resources", params["resources"])
 
-    if want.get("probes") is not None and not _has_probes_of_first_release(where, template, want["probes"]):
-        made = render.build_probes(
-            where.profile, want["probes"], versions.parse_image_version(container["image"])
+    if params.get("probes") is not None and not _has_probes_of_first_release(
+        spec, template, params["probes"]
+    ):
+        probes = render.build_probes(
+            spec.profile, params["probes"], versions.parse_image_version(container["image"])
         )
         for kind in PROBE_FIELDS:
             container.pop(kind, None)
-        container.update(made)
+        container.update(probes)
 
-    if want.get("env"):
-        config.validate_user_env(where.profile, want["env"])
-        own = stringify_values("env", want["env"])
-        env = [variable for variable in container.get("env", []) if variable["name"] not in own]
-        env += [{"name": name, "value": value} for name, value in own.items()]
+    if params.get("env"):
+        config.validate_user_env(spec.profile, params["env"])
+        user_env = stringify_values("env", params["env"])
+        env = [variable for variable in container.get("env", []) if variable["name"] not in user_env]
+        env += [{"name": name, "value": value} for name, value in user_env.items()]
         container["env"] = env
 
-    if want.get("grace_period") is not None:
-        new["spec"]["terminationGracePeriodSeconds"] = want["grace_period"]
+    if params.get("grace_period") is not None:
+        updated["spec"]["terminationGracePeriodSeconds"] = params["grace_period"]
 
-    if want.get("pre_stop") is not None:
+    if params.get("pre_stop") is not None:
         hooks = container.pop("lifecycle", {})
         hooks.pop("preStop", None)
-        hooks |= render.build_lifecycle_hooks(where.profile, want["pre_stop"])
+        hooks |= render.build_lifecycle_hooks(spec.profile, params["pre_stop"])
         if hooks:
             container["lifecycle"] = hooks
 
-    if config_map:
-        views.find_config_volume(new)["configMap"]["name"] = config_map
-    return new
+    if config_map_name:
+        views.find_config_volume(updated)["configMap"]["name"] = config_map_name
+    return updated
 
 
-def _has_probes_of_first_release(where: ClusterSpec, template: Object, option: str | Options) -> bool:
+def _has_probes_of_first_release(spec: ClusterSpec, template: Object, option: str | Options) -> bool:
     """Return whether the template has the probes that the collection's first release created for this option.
 
     Those probes are kept: adding the startup probe would restart every member although no variable changed.
     """
     if not isinstance(option, str) and "startup" in option:
         return False
-    container = views.find_server_container(template["spec"], where.profile.container_name)
-    first = render.build_probes(
-        where.profile, option, versions.parse_image_version(container["image"]), config.FIRST_GENERATION
+    container = views.find_server_container(template["spec"], spec.profile.container_name)
+    first_release_probes = render.build_probes(
+        spec.profile, option, versions.parse_image_version(container["image"]), config.FIRST_GENERATION
     )
-    return _probes_with_defaults(container) == _probes_with_defaults(first)
+    return _probes_with_defaults(container) == _probes_with_defaults(first_release_probes)
 
 
 def _probes_with_defaults(container: Object) -> Object:
@@ -112,128 +114,152 @@ def _probes_with_defaults(container: Object) -> Object:
 
 
 def build_config_maps(
-    where: ClusterSpec,
+    spec: ClusterSpec,
     data: t.Mapping[str, str],
-    values: Options,
-    level: str,
+    overrides: Options,
+    log_level: str,
     version: Version | None,
-    settings: Settings | None = None,
+    preserved_settings: Settings | None = None,
 ) -> list[Object]:
-    """The ConfigMaps that carry ``values`` over the text that members have now: the current one, and its
-    immutable copy.
+    """Return the cluster's main ConfigMap and its immutable copy, with ``overrides`` applied.
 
-    :param level: of the log; empty leaves it as it is. :param version: of the server that will read it; None
-        where nobody knows.
-    :param settings: written explicitly, so that they keep their values.
-    :raises BadInput: a key is unknown to the profile or the version, or the text now is no TOML.
+    :param data: the data of the ConfigMap that the members mount now.
+    :param log_level: the new log level. An empty string keeps the current level.
+    :param version: the server version that will read the configuration, or None if it is unknown.
+    :param preserved_settings: settings to write explicitly, so that they keep their current values.
+    :raises BadInput: the profile or the version does not support a key, or ``data`` contains invalid TOML.
     """
-    profile = where.profile
-    now = parse_server_config(where, data)
+    profile = spec.profile
+    current = parse_server_config(spec, data)
 
-    # What a change of the configuration brings along.
-    log = {**profile.build_log_config().get("log", {}), **now.get("log", {})}
-    if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
-        log["level"] = level
-    if log:
-        now = {**now, "log": log}
-    text = config.render_config_with_overrides(
-        where, config.merge_settings(now, settings or {}), values, version
+    # Every configuration change also adds the profile's log settings. Existing values take precedence.
+    log_table = {**profile.build_log_config().get("log", {}), **current.get("log", {})}
+    if log_level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
+        log_table["level"] = log_level
+    if log_table:
+        current = {**current, "log": log_table}
+    config_text = config.render_config_with_overrides(
+        spec, config.merge_settings(current, preserved_settings or {}), overrides, version
     )
 
-    logger = config.render_logger_config(profile, level)
-    if not level:  # as it is, where it is there
-        logger = {name: data.get(name, made) for name, made in logger.items()}
-    return render.build_config_maps(where, {**data, profile.config_file: text, **logger}, True)
+    logger_files = config.render_logger_config(profile, log_level)
+    if not log_level:  # keep the logger files that already exist
+        logger_files = {name: data.get(name, default_text) for name, default_text in logger_files.items()}
+    return render.build_config_maps(spec, {**data, profile.config_file: config_text, **logger_files}, True)
 
 
 def find_settings_to_preserve(
-    where: ClusterSpec, current: MemberConfig, values: Options, version: Version | None
+    spec: ClusterSpec, current: MemberConfig, overrides: Options, version: Version | None
 ) -> Settings:
-    """Return the current values of the settings that would change although ``values`` does not name them.
+    """Return the current values of the settings that would change although ``overrides`` does not name them.
 
-    Another release can have another default, and so can a table that ``values`` adds.
+    A default can change with the server version, or when ``overrides`` adds a TOML table.
     """
-    profile = where.profile
+    profile = spec.profile
     if profile.config_file not in current.files:
         return {}
-    now = parse_server_config(where, current.files)
-    before = defaults.resolve_effective_settings(profile, now, versions.parse_image_version(current.image))
-    after = defaults.resolve_effective_settings(profile, {**dict.fromkeys(values), **now}, version)
-    named = defaults.read_explicit_settings(profile, values)
-    return {path: value for path, value in before.items() if after[path] != value and path not in named}
+    parsed = parse_server_config(spec, current.files)
+    before = defaults.resolve_effective_settings(profile, parsed, versions.parse_image_version(current.image))
+    after = defaults.resolve_effective_settings(profile, {**dict.fromkeys(overrides), **parsed}, version)
+    overridden = defaults.read_explicit_settings(profile, overrides)
+    return {path: value for path, value in before.items() if after[path] != value and path not in overridden}
 
 
-def parse_server_config(where: ClusterSpec, data: t.Mapping[str, str]) -> dict[str, t.Any]:
-    """The server's configuration that is in a ConfigMap's data.
+def parse_server_config(spec: ClusterSpec, data: t.Mapping[str, str]) -> dict[str, t.Any]:
+    """Return the parsed server configuration from a ConfigMap's data.
 
-    :raises BadInput: it is no TOML.
+    :raises BadInput: the configuration file is not valid TOML.
     """
     try:
-        return toml.parse(data.get(where.profile.config_file, ""))
+        return toml.parse(data.get(spec.profile.config_file, ""))
     except ValueError as exc:
-        hint = f"correct the ConfigMap {where.config_map_name} first"
+        hint = f"Correct the configuration file in ConfigMap {spec.config_map_name} first."
         raise errors.BadInput(
-            "config", where.config_map_name, f"holds no TOML: {exc}", hint, "config_invalid"
+            "config",
+            spec.config_map_name,
+            f"this ConfigMap does not contain valid TOML: {errors.end_sentence(str(exc))}",
+            hint,
+            "config_invalid",
         ) from exc
 
 
 def build_staging_patch(
-    live: Object, template: Object, digest: str, leader_last: bool, state: str, returning: str = ""
+    statefulset: Object,
+    template: Object,
+    digest: str,
+    leader_last: bool,
+    state: str,
+    rollback_revision: str = "",
 ) -> Object:
-    """One write: the new template, nobody taken, and what is needed to go on from here or back; a merge patch
-    with its precondition.
+    """Return the merge patch that stages a pod template, with the resourceVersion as a precondition.
 
-    :param returning: the revision that a rollback brings members back to.
+    The same patch sets an update strategy that restarts no pod, and the annotations that a later run needs to
+    resume the update or roll it back.
+
+    :param rollback_revision: the target revision of a rollback. Empty for an update.
     """
     strategy: Object = {"type": "OnDelete", "rollingUpdate": None}
     if not leader_last:
-        strategy = {"type": "RollingUpdate", "rollingUpdate": {"partition": live["spec"].get("replicas", 1)}}
+        strategy = {
+            "type": "RollingUpdate",
+            "rollingUpdate": {"partition": statefulset["spec"].get("replicas", 1)},
+        }
 
-    notes = {
+    annotations = {
         STAGED_ANNOTATION: digest,
         FINISHED_ANNOTATION: None,
-        PREVIOUS_REVISION_ANNOTATION: get_previous_revision(live),
+        PREVIOUS_REVISION_ANNOTATION: get_previous_revision(statefulset),
         STATE_ANNOTATION: state,
         REASON_ANNOTATION: None,
-        ROLLBACK_ANNOTATION: returning or None,
+        ROLLBACK_ANNOTATION: rollback_revision or None,
         RESTARTING_ANNOTATION: None,
     }
     return {
-        "metadata": {"resourceVersion": live["metadata"]["resourceVersion"], "annotations": notes},
+        "metadata": {
+            "resourceVersion": statefulset["metadata"]["resourceVersion"],
+            "annotations": annotations,
+        },
         "spec": {
             "updateStrategy": strategy,
-            "template": build_merge_patch(live["spec"]["template"], template),
+            "template": build_merge_patch(statefulset["spec"]["template"], template),
         },
     }
 
 
-def get_previous_revision(live: Object) -> str:
-    """The revision to return to: where the pods are, or in mid-roll where they came from."""
-    return str(live.get("status", {}).get("currentRevision", ""))
+def get_previous_revision(statefulset: Object) -> str:
+    """Return the revision to roll back to: the one that the pods run, or ran before an unfinished rollout."""
+    return str(statefulset.get("status", {}).get("currentRevision", ""))
 
 
 def build_merge_patch(old: object, new: object) -> t.Any:
-    """The JSON merge patch (RFC 7386) that makes ``new`` of ``old``."""
+    """Return the JSON merge patch (RFC 7386) that turns ``old`` into ``new``."""
     if not isinstance(old, dict) or not isinstance(new, dict):
         return new
-    found: Object = {key: None for key in old if key not in new}
+    patch: Object = {key: None for key in old if key not in new}
     for key, value in new.items():
         if old.get(key) != value:
-            found[key] = build_merge_patch(old.get(key), value)
-    return found
+            patch[key] = build_merge_patch(old.get(key), value)
+    return patch
 
 
 def build_state_patch(
-    version: str, state: str, why: str = "", finished: str = "", restarting: str = ""
+    resource_version: str,
+    state: str,
+    reason_code: str = "",
+    finished_digest: str = "",
+    restart_annotation: str = "",
 ) -> Object:
-    """What people see of the operation on the StatefulSet. :param finished: digest of the template with which
-    it is done. :param restarting: what a restart goes on from; any other operation ends it.
+    """Return the merge patch that records the operation's state in the StatefulSet's annotations.
+
+    :param finished_digest: the digest of the pod template whose rollout has finished, if any.
+    :param restart_annotation: the record from which a later run resumes a restart. An empty string removes
+        the record, so any other operation cancels an unfinished restart.
     """
-    notes = {
+    annotations = {
         STATE_ANNOTATION: state,
-        REASON_ANNOTATION: why or None,
-        RESTARTING_ANNOTATION: restarting or None,
+        REASON_ANNOTATION: reason_code or None,
+        RESTARTING_ANNOTATION: restart_annotation or None,
     }
-    if finished:
-        notes[FINISHED_ANNOTATION] = finished
-    return {"metadata": {"resourceVersion": version, "annotations": notes}}
+    if finished_digest:
+        annotations[FINISHED_ANNOTATION] = finished_digest
+    return {"metadata": {"resourceVersion": resource_version, "annotations": annotations}}

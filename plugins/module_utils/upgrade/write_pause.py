@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is done where more is written than the log keeps for a member that is away. Pure.
+"""Decides whether writes must be paused so that a restarting member can catch up from the raft log. Pure.
 
-With two of three members away nobody can write, so that neither falls out of the log. Both pods come back by
-themselves, each on its own revision, whatever becomes of this run.
+At a high write rate, the leader purges log entries that a restarting member still needs. Restarting a second
+member at the same time prevents that: with two of three members down, the cluster accepts no writes. Both
+pods come back by themselves, each on its own revision, even if this run is killed.
 """
 
 from __future__ import annotations
@@ -13,15 +14,18 @@ import typing as t
 
 from ..cluster import content, members
 from ..cluster.model import Member, Observation, Reason, StatefulSetView
+from ..errors import end_sentence
 from ..operation.downtime_estimates import DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
 
-REQUIRED_MEMBER_COUNT = 3  # of more, two are not enough to stop writes
+REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, restarting two members is not enough to pause writes
 
 
 class CompanionPod(t.NamedTuple):
-    """Another member whose pod goes too; ``below`` a partition that the set does not have yet, where its next
-    pod is on the wanted revision otherwise.
+    """The pod of a second member, which is restarted at the same time in order to pause writes.
+
+    ``needs_partition`` is True if the partition must be set first. Without the partition, this pod would be
+    recreated with the update revision instead of the revision that it runs.
     """
 
     ordinal: int
@@ -30,72 +34,106 @@ class CompanionPod(t.NamedTuple):
 
 
 def choose_next_rollback_member(
-    seen: Observation, memory: Stability, m: Member, outdated: t.Sequence[Member], away: float
+    observation: Observation,
+    stability: Stability,
+    member: Member,
+    outdated: t.Sequence[Member],
+    downtime_seconds: float,
 ) -> Member:
-    """Who goes on the way back, ``m`` by rights. Where nobody could go with it, and more is written than the
-    log keeps, the highest: by the partition another then comes back as it is.
+    """Return the member to roll back next, which is normally ``member``.
+
+    If writes must be paused and ``member`` has no companion pod, prefer the outdated member with the highest
+    ordinal. A partition at that ordinal lets a lower member restart without changing its revision.
     """
     if content.check_write_rate(
-        memory.write_rate, seen.snapshot_behavior, m.ordinal, away
-    ) is None or _choose_companion_pod(seen, m):
-        return m
+        stability.write_rate, observation.snapshot_behavior, member.ordinal, downtime_seconds
+    ) is None or _choose_companion_pod(observation, member):
+        return member
     highest = outdated[-1]
-    return highest if members.is_serving(m) and _choose_companion_pod(seen, highest, is_rollback=True) else m
+    return (
+        highest
+        if members.is_serving(member) and _choose_companion_pod(observation, highest, is_rollback=True)
+        else member
+    )
 
 
 def check_raft_log_window(
-    seen: Observation, memory: Stability, m: Member, away: DowntimeLimits, allowed: float, back: bool = False
+    observation: Observation,
+    stability: Stability,
+    member: Member,
+    downtime: DowntimeLimits,
+    max_pause_seconds: float,
+    is_rollback: bool = False,
 ) -> Wait | Hold | CompanionPod | None:
-    """What keeps a member's absence within the log; None: nothing needs to.
+    """Check that the raft log will still contain the entries that the member misses during its restart.
 
-    :param allowed: seconds for which writes may stand still.
-    :param back: on the way back no other order was asked for than what is best.
+    Return None if the member can be restarted alone, or a CompanionPod if pausing writes makes the restart
+    safe. Otherwise return a Wait, or a Hold if the write rate is persistently too high.
+
+    :param max_pause_seconds: how long the user allows writes to be paused.
+    :param is_rollback: a rollback has no order that the user chose, so the partition may be changed.
     """
-    pace = memory.write_rate
-    snapshots = seen.snapshot_behavior
-    if content.has_incomplete_snapshots(snapshots) and not pace.entries_per_second:
-        return Wait((Reason("not_stable", "how fast is written is being measured"),))
+    write_rate = stability.write_rate
+    snapshots = observation.snapshot_behavior
+    if content.has_incomplete_snapshots(snapshots) and not write_rate.entries_per_second:
+        return Wait((Reason("not_stable", "The cluster's write rate is still being measured."),))
 
-    reason = content.check_write_rate(pace, snapshots, m.ordinal, away.max_seconds)
+    reason = content.check_write_rate(write_rate, snapshots, member.ordinal, downtime.max_seconds)
     if reason is None:
         return None
 
-    companion = _choose_companion_pod(seen, m, back)
-    still = math.ceil(away.max_seconds)
-    enough = companion and content.check_write_rate(pace, snapshots, m.ordinal, away.writable_seconds) is None
-    if enough and allowed >= still:
+    companion = _choose_companion_pod(observation, member, is_rollback)
+    pause_seconds = math.ceil(downtime.max_seconds)
+    pause_would_help = (
+        companion
+        and content.check_write_rate(write_rate, snapshots, member.ordinal, downtime.writable_seconds) is None
+    )
+    if pause_would_help and max_pause_seconds >= pause_seconds:
         return companion
-    if enough:
-        way_out = f"; it can go if writes may stand still for {still} s meanwhile (pc_pause_writes={still})"
-        reason = Reason(reason.code, reason.message + way_out, reason.member)
+    if pause_would_help:
+        advice = (
+            f" The restart is safe if writes are paused for up to {pause_seconds} s. To allow that, set"
+            f" ``pc_pause_writes={pause_seconds}``."
+        )
+        reason = Reason(reason.code, end_sentence(reason.message) + advice, reason.member)
     return (
         Hold.from_reasons(reason)
-        if content.is_write_rate_persistently_high(pace, snapshots, away.max_seconds)
+        if content.is_write_rate_persistently_high(write_rate, snapshots, downtime.max_seconds)
         else Wait((reason,))
     )
 
 
-def _choose_companion_pod(seen: Observation, m: Member, is_rollback: bool = False) -> CompanionPod | None:
-    """Who can go with it: whoever leads least, of those that come back on the revision that they have."""
-    sts = seen.sts
-    if sts is None or len(seen.members) != REQUIRED_MEMBER_COUNT:
+def _choose_companion_pod(
+    observation: Observation, member: Member, is_rollback: bool = False
+) -> CompanionPod | None:
+    """Return the pod to restart together with ``member``, or None if no pod is suitable.
+
+    The pod must come back on the revision that it runs now. Among such pods, the one that leads the fewest
+    raft groups is chosen.
+    """
+    sts = observation.sts
+    if sts is None or len(observation.members) != REQUIRED_MEMBER_COUNT:
         return None
 
-    found = []
-    for other in seen.members:
-        if other is m or other.pod is None or not members.is_serving(other):
+    choices = []
+    for other in observation.members:
+        if other is member or other.pod is None or not members.is_serving(other):
             continue
-        below = members.can_update_in_any_order(sts) and other.pod.revision != sts.update_revision
-        if below and not (is_rollback and _can_partition_keep_revision(seen, sts, other, m)):
+        needs_partition = members.can_update_in_any_order(sts) and other.pod.revision != sts.update_revision
+        if needs_partition and not (
+            is_rollback and _can_partition_keep_revision(observation, sts, other, member)
+        ):
             continue
-        led = sum(view.state == "Leader" for view in (other.raft or {}).values())
-        found.append((led, CompanionPod(other.ordinal, other.pod.uid, below)))
-    return min(found)[1] if found else None
+        groups_led = sum(view.state == "Leader" for view in (other.raft or {}).values())
+        choices.append((groups_led, CompanionPod(other.ordinal, other.pod.uid, needs_partition)))
+    return min(choices)[1] if choices else None
 
 
-def _can_partition_keep_revision(seen: Observation, sts: StatefulSetView, other: Member, m: Member) -> bool:
-    """Would a partition at ``m`` let go of nobody else, and have ``other`` made anew on what it runs?"""
-    if members.targets_current_revision(sts) or other.ordinal > m.ordinal:
+def _can_partition_keep_revision(
+    observation: Observation, sts: StatefulSetView, companion: Member, member: Member
+) -> bool:
+    """Return whether a partition at ``member`` updates no other pod and keeps the companion's revision."""
+    if members.targets_current_revision(sts) or companion.ordinal > member.ordinal:
         return False
-    as_it_is = other.pod is not None and other.pod.revision == sts.current_revision
-    return as_it_is and members.list_outdated_members(seen, sts)[-1] is m
+    runs_current_revision = companion.pod is not None and companion.pod.revision == sts.current_revision
+    return runs_current_revision and members.list_outdated_members(observation, sts)[-1] is member

@@ -1,14 +1,19 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A StatefulSet controller and raft groups in simulated seconds, with the semantics that an update depends
-on.
+"""Simulates the StatefulSet controller and raft groups, second by second, for tests of rolling updates.
 
-The controller is OrderedReady: it makes and updates nothing while a pod is not Ready, so it never replaces
-a broken pod of an old revision; it updates from the highest index down to the partition; a pod made anew
-below the partition is of the current revision, at or above it of the update revision; under OnDelete
-always of the update revision. Raft: an election begins once a leader has been away for the timeout and a
-majority is up; a leader that is back in time leads on in its term; members apply the log at a limited
-rate.
+The controller follows the OrderedReady policy:
+
+- It creates and updates nothing while a pod is not Ready, so it never replaces a broken outdated pod.
+- It updates pods from the highest ordinal down to the partition.
+- A pod that it recreates gets the current revision below the partition, and the update revision otherwise.
+- With the OnDelete strategy, a recreated pod always gets the update revision.
+
+The raft groups follow these rules:
+
+- An election starts when the leader has been down for the election timeout and a majority is running.
+- A leader that returns before the timeout stays the leader, in the same term.
+- Members apply the log at a limited rate.
 """
 
 from __future__ import annotations
@@ -33,360 +38,437 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
 
 from .cluster.test_verdict import SILENT, claim, observation
 
-SIZE = 3
+MEMBER_COUNT = 3
 MAJORITY = 2
-ELECTION = 6  # seconds without a leader until another is elected
-SPEED = 300  # entries that a member applies a second
-UNKNOWN = (Reason("unknown_fact", "could not be read"),)
+ELECTION_TIMEOUT_SECONDS = 6
+APPLIED_ENTRIES_PER_SECOND = 300
+READ_ERRORS = (Reason("unknown_fact", "An object could not be read."),)
 
-# What becomes of a member on a revision: after so many seconds of service it breaks, if ever.
-Fate = t.Literal["good", "crashes", "no_image", "never_ready", "never_catches_up", "breaks"]
-TROUBLE = {"crashes": "pod_crashing", "breaks": "pod_crashing", "no_image": "pod_image"}
+# How a member behaves on a revision. With "breaks", it crashes after ``World.seconds_until_break``.
+RevisionBehavior = t.Literal["good", "crashes", "no_image", "never_ready", "never_catches_up", "breaks"]
+PROBLEM_CODE_BY_BEHAVIOR = {"crashes": "pod_crashing", "breaks": "pod_crashing", "no_image": "pod_image"}
 
 
-def _time(seconds: int) -> str:
+def _format_timestamp(seconds: int) -> str:
     return (datetime(1970, 1, 1) + timedelta(seconds=seconds)).isoformat() + "Z"
 
 
 class Conflict(Exception):
-    """The object is not what the precondition says."""
+    """The precondition of a write does not match the object."""
 
 
 @dataclass
-class SimPod:
-    """One pod and the process in it."""
+class SimulatedPod:
+    """One pod and its server process. Times are simulated seconds."""
 
     uid: str
     revision: str
-    born: int
-    up_at: int  # when the process serves
-    restarts: int = 0
+    created_at: int
+    serves_at: int  # when the process starts serving
+    restart_count: int = 0
     ready: bool = False
-    gone_at: int | None = None  # being deleted until then
-    unready_until: int = 0  # a readiness probe that fails
-    dead_until: int = 0  # its node is lost
+    removed_at: int | None = None  # the pod is terminating until this time
+    unready_until: int = 0  # the readiness probe fails until this time
+    node_lost_until: int = 0
     ready_since: int | None = None
 
 
 @dataclass
-class Group:
-    """One raft group; what members have applied is on their volumes and outlives their pods."""
+class RaftGroup:
+    """One raft group. The applied indexes are stored on the members' volumes, so they survive a restart."""
 
     name: str
     leader: int
     term: int = 1
-    log: int = 500
-    tail: int = 0  # entries that the leader has and no majority
+    commit_index: int = 500
+    uncommitted_entries: int = 0  # entries that the leader has but a majority does not
     applied: dict[int, int] = field(default_factory=dict)
-    away_since: int | None = None
-    quorum_at: int = 0
+    leader_down_since: int | None = None
+    last_quorum_at: int = 0
 
-    def step(self, now: int, up: set[int], frozen: set[int], rate: int) -> None:
-        if self.leader in up and len(up) >= MAJORITY:
-            self.away_since, self.quorum_at = None, now
-            self.log, self.tail = self.log + rate, 2 if rate else 0
-            self.applied[self.leader] = self.log
-            for i in up - frozen - {self.leader}:
-                self.applied[i] = min(self.log, self.applied[i] + SPEED)
-        elif self.leader not in up:
-            self.away_since = now if self.away_since is None else self.away_since
-            if now - self.away_since >= ELECTION and len(up) >= MAJORITY:
-                self.elect(now, max(sorted(up), key=lambda i: self.applied[i]))
+    def tick(self, now: int, running_ids: set[int], frozen_ids: set[int], write_rate: int) -> None:
+        """Simulate one second of writes, replication and elections. Frozen members apply no entries."""
+        if self.leader in running_ids and len(running_ids) >= MAJORITY:
+            self.leader_down_since, self.last_quorum_at = None, now
+            self.commit_index, self.uncommitted_entries = (
+                self.commit_index + write_rate,
+                2 if write_rate else 0,
+            )
+            self.applied[self.leader] = self.commit_index
+            for member_id in running_ids - frozen_ids - {self.leader}:
+                self.applied[member_id] = min(
+                    self.commit_index, self.applied[member_id] + APPLIED_ENTRIES_PER_SECOND
+                )
+        elif self.leader not in running_ids:
+            self.leader_down_since = now if self.leader_down_since is None else self.leader_down_since
+            if now - self.leader_down_since >= ELECTION_TIMEOUT_SECONDS and len(running_ids) >= MAJORITY:
+                self.elect(now, max(sorted(running_ids), key=lambda member_id: self.applied[member_id]))
 
     def elect(self, now: int, leader: int) -> None:
-        self.leader, self.term, self.away_since, self.quorum_at, self.tail = (
+        """Start a new term with this leader. Entries that the new leader has not applied are discarded."""
+        self.leader, self.term, self.leader_down_since, self.last_quorum_at, self.uncommitted_entries = (
             leader,
             self.term + 1,
             None,
             now,
             0,
         )
-        self.log = self.applied[leader]
-        self.applied = {i: min(n, self.log) for i, n in self.applied.items()}
+        self.commit_index = self.applied[leader]
+        self.applied = {member_id: min(index, self.commit_index) for member_id, index in self.applied.items()}
 
-    def works(self, up: set[int]) -> bool:
-        return self.leader in up and len(up) >= MAJORITY
+    def accepts_writes(self, running_ids: set[int]) -> bool:
+        return self.leader in running_ids and len(running_ids) >= MAJORITY
 
 
 class World:
-    """The cluster; one ``tick`` is a second."""
+    """The simulated cluster: a StatefulSet, its pods and the raft groups. One ``tick`` is one second."""
 
     def __init__(
-        self, groups: int = 1, first: int = 0, leaders: t.Sequence[int] = (1, 2, 3), rate: int = 10
+        self,
+        groups: int = 1,
+        first_ordinal: int = 0,
+        leaders: t.Sequence[int] = (1, 2, 3),
+        write_rate: int = 10,
     ) -> None:
-        self.now, self.first, self.rate = 0, first, rate
-        self.ids = {o: o + 1 for o in range(first, first + SIZE)}
-        at = sorted(self.ids.values())
+        self.now, self.first_ordinal, self.write_rate = 0, first_ordinal, write_rate
+        self.id_by_ordinal = {
+            ordinal: ordinal + 1 for ordinal in range(first_ordinal, first_ordinal + MEMBER_COUNT)
+        }
+        member_ids = sorted(self.id_by_ordinal.values())
         self.groups = [
-            Group(f"g{n}", at[leaders[n] - 1], applied=dict.fromkeys(at, 500)) for n in range(groups)
+            RaftGroup(f"g{index}", member_ids[leaders[index] - 1], applied=dict.fromkeys(member_ids, 500))
+            for index in range(groups)
         ]
-        self.fates: dict[str, Fate] = {}
-        self.breaks_after = 0
-        self.slow = 2  # seconds from a pod's making to its service
-        self.pods: dict[int, SimPod | None] = {
-            o: SimPod(f"uid-{o}", "a", -100, -90, ready=True, ready_since=-80) for o in self.ids
+        self.behavior_by_revision: dict[str, RevisionBehavior] = {}
+        self.seconds_until_break = 0  # counted from the time at which the pod became Ready
+        self.startup_seconds = 2  # from the creation of a pod until its process serves
+        self.pods: dict[int, SimulatedPod | None] = {
+            ordinal: SimulatedPod(f"uid-{ordinal}", "a", -100, -90, ready=True, ready_since=-80)
+            for ordinal in self.id_by_ordinal
         }
         self.template, self.partition, self.strategy = "a", 0, "RollingUpdate"
-        self.current, self.update = "a", "a"
-        self.generation = self.observed = self.version = self._uids = 0
-        self.controller_down_until = self.blind_until = 0
-        self.unread: dict[int, int] = {}  # ordinal -> until when its raft cannot be read
+        self.current_revision, self.update_revision = "a", "a"
+        self.generation = self.observed_generation = self.resource_version = self._created_pod_count = 0
+        self.controller_down_until = self.read_errors_until = 0
+        self.raft_unreadable_until: dict[int, int] = {}  # by ordinal
         self.annotations: dict[str, str] = {}
-        self.taken: list[int] = []  # ordinals that the controller itself took
-        # (uid, group, restarts) -> the leader's log when that process joined.
-        self.marks: dict[tuple[str, str, int], int] = {}
-        # When a member was last not what it should be.
-        self.bad_at: dict[int, int] = dict.fromkeys(self.ids, -100)
+        self.replaced_by_controller: list[int] = []  # ordinals whose pods the controller itself deleted
+        # (pod UID, group, restart count) -> the leader's last log index when that process joined the group.
+        self.catch_up_targets: dict[tuple[str, str, int], int] = {}
+        self.last_unhealthy_at: dict[int, int] = dict.fromkeys(self.id_by_ordinal, -100)  # by ordinal
 
-    # What is true
+    # The true state, against which tests check each decision
 
-    def alive(self, o: int) -> bool:
-        """Its process runs and takes part in raft."""
-        p = self.pods[o]
+    def is_running(self, ordinal: int) -> bool:
+        """Return whether the member's process runs and takes part in raft."""
+        pod = self.pods[ordinal]
         return (
-            p is not None
-            and p.gone_at is None
-            and self.now >= p.up_at
-            and self.now >= p.dead_until
-            and not self.broken(p)
+            pod is not None
+            and pod.removed_at is None
+            and self.now >= pod.serves_at
+            and self.now >= pod.node_lost_until
+            and not self.is_broken(pod)
         )
 
-    def broken(self, p: SimPod) -> bool:
-        fate = self.fates.get(p.revision, "good")
-        worn = (
-            fate == "breaks" and p.ready_since is not None and self.now - p.ready_since >= self.breaks_after
+    def is_broken(self, pod: SimulatedPod) -> bool:
+        behavior = self.behavior_by_revision.get(pod.revision, "good")
+        has_crashed = (
+            behavior == "breaks"
+            and pod.ready_since is not None
+            and self.now - pod.ready_since >= self.seconds_until_break
         )
-        return worn or fate in ("crashes", "no_image")
+        return has_crashed or behavior in ("crashes", "no_image")
 
-    def serves(self, o: int) -> bool:
-        p = self.pods[o]
-        return p is not None and p.ready and self.alive(o)
+    def is_serving(self, ordinal: int) -> bool:
+        pod = self.pods[ordinal]
+        return pod is not None and pod.ready and self.is_running(ordinal)
 
-    def revision(self, o: int) -> str:
-        p = self.pods[o]
-        return p.revision if p else ""
+    def get_pod_revision(self, ordinal: int) -> str:
+        pod = self.pods[ordinal]
+        return pod.revision if pod else ""
 
-    def up(self) -> set[int]:
-        return {self.ids[o] for o in self.ids if self.alive(o)}
+    def list_running_ids(self) -> set[int]:
+        return {self.id_by_ordinal[ordinal] for ordinal in self.id_by_ordinal if self.is_running(ordinal)}
 
-    def caught_up(self, o: int) -> bool:
-        """It serves and has applied what each leader had when it joined, as far as that still exists."""
-        p = self.pods[o]
-        marks = [(g, self.marks.get((p.uid, g.name, p.restarts)) if p else None) for g in self.groups]
-        return self.serves(o) and all(
-            mark is not None and g.applied[self.ids[o]] >= min(mark, g.log) for g, mark in marks
+    def is_caught_up(self, ordinal: int) -> bool:
+        """Return whether the member serves and has applied the entries that each leader had when it joined.
+
+        Entries that were discarded in an election do not count.
+        """
+        pod = self.pods[ordinal]
+        targets = [
+            (group, self.catch_up_targets.get((pod.uid, group.name, pod.restart_count)) if pod else None)
+            for group in self.groups
+        ]
+        return self.is_serving(ordinal) and all(
+            target is not None
+            and group.applied[self.id_by_ordinal[ordinal]] >= min(target, group.commit_index)
+            for group, target in targets
         )
 
-    def votes_without(self, o: int) -> bool:
-        """Every group would go on with members that are at most a hundred entries behind."""
-        rest, up = [x for x in self.ids if x != o and self.alive(x)], self.up()
+    def has_quorum_without(self, ordinal: int) -> bool:
+        """Return whether every raft group has a majority of other members that lag by 100 entries at most."""
+        others, running_ids = (
+            [other for other in self.id_by_ordinal if other != ordinal and self.is_running(other)],
+            self.list_running_ids(),
+        )
         return all(
-            g.works(up) and sum(g.log - g.applied[self.ids[x]] <= 100 for x in rest) >= MAJORITY
-            for g in self.groups
+            group.accepts_writes(running_ids)
+            and sum(group.commit_index - group.applied[self.id_by_ordinal[other]] <= 100 for other in others)
+            >= MAJORITY
+            for group in self.groups
         )
 
-    # Time
+    # Advancing time
 
     def tick(self) -> None:
+        """Simulate one second of the pods, the raft groups and the StatefulSet controller."""
         self.now += 1
-        before = self._facts()
-        for o, p in self.pods.items():
-            if p is not None and p.gone_at is not None and self.now >= p.gone_at:
-                self.pods[o] = None
-        frozen = {
-            self.ids[o]
-            for o, p in self.pods.items()
-            if p and self.fates.get(p.revision) == "never_catches_up"
+        previous_status = self._get_statefulset_status()
+        for ordinal, pod in self.pods.items():
+            if pod is not None and pod.removed_at is not None and self.now >= pod.removed_at:
+                self.pods[ordinal] = None
+        frozen_ids = {
+            self.id_by_ordinal[ordinal]
+            for ordinal, pod in self.pods.items()
+            if pod and self.behavior_by_revision.get(pod.revision) == "never_catches_up"
         }
-        up = self.up()
-        for g in self.groups:
-            g.step(self.now, up, frozen, self.rate)
-        for o in self.ids:
-            self._probe(o, up)
-        self._sync()
-        for o in self.ids:
-            if not self.caught_up(o) or any(
-                g.away_since is not None and self.now - g.away_since >= 3 for g in self.groups
+        running_ids = self.list_running_ids()
+        for group in self.groups:
+            group.tick(self.now, running_ids, frozen_ids, self.write_rate)
+        for ordinal in self.id_by_ordinal:
+            self._update_pod_status(ordinal, running_ids)
+        self._run_controller()
+        for ordinal in self.id_by_ordinal:
+            if not self.is_caught_up(ordinal) or any(
+                group.leader_down_since is not None and self.now - group.leader_down_since >= 3
+                for group in self.groups
             ):
-                self.bad_at[o] = self.now
-        self.version += self._facts() != before
+                self.last_unhealthy_at[ordinal] = self.now
+        self.resource_version += self._get_statefulset_status() != previous_status
 
-    def _facts(self) -> tuple[t.Any, ...]:
-        """What the set's status counts: a change of it is a new resourceVersion."""
+    def _get_statefulset_status(self) -> tuple[t.Any, ...]:
+        """Return the values behind the StatefulSet's status. Any change creates a new resourceVersion."""
         return (
-            self.observed,
-            self.current,
-            self.update,
-            [(p.uid, p.ready, p.gone_at is None) if p else None for p in self.pods.values()],
+            self.observed_generation,
+            self.current_revision,
+            self.update_revision,
+            [(pod.uid, pod.ready, pod.removed_at is None) if pod else None for pod in self.pods.values()],
         )
 
-    def _probe(self, o: int, up: set[int]) -> None:
-        p, lives = self.pods[o], self.ids[o] in up
-        if p is None:
+    def _update_pod_status(self, ordinal: int, running_ids: set[int]) -> None:
+        pod, is_running = self.pods[ordinal], self.id_by_ordinal[ordinal] in running_ids
+        if pod is None:
             return
-        for g in self.groups:
-            if lives and g.works(up):
-                self.marks.setdefault((p.uid, g.name, p.restarts), g.log + g.tail)
-        p.ready = lives and self.now >= p.unready_until and self.fates.get(p.revision) != "never_ready"
-        if p.ready and p.ready_since is None:
-            p.ready_since = self.now
+        for group in self.groups:
+            if is_running and group.accepts_writes(running_ids):
+                self.catch_up_targets.setdefault(
+                    (pod.uid, group.name, pod.restart_count), group.commit_index + group.uncommitted_entries
+                )
+        pod.ready = (
+            is_running
+            and self.now >= pod.unready_until
+            and self.behavior_by_revision.get(pod.revision) != "never_ready"
+        )
+        if pod.ready and pod.ready_since is None:
+            pod.ready_since = self.now
 
-    def _sync(self) -> None:
+    def _run_controller(self) -> None:
         if self.now < self.controller_down_until:
             return
-        self.observed, self.update = self.generation, self.template
-        for o, p in self.pods.items():
-            if p is None:
-                self._make(o)
+        self.observed_generation, self.update_revision = self.generation, self.template
+        for ordinal, pod in self.pods.items():
+            if pod is None:
+                self._create_pod(ordinal)
                 return
-            if p.gone_at is not None or not p.ready:
+            if pod.removed_at is not None or not pod.ready:
                 return
-        pods = [(o, p) for o, p in self.pods.items() if p]
+        pods = [(ordinal, pod) for ordinal, pod in self.pods.items() if pod]
         if self.strategy != "RollingUpdate":
             return
-        if all(p.revision == self.update for _index, p in pods):
-            self.current = self.update
-        for o, p in reversed(pods):
-            if o - self.first >= self.partition and p.revision != self.update:
-                self.taken.append(o)
-                self._remove(o)
+        if all(pod.revision == self.update_revision for _ordinal, pod in pods):
+            self.current_revision = self.update_revision
+        for ordinal, pod in reversed(pods):
+            if ordinal - self.first_ordinal >= self.partition and pod.revision != self.update_revision:
+                self.replaced_by_controller.append(ordinal)
+                self._terminate_pod(ordinal)
                 return
 
-    def _make(self, o: int) -> None:
-        old = self.strategy == "RollingUpdate" and o - self.first < self.partition
-        self._uids += 1
-        self.pods[o] = SimPod(
-            f"new-{self._uids}", self.current if old else self.update, self.now, self.now + self.slow
+    def _create_pod(self, ordinal: int) -> None:
+        is_below_partition = (
+            self.strategy == "RollingUpdate" and ordinal - self.first_ordinal < self.partition
+        )
+        self._created_pod_count += 1
+        self.pods[ordinal] = SimulatedPod(
+            f"new-{self._created_pod_count}",
+            self.current_revision if is_below_partition else self.update_revision,
+            self.now,
+            self.now + self.startup_seconds,
         )
 
-    def _remove(self, o: int) -> None:
-        p = self.pods[o]
-        if p is not None and p.gone_at is None:
-            p.gone_at = max(self.now + 1, p.dead_until)
-            p.ready = False
-            self.version += 1
+    def _terminate_pod(self, ordinal: int) -> None:
+        pod = self.pods[ordinal]
+        if pod is not None and pod.removed_at is None:
+            pod.removed_at = max(self.now + 1, pod.node_lost_until)
+            pod.ready = False
+            self.resource_version += 1
 
-    # Writes with preconditions
+    # API writes
 
-    def patch(self, version: str, **spec: t.Any) -> None:
-        """Change the set if it is still of that version: ``template``, ``partition``, ``strategy``,
-        ``annotations``.
+    def patch(self, resource_version: str, **spec: t.Any) -> None:
+        """Change the StatefulSet's ``template``, ``partition``, ``strategy`` or ``annotations``.
+
+        :raises Conflict: the StatefulSet no longer has this resourceVersion.
         """
-        if version != str(self.version):
+        if resource_version != str(self.resource_version):
             raise Conflict
         self.set_spec(**spec)
 
     def set_spec(self, **spec: t.Any) -> None:
+        """Change the StatefulSet without a precondition."""
         self.annotations.update(spec.pop("annotations", {}))
         self.generation += any(getattr(self, key) != value for key, value in spec.items())
         for key, value in spec.items():
             setattr(self, key, value)
-        self.version += 1
+        self.resource_version += 1
 
-    def delete(self, o: int, uid: str) -> None:
-        p = self.pods[o]
-        if p is None or p.uid != uid:
+    def delete_pod(self, ordinal: int, uid: str) -> None:
+        pod = self.pods[ordinal]
+        if pod is None or pod.uid != uid:
             raise Conflict
-        self._remove(o)
+        self._terminate_pod(ordinal)
 
-    # Faults
+    # Fault injection
 
-    def evict(self, o: int) -> None:
-        self._remove(o)
+    def evict_pod(self, ordinal: int) -> None:
+        self._terminate_pod(ordinal)
 
-    def kill(self, o: int) -> None:
-        p = self.pods[o]
-        if p is not None and p.gone_at is None and self.alive(o):
-            p.restarts, p.up_at, p.ready, p.ready_since = p.restarts + 1, self.now + self.slow, False, None
-            self.version += 1
+    def kill_process(self, ordinal: int) -> None:
+        pod = self.pods[ordinal]
+        if pod is not None and pod.removed_at is None and self.is_running(ordinal):
+            pod.restart_count, pod.serves_at, pod.ready, pod.ready_since = (
+                pod.restart_count + 1,
+                self.now + self.startup_seconds,
+                False,
+                None,
+            )
+            self.resource_version += 1
 
-    def flap(self, o: int, seconds: int) -> None:
-        p = self.pods[o]
-        if p is not None:
-            p.unready_until, p.ready = self.now + seconds, False
-            self.version += 1
+    def fail_readiness_probe(self, ordinal: int, seconds: int) -> None:
+        pod = self.pods[ordinal]
+        if pod is not None:
+            pod.unready_until, pod.ready = self.now + seconds, False
+            self.resource_version += 1
 
-    def lose_node(self, o: int, seconds: int) -> None:
-        p = self.pods[o]
-        if p is not None:
-            p.dead_until, p.ready = self.now + seconds, False
-            p.up_at = max(p.up_at, p.dead_until)
-            p.restarts += 1
-            self.version += 1
+    def lose_node(self, ordinal: int, seconds: int) -> None:
+        pod = self.pods[ordinal]
+        if pod is not None:
+            pod.node_lost_until, pod.ready = self.now + seconds, False
+            pod.serves_at = max(pod.serves_at, pod.node_lost_until)
+            pod.restart_count += 1
+            self.resource_version += 1
 
-    def election(self, n: int, o: int) -> None:
-        g = self.groups[n % len(self.groups)]
-        i = self.ids[o]
+    def force_election(self, group_index: int, ordinal: int) -> None:
+        """Make the member the leader of a raft group, if the member could win an election now."""
+        group = self.groups[group_index % len(self.groups)]
+        member_id = self.id_by_ordinal[ordinal]
         if (
-            len(self.up()) >= MAJORITY
-            and i in self.up()
-            and g.applied[i] == max(g.applied[j] for j in self.up())
+            len(self.list_running_ids()) >= MAJORITY
+            and member_id in self.list_running_ids()
+            and group.applied[member_id] == max(group.applied[other] for other in self.list_running_ids())
         ):
-            g.elect(self.now, i)
+            group.elect(self.now, member_id)
 
-    # What a look sees
+    # What the collection observes
 
-    def look(self) -> Observation:
-        seen = observation(self._member(o) for o in self.ids)
-        lost = (
+    def observe(self) -> Observation:
+        base = observation(self._observe_member(ordinal) for ordinal in self.id_by_ordinal)
+        lost_node = (
             Node("node", False)
-            if any(p and self.now < p.dead_until for p in self.pods.values())
+            if any(pod and self.now < pod.node_lost_until for pod in self.pods.values())
             else Node("node", True)
         )
         sts = StatefulSetView(
             "pc",
             "u",
-            SIZE,
-            self.first,
-            self.observed == self.generation,
+            MEMBER_COUNT,
+            self.first_ordinal,
+            self.observed_generation == self.generation,
             self.partition,
-            self.current,
-            self.update,
+            self.current_revision,
+            self.update_revision,
             "img:1",
             self.strategy,
             self.template,
             dict(self.annotations),
-            str(self.version),
+            str(self.resource_version),
         )
-        nodes = {"node": Node("node", True), "lost": lost}
+        nodes = {"node": Node("node", True), "lost": lost_node}
         return dataclasses.replace(
-            seen,
+            base,
             timestamp=float(self.now),
             sts=sts,
             nodes=nodes,
-            read_errors=UNKNOWN if self.now < self.blind_until else (),
+            read_errors=READ_ERRORS if self.now < self.read_errors_until else (),
         )
 
-    def _member(self, o: int) -> Member:
-        p, i = self.pods[o], self.ids[o]
-        if p is None:
-            return Member(o, i, None, claim(o), ProbeResult(None), ProbeResult(None), None, SILENT)
-        on = self.alive(o)
-        worn = self.broken(p)
-        trouble = TROUBLE[self.fates[p.revision]] if worn and self.now >= p.up_at else ""
-        node = "lost" if self.now < p.dead_until else "node"
-        seen = Pod(f"pc-{o}", p.uid, "Running", p.ready, p.gone_at is not None, p.restarts, "img:1",
-                   p.revision, node, "10.0.0.1", _time(p.born), on, trouble, trouble)  # fmt: skip
+    def _observe_member(self, ordinal: int) -> Member:
+        pod, member_id = self.pods[ordinal], self.id_by_ordinal[ordinal]
+        if pod is None:
+            return Member(
+                ordinal, member_id, None, claim(ordinal), ProbeResult(None), ProbeResult(None), None, SILENT
+            )
+        is_running = self.is_running(ordinal)
+        is_broken = self.is_broken(pod)
+        problem_code = (
+            PROBLEM_CODE_BY_BEHAVIOR[self.behavior_by_revision[pod.revision]]
+            if is_broken and self.now >= pod.serves_at
+            else ""
+        )
+        node = "lost" if self.now < pod.node_lost_until else "node"
+        observed_pod = Pod(
+            f"pc-{ordinal}",
+            pod.uid,
+            "Running",
+            pod.ready,
+            pod.removed_at is not None,
+            pod.restart_count,
+            "img:1",
+            pod.revision,
+            node,
+            "10.0.0.1",
+            _format_timestamp(pod.created_at),
+            is_running,
+            problem_code,
+            problem_code,
+        )
         raft = (
-            {g.name: self._view(g, i) for g in self.groups}
-            if on and self.now >= self.unread.get(o, 0)
+            {group.name: self._build_raft_view(group, member_id) for group in self.groups}
+            if is_running and self.now >= self.raft_unreadable_until.get(ordinal, 0)
             else None
         )
         return Member(
-            o,
-            i,
-            seen,
-            claim(o),
+            ordinal,
+            member_id,
+            observed_pod,
+            claim(ordinal),
             ProbeResult(None),
             ProbeResult(None),
             raft,
             ProbeResult(None) if raft else SILENT,
         )
 
-    def _view(self, g: Group, i: int) -> RaftGroupView:
-        leads = g.leader == i
+    def _build_raft_view(self, group: RaftGroup, member_id: int) -> RaftGroupView:
+        is_leader = group.leader == member_id
         return RaftGroupView(
-            i, "Leader" if leads else "Follower", g.term, g.leader,
-            g.log + g.tail if leads else g.applied[i], g.applied[i],
-            (frozenset(self.ids.values()),), {}, 1000 * (self.now - g.quorum_at) if leads else None, True,
-        )  # fmt: skip
+            member_id,
+            "Leader" if is_leader else "Follower",
+            group.term,
+            group.leader,
+            group.commit_index + group.uncommitted_entries if is_leader else group.applied[member_id],
+            group.applied[member_id],
+            (frozenset(self.id_by_ordinal.values()),),
+            {},
+            1000 * (self.now - group.last_quorum_at) if is_leader else None,
+            True,
+        )

@@ -36,12 +36,12 @@ CASES: list[tuple[str, Observation, bool]] = [
     ("somebody let the partition down", look("aab", 0, m2=GONE), False),
     (
         "somebody changed the template",
-        look("aab", 2, m2=GONE, inherited_pod_spec={"template": "other"}),
+        look("aab", 2, m2=GONE, spec={"template_hash": "other"}),
         False,
     ),
     (
         "somebody paused it",
-        look("aab", 2, m2=GONE, inherited_pod_spec={"annotations": {PAUSED_ANNOTATION: "true"}}),
+        look("aab", 2, m2=GONE, spec={"annotations": {PAUSED_ANNOTATION: "true"}}),
         False,
     ),
     ("the set is gone", dataclasses.replace(look("aab", 2, m2=GONE), sts=None), False),

@@ -106,7 +106,7 @@ def look(revisions: str, partition: int = 3, at: float = 100.0, **more: t.Any) -
     ]
     sts = StatefulSetView("pc", "u", 3, 0, True, partition, **{"image": "img:1", **spec})
     return dataclasses.replace(
-        observation(members), sts=sts, timestamp=at, read_errors=more.get("unknown", ())
+        observation(members), sts=sts, timestamp=at, read_errors=more.get("read_errors", ())
     )
 
 
@@ -160,7 +160,7 @@ def test_a_set_that_somebody_has_replaced_is_no_update_that_ended(
 ) -> None:
     """Its template is an older one, and all notes are gone."""
     goal = dataclasses.replace(GOAL, staged_digest="t")
-    replaced = look(revisions, partition=0, inherited_pod_spec={"template_hash": "old"})
+    replaced = look(revisions, partition=0, spec={"template_hash": "old"})
     assert told(after(replaced, goal=goal)) == (*found, "foreign_change")
 
 
@@ -177,7 +177,7 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
     ("all are there and the partition is at rest", look("bbb", 0), ("done",)),
     (
         "all are there and deleting is still the strategy",
-        look("bbb", 0, inherited_pod_spec=ON_DELETE),
+        look("bbb", 0, spec=ON_DELETE),
         ("rest", 0),
     ),
     ("no set", dataclasses.replace(look("aaa"), sts=None), ("hold", "set_missing")),
@@ -188,18 +188,18 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
     ),
     (
         "no revision is named yet",
-        look("aaa", inherited_pod_spec={"update_revision": ""}),
+        look("aaa", spec={"update_revision": ""}),
         ("wait", "set_not_observed"),
     ),
-    ("the template is another's", look("aaa", inherited_pod_spec=FOREIGN), ("hold", "foreign_change")),
+    ("the template is another's", look("aaa", spec=FOREIGN), ("hold", "foreign_change")),
     (
         "the template is another's and the controller would go on with it",
-        look("aac", 1, inherited_pod_spec=FOREIGN),
+        look("aac", 1, spec=FOREIGN),
         ("park", 3, "foreign_change"),
     ),
     (
         "another's template, one on its way with it",
-        look("aac", 1, inherited_pod_spec=FOREIGN, m2=LEAVING),
+        look("aac", 1, spec=FOREIGN, m2=LEAVING),
         ("park", 2, "foreign_change"),
     ),
     ("the partition was let down to all", look("aaa", 0), ("park", 3, "foreign_change")),
@@ -225,19 +225,19 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
         look("aaa", read_errors=(Reason("unknown_fact", "budgets"),)),
         ("wait", "unknown_fact"),
     ),
-    ("paused", look("aab", 2, inherited_pod_spec=ANNOTATED), ("hold", "paused")),
+    ("paused", look("aab", 2, spec=ANNOTATED), ("hold", "paused")),
     ("what members mount is gone", missing(look("aab", 2)), ("hold", "named_missing")),
     ("what members mount is gone, nobody is left to go", missing(look("bbb", 3)), ("rest", 0)),
     (
         "paused inside a step",
-        look("aab", 2, inherited_pod_spec=ANNOTATED, m2=UNREADY),
+        look("aab", 2, spec=ANNOTATED, m2=UNREADY),
         ("wait", "pod_not_ready"),
     ),
-    ("paused where nobody is left to go", look("bbb", 3, inherited_pod_spec=ANNOTATED), ("rest", 0)),
+    ("paused where nobody is left to go", look("bbb", 3, spec=ANNOTATED), ("rest", 0)),
     ("the next in line is broken", look("aaa", m2=UNREADY), ("move", 2, "")),
     (
         "the next in line is broken, and paused",
-        look("aaa", m2=UNREADY, inherited_pod_spec=ANNOTATED),
+        look("aaa", m2=UNREADY, spec=ANNOTATED),
         ("hold", "paused"),
     ),
     ("a broken one has been let go", look("aaa", 2, m2=UNREADY), ("move", 2, "uid-2")),
@@ -246,30 +246,30 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
     ("two are broken and one is let go", look("aaa", 2, m2=UNREADY, m1=UNREADY), ("wait", "pod_not_ready")),
     (
         "by hand, any broken one first",
-        look("aaa", 0, inherited_pod_spec=ON_DELETE, m0=UNREADY, leader=2),
+        look("aaa", 0, spec=ON_DELETE, m0=UNREADY, leader=2),
         ("move", 0, "uid-0"),
     ),
     (
         "by hand, a broken one whose identity is in doubt",
-        look("aaa", 0, inherited_pod_spec=ON_DELETE, m1={**UNREADY, "raft": {"id": 9}}),
+        look("aaa", 0, spec=ON_DELETE, m1={**UNREADY, "raft": {"id": 9}}),
         ("wait", "wrong_id"),
     ),
     (
         "on the way back the newest goes first, by hand",
-        look("abb", 3, inherited_pod_spec={**BACK, "update_revision": "a", "current_revision": "a"}),
+        look("abb", 3, spec={**BACK, "update_revision": "a", "current_revision": "a"}),
         ("move", 1, "uid-1"),
     ),
     (
         "on the way back the broken one goes first",
-        look("abb", 3, inherited_pod_spec={"update_revision": "a"}, m2=DEAD),
+        look("abb", 3, spec={"update_revision": "a"}, m2=DEAD),
         ("move", 2, "uid-2"),
     ),
     (
         "on the way back the partition is of no use",
-        look("aab", 3, inherited_pod_spec={"update_revision": "a"}),
+        look("aab", 3, spec={"update_revision": "a"}),
         ("move", 2, "uid-2"),
     ),
-    ("on the way back, all there", look("aaa", 3, inherited_pod_spec={"update_revision": "a"}), ("rest", 0)),
+    ("on the way back, all there", look("aaa", 3, spec={"update_revision": "a"}), ("rest", 0)),
 ]
 
 
@@ -309,7 +309,7 @@ ORDERS = [
 @pytest.mark.parametrize("revisions, leader, wanted", [c[1:] for c in ORDERS], ids=[c[0] for c in ORDERS])
 def test_leaders_go_last_where_deleting_is_the_strategy(revisions: str, leader: int, wanted: int) -> None:
     goal = dataclasses.replace(GOAL, leader_last=True)
-    assert told(after(look(revisions, 0, leader=leader, inherited_pod_spec=ON_DELETE), goal=goal)) == (
+    assert told(after(look(revisions, 0, leader=leader, spec=ON_DELETE), goal=goal)) == (
         "move",
         wanted,
         f"uid-{wanted}",
@@ -393,19 +393,19 @@ def test_a_broken_one_waits_until_the_one_before_it_is_proven() -> None:
 def test_the_way_back_replaces_two_that_are_down_the_lower_first_for_it_holds_up_the_other() -> None:
     spec = {"update_revision": "a"}
     goal = dataclasses.replace(GOAL, is_rollback=True, stuck_timeout=1000)
-    both = look("abb", 3, inherited_pod_spec=spec, m1=DEAD, m2=DEAD)
+    both = look("abb", 3, spec=spec, m1=DEAD, m2=DEAD)
     assert told(after(both, goal=goal)) == ("move", 1, "uid-1")
     assert told(after(both, goal=dataclasses.replace(goal, is_rollback=False))) == ("wait", "pod_crashing")
-    assert told(after(look("abb", 3, inherited_pod_spec=spec, m1=DEAD, m2=GONE), goal=goal)) == (
+    assert told(after(look("abb", 3, spec=spec, m1=DEAD, m2=GONE), goal=goal)) == (
         "move",
         1,
         "uid-1",
     )
-    assert told(after(look("aab", 3, inherited_pod_spec=spec, m1=UNREADY, m2=DEAD), goal=goal)) == (
+    assert told(after(look("aab", 3, spec=spec, m1=UNREADY, m2=DEAD), goal=goal)) == (
         "wait",
         "pod_not_ready",
     )
-    assert told(after(look("aab", 3, inherited_pod_spec=spec, m1=GONE, m2=DEAD), goal=goal)) == (
+    assert told(after(look("aab", 3, spec=spec, m1=GONE, m2=DEAD), goal=goal)) == (
         "wait",
         "pod_missing",
     )
@@ -504,7 +504,7 @@ def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() 
             dataclasses.replace(seen, timestamp=100.0 + 5 * n),
             evaluate_health(seen, LIMITS),
             GOAL,
-            wrote=True,
+            did_write=True,
         )
     assert (memory.stall.stalled_seconds, memory.stall.stalled_writes) == (60.0, 12), (
         "the stable window came to its end after 10 s, and that was a gain"

@@ -102,11 +102,11 @@ def test_screen_layout_of_the_plan() -> None:
     assert format_plan(
         {"order": "ordinal", "members": members, "forecast": expected, "notes": ["it rains"]}
     ) == [
-        "plan: pc-1  0.3.0 -> 0.4.0",
-        "plan: pc-0  ? -> 0.4.0, leads g",
+        "plan: restart pc-1  0.3.0 -> 0.4.0",
+        "plan: restart pc-0  ? -> 0.4.0, raft leader of g",
         (
-            "forecast: elections 2.25, writes wait 7.5 s in all (order leader_last: elections 1, writes wait"
-            " 3.3 s in all)"
+            "forecast: 2.25 raft election(s), writes blocked for 7.5 s in total (with order leader_last:"
+            " 1 raft election(s), writes blocked for 3.3 s in total)"
         ),
         "note: it rains",
     ]

@@ -35,7 +35,7 @@ from hypothesis import strategies as st
 from tests.unit.examples import count_examples
 
 from ..cluster.test_verdict import LIMITS
-from ..simulation import SIZE, World
+from ..simulation import MEMBER_COUNT, World
 
 WINDOW = 300  # entries
 GOAL = UpgradeOptions(
@@ -50,33 +50,37 @@ class Forgetful(World):
     """Who comes back behind the log has its leader's index at once, and lacks what lies between."""
 
     def __init__(self, rate: int, slow: int) -> None:
-        super().__init__(rate=rate)
-        self.slow = slow
+        super().__init__(write_rate=rate)
+        self.startup_seconds = slow
         self.lacks: dict[int, int] = {}
 
     def tick(self) -> None:
         super().tick()
         (group,) = self.groups
-        for ordinal, i in self.ids.items():
-            if self.alive(ordinal) and (missed := group.log - group.applied[i]) > WINDOW:
+        for ordinal, i in self.id_by_ordinal.items():
+            if self.is_running(ordinal) and (missed := group.commit_index - group.applied[i]) > WINDOW:
                 self.lacks[ordinal] = missed
-                group.applied[i] = group.log
+                group.applied[i] = group.commit_index
 
-    def look(self) -> Observation:
-        content = {o: RecordComparison(9, missing=self.lacks.get(o, 0)) for o in self.ids if self.alive(o)}
+    def observe(self) -> Observation:
+        content = {
+            o: RecordComparison(9, missing=self.lacks.get(o, 0))
+            for o in self.id_by_ordinal
+            if self.is_running(o)
+        }
         return replace(
-            super().look(),
+            super().observe(),
             snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW),
             content_comparisons=content,
         )
 
 
 def updated(world: Forgetful, deaths: frozenset[int]) -> Action:
-    world.set_spec(template="b", annotations={STAGED_ANNOTATION: "b"}, partition=SIZE)
+    world.set_spec(template="b", annotations={STAGED_ANNOTATION: "b"}, partition=MEMBER_COUNT)
     memory = Stability()
     for second in range(1000):
         world.tick()
-        seen = world.look()
+        seen = world.observe()
         verdict = evaluate_health(seen, LIMITS)
         memory = update_stability(Stability() if second in deaths else memory, seen, verdict, GOAL)
         action = decide(UpgradeState(seen, verdict, memory), GOAL)

@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from ..cluster.test_verdict import LIMITS
 from .test_decide import GONE, look
 
-GOES = ReplacePod(2, 2, "every gate is open")
+GOES = ReplacePod(2, 2, "all safety checks passed")
 
 
 def steps(*looks: tuple[Observation, Action]) -> StepReceipts:

@@ -47,7 +47,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from tests.messages import mentions
 
 from ..cluster.test_verdict import LIMITS
-from ..simulation import SIZE, Conflict, World
+from ..simulation import MEMBER_COUNT, Conflict, World
 from .test_decide import DEAD, after, look, told
 from .test_standstill import FAST, GOES, MAY, decided
 
@@ -89,14 +89,14 @@ class Restarting:
                 self.world.tick()
 
     def once(self) -> Action:
-        seen = self.world.look()
+        seen = self.world.observe()
         what = str(self.ordinal)
         done = list_already_restarted(seen, what)
         restart = plan_restart(seen, what, [o for o in select_ordinals(seen, self.ordinal) if o not in done])
         memory, wrote = Stability(), False
         while self.world.now < BOUND:
             self.live()
-            seen = marked(self.world.look(), restart)
+            seen = marked(self.world.observe(), restart)
             verdict = evaluate_health(seen, LIMITS)
             memory = update_stability(memory, seen, verdict, self.goal, wrote)
             action = decide(UpgradeState(seen, verdict, memory), self.goal)
@@ -113,12 +113,12 @@ class Restarting:
 
     def replaced(self, action: ReplacePod, seen: Observation, restart: RestartPlan) -> bool:
         world = self.world
-        assert seen.sts and action.uid and world.votes_without(action.ordinal)
-        assert all(world.serves(other) for other in world.ids if other != action.ordinal)
+        assert seen.sts and action.uid and world.has_quorum_without(action.ordinal)
+        assert all(world.is_serving(other) for other in world.id_by_ordinal if other != action.ordinal)
         try:
             world.patch(seen.sts.resource_version, annotations={RESTARTING_ANNOTATION: restart.annotation})
             self.live()
-            world.delete(action.ordinal, action.uid)
+            world.delete_pod(action.ordinal, action.uid)
         except Conflict:
             return False
         self.gone.append(action.ordinal)
@@ -132,7 +132,7 @@ def marked(seen: Observation, restart: RestartPlan) -> Observation:
 
 
 @pytest.mark.parametrize("leaders, order", [((1, 1, 1), [2, 1, 0]), ((3, 3, 2), [0, 1, 2])])
-@pytest.mark.parametrize("partition", [0, SIZE])
+@pytest.mark.parametrize("partition", [0, MEMBER_COUNT])
 def test_every_member_goes_once_and_who_leads_most_goes_last(
     leaders: tuple[int, ...], order: list[int], partition: int
 ) -> None:
@@ -140,13 +140,13 @@ def test_every_member_goes_once_and_who_leads_most_goes_last(
     world.set_spec(partition=partition)
     restarting = Restarting(world)
     assert isinstance(restarting.run(), Done) and restarting.gone == order
-    assert (world.strategy, world.partition, world.update, world.taken) == (
+    assert (world.strategy, world.partition, world.update_revision, world.replaced_by_controller) == (
         "RollingUpdate",
         partition,
         "a",
         [],
     )
-    assert isinstance(restarting.run(), Done) and len(restarting.gone) == 2 * SIZE, (
+    assert isinstance(restarting.run(), Done) and len(restarting.gone) == 2 * MEMBER_COUNT, (
         "another one, another time"
     )
 
@@ -175,13 +175,13 @@ def test_a_pause_holds_it_and_it_goes_on_afterwards() -> None:
 def test_a_member_that_does_not_come_back_is_the_only_one_that_goes() -> None:
     world = World()
     restarting = Restarting(world)
-    world.slow = BOUND
+    world.startup_seconds = BOUND
     held = restarting.run()
     assert isinstance(held, Hold) and restarting.gone == [2]
 
 
 def test_what_another_restart_has_left_is_not_gone_on_with() -> None:
-    seen = look("bbb", inherited_pod_spec={**AT_REST, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
+    seen = look("bbb", spec={**AT_REST, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
     assert plan_restart(seen, "1", [1]) == RestartPlan(frozenset({"uid-1"}), "1 uid-1", True)
     assert list_already_restarted(seen, "all") == []
     assert plan_restart(seen, "all", [0, 1, 2]) == RestartPlan(
@@ -197,17 +197,15 @@ def test_what_another_restart_has_left_is_not_gone_on_with() -> None:
     [
         ("a new pod", {"uid": "new"}, True),
         ("the one that was to go", {}, False),
-        ("new, and long ago", {"uid": "new", "created": "2026-01-01T10:59:00Z"}, False),
-        ("new, and broken: another may cure it", {"uid": "new", "trouble": "pod_image"}, False),
-        ("new, and nobody says since when", {"uid": "new", "created": ""}, False),
+        ("new, and long ago", {"uid": "new", "created_at": "2026-01-01T10:59:00Z"}, False),
+        ("new, and broken: another may cure it", {"uid": "new", "problem_code": "pod_image"}, False),
+        ("new, and nobody says since when", {"uid": "new", "created_at": ""}, False),
     ],
 )
 def test_who_has_had_a_turn_in_a_run_that_was_killed(says: str, pod: dict[str, str], turn: bool) -> None:
     noon = 1767268800.0
     spec = {**AT_REST, "annotations": {RESTARTING_ANNOTATION: "all uid-0 uid-1 uid-2"}}
-    seen = look(
-        "bbb", at=noon, inherited_pod_spec=spec, m1={"pod": {"created": "2026-01-01T11:59:00Z", **pod}}
-    )
+    seen = look("bbb", at=noon, spec=spec, m1={"pod": {"created_at": "2026-01-01T11:59:00Z", **pod}})
     assert list_already_restarted(seen, "all") == ([1] if turn else []), says
 
 
@@ -220,27 +218,27 @@ OLD_NOTE = {"annotations": {STAGED_ANNOTATION: "of an update before somebody els
     [
         (
             "followers first",
-            look("bbb", 0, inherited_pod_spec={**AT_REST, "restarting": ALL}),
+            look("bbb", 0, spec={**AT_REST, "restart_pod_uids": ALL}),
             ("move", 2, "uid-2"),
         ),
         (
             "the last update failed at its last member: Kubernetes has not ended it, and the pod still goes",
-            look("bbb", 0, inherited_pod_spec={"restarting": ALL}, m1=DEAD, leader=1),
+            look("bbb", 0, spec={"restart_pod_uids": ALL}, m1=DEAD, leader=1),
             ("move", 1, "uid-1"),
         ),
         (
             "whoever keeps a set on OnDelete goes on with it",
-            look("bbb", 0, inherited_pod_spec={**AT_REST, "strategy": "OnDelete"}),
+            look("bbb", 0, spec={**AT_REST, "strategy": "OnDelete"}),
             ("done",),
         ),
         (
             "somebody else's template, on which all are",
-            look("bbb", 0, inherited_pod_spec={**AT_REST, **OLD_NOTE, "restarting": ALL}),
+            look("bbb", 0, spec={**AT_REST, **OLD_NOTE, "restart_pod_uids": ALL}),
             ("move", 2, "uid-2"),
         ),
         (
             "one that has come meanwhile",
-            look("bbb", 0, inherited_pod_spec={"update_revision": "c", "template": "u", "restarting": ALL}),
+            look("bbb", 0, spec={"update_revision": "c", "template_hash": "u", "restart_pod_uids": ALL}),
             ("park", 3, "foreign_change"),
         ),
         (
@@ -248,9 +246,9 @@ OLD_NOTE = {"annotations": {STAGED_ANNOTATION: "of an update before somebody els
             look(
                 "bbb",
                 3,
-                inherited_pod_spec={
+                spec={
                     "update_revision": "c",
-                    "template": "u",
+                    "template_hash": "u",
                     "annotations": {STAGED_ANNOTATION: "u"},
                 },
             ),
@@ -264,7 +262,7 @@ def test_what_a_restart_does_next(says: str, seen: Observation, found: tuple[t.A
 
 def test_a_member_that_waits_for_a_place_is_told_of() -> None:
     """It serves, so that no line of its own says why nothing is done."""
-    seen = look("bbb", 0, inherited_pod_spec={**AT_REST, "restarting": frozenset({"uid-1"})})
+    seen = look("bbb", 0, spec={**AT_REST, "restart_pod_uids": frozenset({"uid-1"})})
     seen = dataclasses.replace(
         seen, unschedulable_reasons={1: "node b is cordoned, and no other would take it"}
     )
@@ -284,7 +282,7 @@ def test_nobody_is_meant(ordinal: int | None, replicas: int, code: str) -> None:
 
 
 def test_where_more_is_written_than_the_log_keeps_another_restarts_beside_it() -> None:
-    seen = look("bbb", 0, inherited_pod_spec={**AT_REST, "restarting": ALL})
+    seen = look("bbb", 0, spec={**AT_REST, "restart_pod_uids": ALL})
     held = decided(seen, FAST, GOES)
     assert isinstance(held, Hold) and held.reasons[0].code == "log_window"
     both = decided(seen, FAST, MAY)
@@ -300,7 +298,7 @@ def test_only_who_goes_may_be_ill_and_no_update_is_under_way() -> None:
         ]
         return [each.reason for each in found]
 
-    ill = look("bbb", 0, inherited_pod_spec=AT_REST, m1=DEAD)
+    ill = look("bbb", 0, spec=AT_REST, m1=DEAD)
     assert refused(ill, 0, 1, 2) == refused(ill, 1) == []
     assert refused(ill, 2) == ["pod_crashing"]
     assert refused(look("abb", 1), 0) == ["revisions_differ"]

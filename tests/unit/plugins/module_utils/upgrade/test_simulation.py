@@ -45,7 +45,7 @@ from hypothesis import strategies as st
 from tests.unit.examples import count_examples
 
 from ..cluster.test_verdict import LIMITS
-from ..simulation import MAJORITY, SIZE, Conflict, Fate, World
+from ..simulation import MAJORITY, MEMBER_COUNT, Conflict, RevisionBehavior, World
 
 EXAMPLES = int(os.environ.get("ROLLOUT_EXAMPLES", count_examples(gate=100, thorough=1000)))
 STABLE, TIMEOUT, PATIENCE = 6, 60, 15
@@ -71,7 +71,7 @@ class Script:
     first: int = 0
     leaders: tuple[int, ...] = (1, 1, 1)
     rate: int = 10
-    fate: Fate = "good"
+    fate: RevisionBehavior = "good"
     breaks_after: int = 3
     slow: int = 2
     faults: tuple[Fault, ...] = ()
@@ -92,8 +92,8 @@ class Driver:
     def __init__(self, script: Script) -> None:
         self.script, self.looks, self.foreign = script, 0, False
         self.world = World(script.groups, script.first, script.leaders, script.rate)
-        self.world.fates = {"b": script.fate}
-        self.world.breaks_after, self.world.slow = script.breaks_after, script.slow
+        self.world.behavior_by_revision = {"b": script.fate}
+        self.world.seconds_until_break, self.world.startup_seconds = script.breaks_after, script.slow
         self.goal = UpgradeOptions(
             script.leader_last,
             script.most,
@@ -114,7 +114,7 @@ class Driver:
         spec: dict[str, t.Any] = (
             {"strategy": "OnDelete", "partition": 0}
             if by_hand
-            else {"strategy": "RollingUpdate", "partition": SIZE}
+            else {"strategy": "RollingUpdate", "partition": MEMBER_COUNT}
         )
         self.world.set_spec(template=template, annotations={STAGED_ANNOTATION: template}, **spec)
         self.start()
@@ -138,28 +138,30 @@ class Driver:
                 self.world.set_spec(annotations={PAUSED_ANNOTATION: ""})
             if self.world.now == self.script.back_at and self.wanted == "b":
                 self.roll_back()
-            taken = len(self.world.taken)
+            taken = len(self.world.replaced_by_controller)
             self.world.tick()
-            for o in self.world.taken[taken:]:
+            for o in self.world.replaced_by_controller[taken:]:
                 assert o == self.asked or self.foreign, (
                     f"the controller took {o} and we had asked for {self.asked}"
                 )
 
     def befall(self, fault: Fault) -> None:
-        w, o = self.world, self.world.first + fault.member
+        w, o = self.world, self.world.first_ordinal + fault.member
         self.story.append(f"{w.now} {fault}")
         if fault.kind in ("evict", "kill"):
-            getattr(w, fault.kind)(o)
+            {"evict": w.evict_pod, "kill": w.kill_process}[fault.kind](o)
         elif fault.kind in ("flap", "lose_node"):
-            getattr(w, fault.kind)(o, 3 + fault.n)
+            {"flap": w.fail_readiness_probe, "lose_node": w.lose_node}[fault.kind](o, 3 + fault.n)
         elif fault.kind == "election":
-            w.election(fault.n, o)
+            w.force_election(fault.n, o)
         elif fault.kind == "unread":
-            w.unread[o] = w.now + fault.n
-        elif fault.kind in ("blind_until", "controller_down_until"):
+            w.raft_unreadable_until[o] = w.now + fault.n
+        elif fault.kind in ("read_errors_until", "controller_down_until"):
             setattr(w, fault.kind, w.now + fault.n)
         elif fault.kind in ("slow", "idle"):
-            w.slow, w.rate = (fault.n + 1, w.rate) if fault.kind == "slow" else (w.slow, 0)
+            w.startup_seconds, w.write_rate = (
+                (fault.n + 1, w.write_rate) if fault.kind == "slow" else (w.startup_seconds, 0)
+            )
         else:
             self.meddle(fault)
 
@@ -173,14 +175,14 @@ class Driver:
             self.world.set_spec(template="c")
         elif self.world.strategy == "RollingUpdate":
             self.foreign = True
-            self.world.set_spec(partition=fault.n % (SIZE + 1))
+            self.world.set_spec(partition=fault.n % (MEMBER_COUNT + 1))
 
     # One pass
 
     def once(self) -> Action:
         self.looks += 1
         w = self.world
-        seen = w.look()
+        seen = w.observe()
         verdict = evaluate_health(seen, LIMITS)
         self.memory = update_stability(self.memory, seen, verdict, self.goal, self.wrote)
         action = decide(UpgradeState(seen, verdict, self.memory), self.goal)
@@ -214,7 +216,7 @@ class Driver:
             w.patch(version, partition=action.partition, strategy="RollingUpdate")
         elif action.uid:
             w.patch(version, annotations={STATE_ANNOTATION: f"rolling {action.ordinal} {w.now}"})
-            w.delete(action.ordinal, action.uid)
+            w.delete_pod(action.ordinal, action.uid)
         else:
             w.patch(version, partition=action.partition)
             self.asked = action.ordinal
@@ -222,23 +224,23 @@ class Driver:
     def wrongs(self, move: ReplacePod) -> str:
         """What is true now and forbids this."""
         w, o = self.world, move.ordinal
-        others = [x for x in w.ids if x != o]
-        down = [x for x in others if not w.serves(x)]
+        others = [x for x in w.id_by_ordinal if x != o]
+        down = [x for x in others if not w.is_serving(x)]
         young = [
             x
             for x in others
-            if w.now - w.bad_at[x] < STABLE - 1
-            and not (self.goal.is_rollback and w.serves(x) and w.revision(x) != w.update)
+            if w.now - w.last_unhealthy_at[x] < STABLE - 1
+            and not (self.goal.is_rollback and w.is_serving(x) and w.get_pod_revision(x) != w.update_revision)
         ]
         pod = w.pods[o]
-        if pod is None or pod.revision == w.update:
+        if pod is None or pod.revision == w.update_revision:
             return "it is where it should be"
-        if w.now < w.blind_until:
+        if w.now < w.read_errors_until:
             return "not everything was known"
-        if down and w.serves(o):
+        if down and w.is_serving(o):
             return f"{down} are down"
-        rescue = self.goal.is_rollback and not w.serves(o)
-        if w.alive(o) and not w.votes_without(o):
+        rescue = self.goal.is_rollback and not w.is_serving(o)
+        if w.is_running(o) and not w.has_quorum_without(o):
             return "a majority would go"
         return f"{young} are not proven" if young and not rescue else ""
 
@@ -257,7 +259,7 @@ class Driver:
     def check_done(self) -> None:
         w = self.world
         assert all(p and p.revision == w.template == self.wanted for p in w.pods.values())
-        assert all(w.caught_up(o) for o in w.ids)
+        assert all(w.is_caught_up(o) for o in w.id_by_ordinal)
         assert (w.strategy, w.partition) == ("RollingUpdate", self.goal.rest_partition)
 
     def picture(self) -> tuple[t.Any, ...]:
@@ -267,8 +269,8 @@ class Driver:
             w.template,
             w.partition,
             w.strategy,
-            w.current,
-            w.update,
+            w.current_revision,
+            w.update_revision,
             [(p.revision, p.ready) for p in w.pods.values() if p],
         )
 
@@ -278,7 +280,7 @@ class Driver:
         """
         w = self.world
         bad = [o for o, p in w.pods.items() if p is None or p.revision != w.template]
-        needed = not any(w.votes_without(o) for o in bad if w.pods[o])
+        needed = not any(w.has_quorum_without(o) for o in bad if w.pods[o])
         return len(bad) >= MAJORITY and (needed or self.script.fate == "never_catches_up")
 
     def through_the_faults(self) -> None:
@@ -311,14 +313,14 @@ KINDS = [
     "lose_node",
     "slow",
     "idle",
-    "blind_until",
+    "read_errors_until",
     "unread",
     "controller_down_until",
     "pause",
     "template",
     "partition",
 ]
-FATES: tuple[Fate, ...] = (
+FATES: tuple[RevisionBehavior, ...] = (
     "good",
     "good",
     "good",
@@ -333,14 +335,18 @@ SCRIPTS = st.builds(
     Script,
     groups=st.integers(1, 3),
     first=st.integers(0, 1),
-    leaders=st.tuples(*[st.integers(1, SIZE)] * 3),
+    leaders=st.tuples(*[st.integers(1, MEMBER_COUNT)] * 3),
     rate=st.sampled_from([0, 1, 10, 30]),
     fate=st.sampled_from(FATES),
     breaks_after=st.integers(0, 30),
     slow=st.integers(1, 12),
     faults=st.lists(
         st.builds(
-            Fault, st.integers(0, 90), st.sampled_from(KINDS), st.integers(0, SIZE - 1), st.integers(0, 20)
+            Fault,
+            st.integers(0, 90),
+            st.sampled_from(KINDS),
+            st.integers(0, MEMBER_COUNT - 1),
+            st.integers(0, 20),
         ),
         max_size=7,
     ).map(tuple),
@@ -348,7 +354,7 @@ SCRIPTS = st.builds(
     stale=NUMBERS,
     most=st.sampled_from([None, None, 1, 2]),
     leader_last=st.booleans(),
-    rest=st.sampled_from([0, 0, SIZE]),
+    rest=st.sampled_from([0, 0, MEMBER_COUNT]),
     back_at=st.one_of(st.none(), st.none(), st.integers(1, 120)),
     back_by_hand=st.booleans(),
 )
@@ -409,7 +415,7 @@ def whole(script: Script) -> Driver:
     [
         Script(),
         Script(leader_last=True, groups=3, leaders=(3, 1, 2)),
-        Script(most=1, rest=SIZE),
+        Script(most=1, rest=MEMBER_COUNT),
         Script(first=1, back_at=30),
     ],
 )
@@ -444,12 +450,15 @@ def test_without_faults_each_member_is_moved_once_and_in_order() -> None:
 )
 @pytest.mark.parametrize("by_hand", [False, True])
 def test_a_bad_revision_holds_at_the_first_member_with_its_reason_and_the_way_back_is_open(
-    fate: Fate, code: str, by_hand: bool
+    fate: RevisionBehavior, code: str, by_hand: bool
 ) -> None:
     driver = Driver(Script(fate=fate, leader_last=by_hand, groups=3, leaders=(3, 1, 2)))
     held = driver.finish()
     assert isinstance(held, Hold) and held.reasons[0].code == code
-    assert len(driver.moved) == 1 and sum(driver.world.serves(o) for o in driver.world.ids) == MAJORITY
+    assert (
+        len(driver.moved) == 1
+        and sum(driver.world.is_serving(o) for o in driver.world.id_by_ordinal) == MAJORITY
+    )
     driver.roll_back()
     assert isinstance(driver.finish(), Done)
 
@@ -465,7 +474,7 @@ def test_a_pause_holds_between_steps_and_a_run_after_it_goes_on() -> None:
     driver = Driver(Script(faults=(Fault(12, "pause", 0, 100),)))
     held = driver.run(BOUND)
     assert isinstance(held, Hold) and held.reasons[0].code == "paused"
-    assert driver.moved == [2] and driver.world.caught_up(2)
+    assert driver.moved == [2] and driver.world.is_caught_up(2)
     driver.world.set_spec(annotations={PAUSED_ANNOTATION: ""})
     driver.start()
     assert isinstance(driver.finish(), Done)
@@ -476,12 +485,14 @@ def test_another_template_is_held_and_takes_nobody_whom_the_controller_had_not_t
     held = driver.run(BOUND)
     assert isinstance(held, Hold) and held.reasons[0].code == "foreign_change"
     driver.pass_time(60)
-    assert driver.world.taken == [2, 1, 2] and [driver.world.revision(o) for o in driver.world.ids] == [
+    assert driver.world.replaced_by_controller == [2, 1, 2] and [
+        driver.world.get_pod_revision(o) for o in driver.world.id_by_ordinal
+    ] == [
         "a",
         "b",
         "c",
     ]
-    assert all(driver.world.serves(o) for o in driver.world.ids)
+    assert all(driver.world.is_serving(o) for o in driver.world.id_by_ordinal)
 
 
 class Restless(Driver):
@@ -490,13 +501,13 @@ class Restless(Driver):
     def once(self) -> Action:
         action = super().once()
         if isinstance(action, RestoreStrategy) and self.wrote:
-            self.world.set_spec(partition=SIZE, strategy="OnDelete")
+            self.world.set_spec(partition=MEMBER_COUNT, strategy="OnDelete")
         return action
 
 
 @pytest.mark.parametrize("by_hand", [False, True])
 def test_writes_that_somebody_takes_back_come_to_an_end(by_hand: bool) -> None:
-    driver = Restless(Script(leader_last=by_hand, rest=SIZE))
+    driver = Restless(Script(leader_last=by_hand, rest=MEMBER_COUNT))
     held = driver.run(BOUND)
     assert isinstance(held, Hold) and held.reasons[0].code == "no_progress"
     assert 0 < sum(RestoreStrategy.__name__ in line for line in driver.story) <= MAX_STALLED_WRITES + 1

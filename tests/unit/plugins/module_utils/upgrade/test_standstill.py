@@ -73,43 +73,43 @@ CASES: list[tuple[str, Observation, float, t.Any, tuple[t.Any, ...]]] = [
     ("the lowest, while another leads", look("abb", 1, leader=2), FAST, MAY, ("move", 0, "uid-0", 2)),
     (
         "by hand the other one would come back on the new revision",
-        look("aaa", 0, inherited_pod_spec=BY_HAND),
+        look("aaa", 0, spec=BY_HAND),
         FAST,
         MAY,
         ("hold", "log_window"),
     ),
     (
         "by hand, beside one that has it",
-        look("aab", 0, inherited_pod_spec=BY_HAND),
+        look("aab", 0, spec=BY_HAND),
         FAST,
         MAY,
         ("move", 1, "uid-1", 2),
     ),
     (
         "back, slow writers",
-        look("aaa", 0, inherited_pod_spec=BY_HAND),
+        look("aaa", 0, spec=BY_HAND),
         300.0,
         BACK,
         ("move", 0, "uid-0", None),
     ),
-    ("back, fast ones", look("aaa", 0, inherited_pod_spec=BY_HAND), FAST, BACK, ("hold", "log_window")),
+    ("back, fast ones", look("aaa", 0, spec=BY_HAND), FAST, BACK, ("hold", "log_window")),
     (
         "back, by a partition above whoever comes back as it is",
-        look("aaa", 0, inherited_pod_spec=BY_HAND),
+        look("aaa", 0, spec=BY_HAND),
         FAST,
         MAY_BACK,
         ("move", 2, "uid-2", 1),
     ),
     (
         "back, beside one that is",
-        look("aba", 0, inherited_pod_spec=BY_HAND),
+        look("aba", 0, spec=BY_HAND),
         FAST,
         MAY_BACK,
         ("move", 0, "uid-0", 1),
     ),
     (
         "back, and whoever is made anew has the wanted revision",
-        look("aaa", 0, inherited_pod_spec={**BY_HAND, "current_revision": "b"}),
+        look("aaa", 0, spec={**BY_HAND, "current_revision": "b"}),
         FAST,
         MAY_BACK,
         ("hold", "log_window"),
@@ -126,9 +126,7 @@ def test_who_goes(seen: Observation, rate: float, goal: t.Any, expected: tuple[t
     assert found == expected
 
 
-@pytest.mark.parametrize(
-    "seen, goal", [(look("aaa"), GOES), (look("aaa", 0, inherited_pod_spec=BY_HAND), BACK)]
-)
+@pytest.mark.parametrize("seen, goal", [(look("aaa"), GOES), (look("aaa", 0, spec=BY_HAND), BACK)])
 def test_the_refusal_names_the_seconds_that_let_it_go(seen: Observation, goal: t.Any) -> None:
     said = decided(seen, FAST, goal).reasons[0].message
     assert "pc_pause_writes=3" in said
@@ -172,7 +170,7 @@ class Cluster:
         members = tuple(anew if m.ordinal == ordinal else m for m in self.seen.members)
         self.seen = dataclasses.replace(self.seen, members=members)
 
-    def refresh_pods(self, _before: Observation, ask: bool) -> Observation:
+    def refresh_pods(self, _before: Observation, query_raft: bool) -> Observation:
         return self.seen
 
     def wait_for_change(self, *_what: t.Any) -> None:
@@ -202,7 +200,7 @@ def test_the_higher_ordinal_goes_first_so_that_both_come_back_by_themselves() ->
 
 
 def test_on_the_way_back_a_partition_divides_the_two() -> None:
-    seen = look("aaa", 0, inherited_pod_spec=BY_HAND)
+    seen = look("aaa", 0, spec=BY_HAND)
     action = decided(seen, FAST, MAY_BACK)
     assert isinstance(action, ReplacePod)
     assert carried_out(seen, action) == [("partition", 2), ("delete", 2, "uid-2"), ("delete", 1, "uid-1")]
