@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The raft index that a backup stands behind, group by group. Pure."""
+"""Chooses the member to copy, and checks a copy against each raft group's commit index. Pure."""
 
 from __future__ import annotations
 
@@ -18,109 +18,132 @@ from ..server.profiles import SNAPSHOT_EMPTY, RaftSnapshotBehavior
 LogIndexByGroup = t.Mapping[str, int]  # group -> log index
 
 
-def list_backup_blockers(verdict: Health) -> tuple[Reason, ...]:
-    """Why no copy would be worth anything now; where nothing bars, every group has one leader and one
-    membership.
+def list_backup_blockers(health: Health) -> tuple[Reason, ...]:
+    """Return the health problems that would make any copy useless.
+
+    An empty result means that every raft group has one leader and one membership.
     """
-    found = tuple(r for r in verdict.reasons if get_rule(r.code).blocks_backup)
-    if not verdict.groups and not found:
-        return (Reason("no_leader", "no raft group could be read"),)
-    return found
+    blockers = tuple(reason for reason in health.reasons if get_rule(reason.code).blocks_backup)
+    if not health.groups and not blockers:
+        return (Reason("no_leader", "Could not read the status of any raft group."),)
+    return blockers
 
 
-def read_commit_indexes(seen: Observation, verdict: Health) -> dict[str, int]:
-    """What is committed in every group at least: what its leader has applied."""
-    return {name: head.applied or 0 for name, head in get_leader_views(seen, verdict).items()}
+def read_commit_indexes(observation: Observation, health: Health) -> dict[str, int]:
+    """Return each group's commit index, using the leader's applied index as a lower bound."""
+    return {
+        name: leader_view.applied or 0 for name, leader_view in get_leader_views(observation, health).items()
+    }
 
 
 def choose_voter_to_copy(
-    seen: Observation, verdict: Health, limits: HealthLimits, wanted: int | None = None
+    observation: Observation, health: Health, limits: HealthLimits, requested_ordinal: int | None = None
 ) -> Member | Reason:
-    """Whom to copy: a voter of every group that is caught up, holds everything and serves; rather one that
-    leads nothing; of these the highest ordinal.
+    """Return the member whose volume should be copied, or the reason why no member qualifies.
 
-    Where two sides disagree, and neither is known to lack anything, a person says which is right, by
-    ``wanted``.
+    The member must vote in every group, be caught up, have all records and be serving. The member that leads
+    the fewest groups is preferred, then the highest ordinal.
+
+    :param requested_ordinal: the member that the user chose. It is required if the members' records differ
+        and it is unknown which side is right.
     """
-    disputed = content.find_ambiguous_surplus(seen)
-    if disputed and wanted is None:
-        return disputed
-    incomplete = find_incomplete_members(seen, wanted)
-    if wanted in incomplete:
-        return incomplete[wanted]
-    fit = _rank_copy_candidates(seen, verdict, limits, incomplete)
+    ambiguous_surplus = content.find_ambiguous_surplus(observation)
+    if ambiguous_surplus and requested_ordinal is None:
+        return ambiguous_surplus
+    incomplete = find_incomplete_members(observation, requested_ordinal)
+    if requested_ordinal in incomplete:
+        return incomplete[requested_ordinal]
+    candidates = _rank_copy_candidates(observation, health, limits, incomplete)
 
-    if wanted is not None:
-        for m in fit:
-            if m.ordinal == wanted:
-                return m
-        text = f"member {wanted} is no caught-up voter of every group, so its copy would lack writes"
-        if wanted in _list_ordinals_with_terminating_pvc(seen):
-            text = f"the claim of member {wanted} is being deleted, and nothing is copied of such a one"
-        return Reason("voter_not_fit", text, wanted)
+    if requested_ordinal is not None:
+        for member in candidates:
+            if member.ordinal == requested_ordinal:
+                return member
+        text = (
+            f"Cannot copy member {requested_ordinal}: it is not a caught-up voter in every raft group, so"
+            " the copy would be missing writes."
+        )
+        if requested_ordinal in _list_ordinals_with_terminating_pvc(observation):
+            text = f"Cannot copy member {requested_ordinal}: its PVC is being deleted."
+        return Reason("voter_not_fit", text, requested_ordinal)
 
-    if fit:
-        return fit[0]
+    if candidates:
+        return candidates[0]
     if incomplete:
         return next(iter(incomplete.values()))
-    text = "no member is a caught-up voter of every group with a volume of its own"
-    if going := _list_ordinals_with_terminating_pvc(seen):
-        text += f"; the claims of members {', '.join(map(str, going))} are being deleted"
+    text = "Cannot copy any member: none is a caught-up voter in every raft group and has its own volume."
+    if terminating := _list_ordinals_with_terminating_pvc(observation):
+        text += f" The PVCs of these members are being deleted: {', '.join(map(str, terminating))}."
     return Reason("no_voter_fit", text)
 
 
-def _list_ordinals_with_terminating_pvc(seen: Observation) -> list[int]:
-    """Members whose claim somebody has deleted: no snapshot is taken of it, and once its pod has stopped
-    nobody mounts it any more.
+def _list_ordinals_with_terminating_pvc(observation: Observation) -> list[int]:
+    """Return the members whose PVC is being deleted.
+
+    Such a PVC cannot be snapshotted, and no pod can mount it after the member's pod has stopped.
     """
-    return [m.ordinal for m in seen.members if m.pvc and m.pvc.terminating]
+    return [member.ordinal for member in observation.members if member.pvc and member.pvc.terminating]
 
 
 def choose_member_for_comparison(
-    seen: Observation, verdict: Health, limits: HealthLimits, source: Member | Reason
+    observation: Observation, health: Health, limits: HealthLimits, source: Member | Reason
 ) -> Member | None:
-    """Whose records are held against a copy of ``source``: another's that holds everything, if one does."""
-    fit = _rank_copy_candidates(seen, verdict, limits, find_incomplete_members(seen))
-    others = fit
-    if isinstance(source, Member):
-        others = [m for m in fit if m.ordinal != source.ordinal]
-    return next(reversed(others or fit), None)
+    """Return the member whose records a copy of ``source`` is compared with, or None if none qualifies.
 
-
-def find_incomplete_members(seen: Observation, wanted: int | None = None) -> dict[int | None, Reason]:
-    """Members that lack something, or may; not the one that only holds more, where a person has ``wanted``
-    it.
+    The member must have all records. The source itself is used only if no other member qualifies.
     """
-    found = {
-        r.member: r for r in (*content.find_content_differences(seen), *content.find_unverified_content(seen))
+    candidates = _rank_copy_candidates(observation, health, limits, find_incomplete_members(observation))
+    others = candidates
+    if isinstance(source, Member):
+        others = [member for member in candidates if member.ordinal != source.ordinal]
+    return next(reversed(others or candidates), None)
+
+
+def find_incomplete_members(
+    observation: Observation, requested_ordinal: int | None = None
+) -> dict[int | None, Reason]:
+    """Return the members that are or may be missing records, with the reason for each.
+
+    :param requested_ordinal: the member that the user chose. It is left out if its only problem is that it
+        has more records than the others.
+    """
+    reason_by_ordinal = {
+        reason.member: reason
+        for reason in (
+            *content.find_content_differences(observation),
+            *content.find_unverified_content(observation),
+        )
     }
-    disputed = content.find_ambiguous_surplus(seen)
-    if disputed and disputed.member == wanted:
-        found.pop(wanted)
-    return found
+    ambiguous_surplus = content.find_ambiguous_surplus(observation)
+    if ambiguous_surplus and ambiguous_surplus.member == requested_ordinal:
+        reason_by_ordinal.pop(requested_ordinal)
+    return reason_by_ordinal
 
 
 def _rank_copy_candidates(
-    seen: Observation, verdict: Health, limits: HealthLimits, incomplete: t.Container[int | None]
+    observation: Observation, health: Health, limits: HealthLimits, incomplete: t.Container[int | None]
 ) -> list[Member]:
-    """Whoever can be copied, the best first."""
-    leaders = [group.leader for group in verdict.groups]
-    fit = [
-        m
-        for m in seen.members
-        if m.ordinal not in incomplete and _is_copy_candidate(m, seen, verdict, limits)
+    """Return the members that can be copied, best first."""
+    leaders = [group.leader for group in health.groups]
+    candidates = [
+        member
+        for member in observation.members
+        if member.ordinal not in incomplete and _is_copy_candidate(member, observation, health, limits)
     ]
 
-    def rank(m: Member) -> tuple[int, int]:
-        groups_led = leaders.count(m.id)
-        return groups_led, -m.ordinal
+    def rank(member: Member) -> tuple[int, int]:
+        groups_led = leaders.count(member.id)
+        return groups_led, -member.ordinal
 
-    return sorted(fit, key=rank)
+    return sorted(candidates, key=rank)
 
 
-def find_caught_up_ordinals(seen: Observation, verdict: Health, limits: HealthLimits) -> set[int]:
+def find_caught_up_ordinals(observation: Observation, health: Health, limits: HealthLimits) -> set[int]:
     """Return the members that vote in every group, are caught up, and have all records."""
-    return {m.ordinal for m in _rank_copy_candidates(seen, verdict, limits, find_incomplete_members(seen))}
+    return {
+        member.ordinal
+        for member in _rank_copy_candidates(observation, health, limits, find_incomplete_members(observation))
+    }
 
 
 def has_usable_pvc(member: Member) -> bool:
@@ -128,163 +151,187 @@ def has_usable_pvc(member: Member) -> bool:
     return member.pvc is not None and member.pvc.phase == "Bound" and not member.pvc.terminating
 
 
-def _is_copy_candidate(m: Member, seen: Observation, verdict: Health, limits: HealthLimits) -> bool:
-    if m.pod is None or m.pod.terminating or not m.raft:
+def _is_copy_candidate(
+    member: Member, observation: Observation, health: Health, limits: HealthLimits
+) -> bool:
+    if member.pod is None or member.pod.terminating or not member.raft:
         return False
-    if not has_usable_pvc(m):
+    if not has_usable_pvc(member):
         return False
-    leads = get_leader_views(seen, verdict)
+    leader_views = get_leader_views(observation, health)
 
-    for group in verdict.groups:
-        head = leads.get(group.name)
-        if head is None or head.applied is None:  # there is no fence to be behind
+    for group in health.groups:
+        leader_view = leader_views.get(group.name)
+        if leader_view is None or leader_view.applied is None:  # no commit index to compare with
             return False
-        view = m.raft.get(group.name)
-        if m.id not in group.voters or not is_caught_up(m.id, view, group.leader, head, limits):
+        view = member.raft.get(group.name)
+        if member.id not in group.voters or not is_caught_up(
+            member.id, view, group.leader, leader_view, limits
+        ):
             return False
-        if m.raft[group.name].state not in ("Leader", "Follower"):
+        if member.raft[group.name].state not in ("Leader", "Follower"):
             return False
-    return bool(verdict.groups)
+    return bool(health.groups)
 
 
-def list_lagging_groups(m: Member, fence: LogIndexByGroup) -> list[Reason]:
-    """Groups in which a member has not applied all that the fence asks for."""
-    found = []
-    for name, mark in sorted(fence.items()):
-        view = (m.raft or {}).get(name)
+def list_lagging_groups(member: Member, commit_indexes: LogIndexByGroup) -> list[Reason]:
+    """Return a reason for each group in which the member has not yet applied the given commit index."""
+    reasons = []
+    for name, required_index in sorted(commit_indexes.items()):
+        view = (member.raft or {}).get(name)
         applied = view.applied if view else None
-        if applied is None or applied < mark:
-            has = "unknown" if applied is None else applied
-            text = f"{name}: member {m.ordinal} has applied {has} of {mark}"
-            found.append(Reason("fence_not_reached", text, m.ordinal, name))
+        if applied is None or applied < required_index:
+            applied_text = "unknown" if applied is None else applied
+            text = (
+                f"Member {member.ordinal} is lagging in raft group {name}: its applied index is"
+                f" {applied_text}, but must be at least {required_index}."
+            )
+            reasons.append(Reason("fence_not_reached", text, member.ordinal, name))
 
-    return found
+    return reasons
 
 
 def list_raft_changes(
     before: tuple[Observation, Health], after: tuple[Observation, Health]
 ) -> tuple[Reason, ...]:
-    """What was not the same after a copy as before it; a copy between two looks that agree lies in one term
-    of one leader.
+    """Return the raft changes between the start and the end of a copy, and any backup blockers at its end.
+
+    An empty result means that the whole copy was made within one term of one leader.
     """
-    one = get_leader_views(*before)
-    two = get_leader_views(*after)
-    found = []
-    for name in sorted(one.keys() - two.keys()):
-        found.append(Reason("bracket_broken", f"{name} could not be read after the copy", group=name))
+    leaders_before = get_leader_views(*before)
+    leaders_after = get_leader_views(*after)
+    changes = []
+    for name in sorted(leaders_before.keys() - leaders_after.keys()):
+        changes.append(
+            Reason("bracket_broken", f"Could not read raft group {name} after the copy.", group=name)
+        )
 
-    for name in sorted(one.keys() & two.keys()):
-        then = _read_leadership_state(one[name])
-        now = _read_leadership_state(two[name])
-        for what, was in then.items():
-            if was != now[what]:
-                text = f"{name}: its {what} was {was} before the copy and {now[what]} after it"
-                found.append(Reason("bracket_broken", text, group=name))
+    for name in sorted(leaders_before.keys() & leaders_after.keys()):
+        state_before = _read_leadership_state(leaders_before[name])
+        state_after = _read_leadership_state(leaders_after[name])
+        for attribute, old_value in state_before.items():
+            if old_value != state_after[attribute]:
+                text = (
+                    f"The {attribute} of raft group {name} changed from {old_value} to"
+                    f" {state_after[attribute]} during the copy."
+                )
+                changes.append(Reason("bracket_broken", text, group=name))
 
-    _seen, verdict = after
-    return (*found, *list_backup_blockers(verdict))
-
-
-def _read_leadership_state(head: RaftGroupView) -> dict[str, object]:
-    """What a copy may not see change."""
-    return {"leader": head.id, "term": head.term, "voters": _list_voter_sets(head)}
+    _observation, health = after
+    return (*changes, *list_backup_blockers(health))
 
 
-def describe_raft_groups(seen: Observation, verdict: Health) -> Object:
-    """Every group as a manifest tells it."""
-    told = {}
-    for name, head in sorted(get_leader_views(seen, verdict).items()):
+def _read_leadership_state(leader_view: RaftGroupView) -> dict[str, object]:
+    """Return the values that must not change while a copy is made."""
+    return {"leader": leader_view.id, "term": leader_view.term, "voters": _list_voter_sets(leader_view)}
+
+
+def describe_raft_groups(observation: Observation, health: Health) -> Object:
+    """Return the state of every raft group, in the format of the backup manifest."""
+    groups = {}
+    for name, leader_view in sorted(get_leader_views(observation, health).items()):
         members = {}
-        for m in seen.members:
-            view = (m.raft or {}).get(name)
+        for member in observation.members:
+            view = (member.raft or {}).get(name)
             if view:
                 state = {"applied": view.applied, "last_log": view.last_log, "state": view.state}
-                members[str(m.ordinal)] = state
+                members[str(member.ordinal)] = state
 
-        told[name] = {
-            "leader": head.id,
-            "term": head.term,
-            "committed": head.applied,
-            "last_log": head.last_log,
-            "voters": _list_voter_sets(head),
-            "nodes": {str(number): address for number, address in sorted(head.nodes.items())},
+        groups[name] = {
+            "leader": leader_view.id,
+            "term": leader_view.term,
+            "committed": leader_view.applied,
+            "last_log": leader_view.last_log,
+            "voters": _list_voter_sets(leader_view),
+            "nodes": {str(node_id): address for node_id, address in sorted(leader_view.nodes.items())},
             "members": members,
         }
-    return told
+    return groups
 
 
 def _list_voter_sets(view: RaftGroupView) -> list[list[int]]:
-    return [sorted(c) for c in view.voters]
+    return [sorted(voter_set) for voter_set in view.voters]
 
 
 def list_copy_problems(
-    said: t.Mapping[str, RaftGroupView], fence: t.Mapping[str, int], groups: t.Mapping[str, t.Any]
+    copy_views: t.Mapping[str, RaftGroupView],
+    commit_indexes: t.Mapping[str, int],
+    groups: t.Mapping[str, t.Any],
 ) -> tuple[Reason, ...]:
-    """What an opened copy does not have that the manifest demands: every entry up to the fence, the term, the
-    voters.
-    """
-    found = []
-    for name, mark in sorted(fence.items()):
-        view = said.get(name)
-        if view is None or view.last_log is None:
-            texts = ["the copy tells no log index"]
-        else:
-            texts = _list_group_problems(view, view.last_log, mark, groups[name])
-        found += [Reason("copy_short", f"{name}: {text}", group=name) for text in texts]
+    """Return the ways in which a copy falls short of the cluster's log index, term and voters.
 
-    return tuple(found)
+    :param copy_views: the raft status that a server running on the copy reported.
+    :param commit_indexes: the index that the copy's log must reach in each group.
+    :param groups: the cluster's raft groups, in the format of the backup manifest.
+    """
+    problems = []
+    for name, required_index in sorted(commit_indexes.items()):
+        view = copy_views.get(name)
+        if view is None or view.last_log is None:
+            texts = ["it reports no log index"]
+        else:
+            texts = _list_group_problems(view, view.last_log, required_index, groups[name])
+        problems += [
+            Reason("copy_short", f"The copy is incomplete in raft group {name}: {text}.", group=name)
+            for text in texts
+        ]
+
+    return tuple(problems)
 
 
 def find_torn_logs(
-    opened: t.Mapping[str, RaftGroupView], snapshots: RaftSnapshotBehavior
+    copy_views: t.Mapping[str, RaftGroupView], snapshots: RaftSnapshotBehavior
 ) -> tuple[Reason, ...]:
-    """Return the groups whose log was read before their records were.
+    """Return a reason for each group whose log was copied earlier than its records.
 
-    Raft discards such a log, and the restored member would look like one that lost records.
+    Raft discards such a log, and the restored member would look as if it had lost records.
     """
     return tuple(
-        Reason("copy_short", f"{name}: the copy's log is older than its records", group=name)
-        for name, view in sorted(opened.items())
+        Reason("copy_short", f"The copy's log is older than its records in raft group {name}.", group=name)
+        for name, view in sorted(copy_views.items())
         if snapshots.completeness == SNAPSHOT_EMPTY and content.has_installed_leader_snapshot(view, snapshots)
     )
 
 
 def _list_group_problems(
-    view: RaftGroupView, end: int, mark: int, wanted: t.Mapping[str, t.Any]
+    view: RaftGroupView, last_log_index: int, required_index: int, cluster_group: t.Mapping[str, t.Any]
 ) -> list[str]:
-    """The same of one group, whose log ends there."""
-    found = []
-    if end < mark:
-        found.append(f"the copy's log ends at {end}, {mark} was committed before it was made")
+    """Return the copy's problems in one group, each as a clause about the copy."""
+    problems = []
+    if last_log_index < required_index:
+        problems.append(
+            f"its log ends at index {last_log_index}, but index {required_index} was already committed when"
+            " the copy was made"
+        )
 
-    if (view.term or 0) < wanted["term"]:
-        found.append(f"the copy is in term {view.term}, the cluster was in {wanted['term']}")
+    if (view.term or 0) < cluster_group["term"]:
+        problems.append(f"it is in term {view.term}, but the cluster was in term {cluster_group['term']}")
     voters = _list_voter_sets(view)
-    if voters != wanted["voters"]:
-        found.append(f"the copy knows voters {voters}, the cluster had {wanted['voters']}")
-    return found
+    if voters != cluster_group["voters"]:
+        problems.append(f"its voters are {voters}, but the cluster's voters were {cluster_group['voters']}")
+    return problems
 
 
-def describe_copy_raft_state(said: t.Mapping[str, RaftGroupView]) -> Object:
-    """What an opened copy has, as a manifest tells it."""
-    told = {}
-    for name, view in sorted(said.items()):
-        told[name] = {
+def describe_copy_raft_state(copy_views: t.Mapping[str, RaftGroupView]) -> Object:
+    """Return the raft state of a verified copy, in the format of the backup manifest."""
+    groups = {}
+    for name, view in sorted(copy_views.items()):
+        groups[name] = {
             "last_log": view.last_log,
             "applied": view.applied,
             "applied_term": view.applied_term,
             "voters": _list_voter_sets(view),
         }
-    return told
+    return groups
 
 
-def count_unapplied_entries(view: RaftGroupView, end: int) -> int:
-    """How many entries up to this one a copy has in its log alone: what they change, its records lack."""
-    return max(0, end - (view.applied or 0))
+def count_unapplied_entries(view: RaftGroupView, log_index: int) -> int:
+    """Return how many log entries up to ``log_index`` are not yet applied to the copy's records."""
+    return max(0, log_index - (view.applied or 0))
 
 
 def describe_copy_records(group: str, view: RaftGroupView, records: RecordLists) -> Object:
-    """The records of an opened copy, as a manifest tells them: by the first character of their keys."""
+    """Return a digest of a copy's records for the backup manifest, grouped by each key's first character."""
     return {
         "group": group,
         "unapplied": count_unapplied_entries(view, view.last_log or 0),

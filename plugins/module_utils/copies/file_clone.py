@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A seed where the storage makes no snapshots: a pod copies the files of a stopped source."""
+"""Creates a seed volume on storage without snapshots, by copying the files of a stopped member in a Job."""
 
 from __future__ import annotations
 
@@ -23,65 +23,76 @@ from .snapshot_clone import SeedVolume, VolumeCopier
 
 
 def estimate_bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
-    """What a member's volume holds; its size where no kubelet tells that. None: there are snapshots, or a
-    class of them was named.
+    """Return the used bytes of the source's volume, or its size if the kubelet reports no usage.
+
+    Return None if no file copy is needed, because a VolumeSnapshotClass is available or was configured.
     """
-    claim = t.cast(Pvc, source.pvc)
-    if copier.snapshot_class or not _has_no_snapshot_class(copier, claim):
+    pvc = t.cast(Pvc, source.pvc)
+    if copier.snapshot_class or not _has_no_snapshot_class(copier, pvc):
         return None
 
     usage = None
     with contextlib.suppress(PcError):
         stats = copier.kube.read_kubelet_stats(source.pod.node) if source.pod else {}
-        usage = views.parse_volume_stats(stats, copier.observer.namespace).get(claim.name)
+        usage = views.parse_volume_stats(stats, copier.observer.namespace).get(pvc.name)
     if usage is None:
-        return int(parse_quantity(claim.capacity or claim.requested_size))
+        return int(parse_quantity(pvc.capacity or pvc.requested_size))
     return min(
-        usage.capacity_bytes - usage.free_bytes, int(parse_quantity(claim.capacity or claim.requested_size))
+        usage.capacity_bytes - usage.free_bytes, int(parse_quantity(pvc.capacity or pvc.requested_size))
     )
 
 
-def _has_no_snapshot_class(copier: VolumeCopier, claim: Pvc) -> bool:
+def _has_no_snapshot_class(copier: VolumeCopier, pvc: Pvc) -> bool:
     try:
-        copier.find_snapshot_class(claim)
-    except Refused as refused:
-        return refused.reason == "no_snapshot_class"
+        copier.find_snapshot_class(pvc)
+    except Refused as error:
+        return error.reason == "no_snapshot_class"
     return False
 
 
-def _bind_task_to_blocker_pod(hold: Object, task: jobs.MoverTask, now: float) -> jobs.MoverTask:
-    """A task on the hold's node, which has image and disk; it ends when the source wants its volume."""
-    passed = now - (views.parse_timestamp(hold["metadata"]["creationTimestamp"]) or now)
-    left = max(1, round(hold["spec"]["activeDeadlineSeconds"] - passed))
+def _bind_task_to_blocker_pod(blocker_pod: Object, task: jobs.MoverTask, now: float) -> jobs.MoverTask:
+    """Return the task, pinned to the blocker pod's node and limited to the blocker pod's lifetime.
 
-    node = {"key": "metadata.name", "operator": "In", "values": [hold["spec"]["nodeName"]]}
-    there = {
-        "requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [{"matchFields": [node]}]}
+    That node has the image and the disk. The task must end when the source member needs its volume again.
+    """
+    elapsed_seconds = now - (views.parse_timestamp(blocker_pod["metadata"]["creationTimestamp"]) or now)
+    remaining_seconds = max(1, round(blocker_pod["spec"]["activeDeadlineSeconds"] - elapsed_seconds))
+
+    node_requirement = {"key": "metadata.name", "operator": "In", "values": [blocker_pod["spec"]["nodeName"]]}
+    node_affinity = {
+        "requiredDuringSchedulingIgnoredDuringExecution": {
+            "nodeSelectorTerms": [{"matchFields": [node_requirement]}]
+        }
     }
-    return task._replace(owner_pod=hold, deadline_seconds=left, affinity={"nodeAffinity": there})
+    return task._replace(
+        owner_pod=blocker_pod, deadline_seconds=remaining_seconds, affinity={"nodeAffinity": node_affinity}
+    )
 
 
 @dataclass(frozen=True)
 class FileCopier:
-    """Copies by a Job that mounts both claims."""
+    """Copies a member's volume with a Job that mounts the source PVC and the new PVC."""
 
     volume_copier: VolumeCopier
 
-    def dry_run(self, source: Member, m: Member, look: EvaluatedState) -> None:
-        """:raises PcError: no copy could be made for ``m``, or its pod could not run on one."""
-        copier = self.volume_copier
-        origin = t.cast(Pvc, source.pvc)
-        name = f"{copier.observer.name}-seed-{m.ordinal}"
+    def dry_run(self, source: Member, member: Member, state: EvaluatedState) -> None:
+        """Check that a seed volume could be created for ``member``, without changing anything.
 
-        copier.require_node_ready_or_off(m.pod.node if m.pod else "")
-        self._check_member_can_be_scheduled(origin, m, look)
-        copier.kube.create(copier.build_pvc(name, self._read_statefulset(), origin), dry_run=True)
+        :raises PcError: the copy cannot be created, or the member's pod could not run on it.
+        """
+        copier = self.volume_copier
+        source_pvc = t.cast(Pvc, source.pvc)
+        name = f"{copier.observer.name}-seed-{member.ordinal}"
+
+        copier.require_node_ready_or_off(member.pod.node if member.pod else "")
+        self._check_member_can_be_scheduled(source_pvc, member, state)
+        copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc), dry_run=True)
         copier.kube.create(
-            jobs.build_job(copier.mover, jobs.build_copy_task(name, origin.name, name)), dry_run=True
+            jobs.build_job(copier.mover, jobs.build_copy_task(name, source_pvc.name, name)), dry_run=True
         )
 
     def pre_pull_image(self, source: Member) -> None:
-        """Run the program once on the source's node: nobody is stopped for an image that does not come."""
+        """Run rclone once on the source's node, so that an image pull fails before any member is stopped."""
         node = source.pod.node if source.pod else ""
         task = jobs.build_rclone_task(
             f"{self.volume_copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version"
@@ -89,41 +100,57 @@ class FileCopier:
         self.volume_copier.runner.run_checked(task._replace(node=node))
 
     def create_seed(
-        self, source: Member, look: EvaluatedState, note: ReplacementRecord, hold: Object
+        self, source: Member, state: EvaluatedState, record: ReplacementRecord, blocker_pod: Object
     ) -> SeedVolume:
-        """A copy of the source that ``hold`` keeps stopped. :raises PcError: nothing of it is left."""
-        copier = self.volume_copier
-        origin = t.cast(Pvc, source.pvc)
-        began = time.monotonic()
+        """Copy the files of the source, which ``blocker_pod`` keeps stopped, and return the new volume.
 
-        with copier.seed_name_with_cleanup(note) as name:
-            copier.kube.create(copier.build_pvc(name, self._read_statefulset(), origin))
+        :raises PcError: the copy failed. The partial copy is deleted.
+        """
+        copier = self.volume_copier
+        source_pvc = t.cast(Pvc, source.pvc)
+        started_at = time.monotonic()
+
+        with copier.seed_name_with_cleanup(record) as name:
+            copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc))
             copier.runner.run_checked(
                 _bind_task_to_blocker_pod(
-                    hold, jobs.build_copy_task(name, origin.name, name), copier.kube.now()
+                    blocker_pod, jobs.build_copy_task(name, source_pvc.name, name), copier.kube.now()
                 )
             )
             volume = copier.wait_for_bound_volume(name)
 
-        copier.log(f"the copy is on {volume}, each file compared, after {time.monotonic() - began:.0f} s")
-        return SeedVolume(volume, get_leader_log_indexes(look.observation, look.health))
+        copier.log(
+            f"copied the files to PersistentVolume {volume} and compared their hashes in"
+            f" {time.monotonic() - started_at:.0f} s"
+        )
+        return SeedVolume(volume, get_leader_log_indexes(state.observation, state.health))
 
-    def _check_member_can_be_scheduled(self, origin: Pvc, m: Member, look: EvaluatedState) -> None:
-        """The copy is made where the source's volume is, and the member has to run there."""
+    def _check_member_can_be_scheduled(self, source_pvc: Pvc, member: Member, state: EvaluatedState) -> None:
+        """Raise Refused if the member cannot run where the source's volume is: the copy is created there."""
         kube = self.volume_copier.kube
-        volume = kube.get("PersistentVolume", origin.volume)
+        volume = kube.get("PersistentVolume", source_pvc.volume)
         if volume is None or not volume["spec"].get("nodeAffinity"):
             return
 
-        taken = [
-            other.pod.node for other in look.observation.members if other.pod and other.ordinal != m.ordinal
+        occupied_nodes = [
+            other.pod.node
+            for other in state.observation.members
+            if other.pod and other.ordinal != member.ordinal
         ]
         if not scheduling.list_schedulable_nodes(
-            self._read_statefulset()["spec"]["template"], volume, kube.list_objects("Node").items, taken
+            self._read_statefulset()["spec"]["template"],
+            volume,
+            kube.list_objects("Node").items,
+            occupied_nodes,
         ):
-            text = f"a copy of {origin.name} is made where that volume is, and member {m.ordinal} may not run"
+            text = (
+                f"Cannot copy PVC {source_pvc.name}: the copy would be created in the same node or zone"
+                f" as that PVC's volume, and member {member.ordinal} cannot be scheduled there."
+            )
             raise Refused(
-                "nowhere_to_go", f"{text} there", "install a VolumeSnapshotClass, or add a node there"
+                "nowhere_to_go",
+                text,
+                "Install a VolumeSnapshotClass, or add a node that can access the source volume.",
             )
 
     def _read_statefulset(self) -> Object:

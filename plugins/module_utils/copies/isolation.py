@@ -1,9 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps a copy that the server has opened to itself. Pure.
+"""Isolates a server that runs on a copy of a member's volume. Pure.
 
-It has a member's id and data, and takes writes without a login. So it knows no names, is not started where
-raft knows members by addresses, and has a network policy before it has a pod.
+Such a server has a member's ID and data, and accepts writes without credentials. Therefore:
+
+- Its pod has no DNS.
+- It is not started if raft knows the members by IP address.
+- Its NetworkPolicy is created before its pod.
 """
 
 from __future__ import annotations
@@ -17,82 +20,95 @@ from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, copy_network_policy
 from ..cluster.views import find_server_container
 from ..operation.pod_specs import build_owner_reference
 
-# A mesh's proxy could not reach its mesh, and the server would wait for it.
+# An injected service mesh proxy could not reach its mesh from the isolated pod, and the server would wait
+# for that proxy.
 MESH_OPT_OUT_METADATA = {
     "labels": {"sidecar.istio.io/inject": "false"},
     "annotations": {"sidecar.istio.io/inject": "false", "linkerd.io/inject": "disabled"},
 }
 
 
-def disable_mesh_injection(meta: Object) -> Object:
-    """A pod's metadata by which no mesh takes it in, whatever its namespace says."""
+def disable_mesh_injection(metadata: Object) -> Object:
+    """Return pod metadata that opts out of service mesh injection, even if the namespace enables it."""
     return {
-        **meta,
-        **{kind: {**(meta.get(kind) or {}), **marks} for kind, marks in MESH_OPT_OUT_METADATA.items()},
+        **metadata,
+        **{
+            section: {**(metadata.get(section) or {}), **opt_outs}
+            for section, opt_outs in MESH_OPT_OUT_METADATA.items()
+        },
     }
 
 
 def strip_sidecars(spec: Object) -> Object:
-    """A member's pod without what runs beside the server: that would speak for a member which is none, or
-    wait for what no copy reaches. Init containers that end stay, since the server may read what they write.
-    """
-    found = copy.deepcopy(spec)
-    prepares = [each for each in found.pop("initContainers", ()) if each.get("restartPolicy") != "Always"]
-    if prepares:
-        found["initContainers"] = prepares
-    found["containers"] = [find_server_container(found, MEMBER_CONTAINER)]
+    """Return a copy of a member's pod spec without sidecars, host ports and unused volumes.
 
-    mounted = set()
-    for each in (*prepares, *found["containers"]):
-        for port in each.get("ports") or ():  # the node's own may be a member's
+    A sidecar would act on behalf of a pod that is not a real member, or wait for something that the isolated
+    pod cannot reach. Ordinary init containers stay, because the server may read what they write.
+    """
+    stripped = copy.deepcopy(spec)
+    init_containers = [
+        container
+        for container in stripped.pop("initContainers", ())
+        if container.get("restartPolicy") != "Always"
+    ]
+    if init_containers:
+        stripped["initContainers"] = init_containers
+    stripped["containers"] = [find_server_container(stripped, MEMBER_CONTAINER)]
+
+    mounted_volumes = set()
+    for container in (*init_containers, *stripped["containers"]):
+        for port in container.get("ports") or ():  # a member on the same node may use the host port
             port.pop("hostPort", None)
-        mounted |= {mount["name"] for mount in each.get("volumeMounts") or ()}
-    found["volumes"] = [volume for volume in found.get("volumes") or () if volume["name"] in mounted]
-    return found
+        mounted_volumes |= {mount["name"] for mount in container.get("volumeMounts") or ()}
+    stripped["volumes"] = [
+        volume for volume in stripped.get("volumes") or () if volume["name"] in mounted_volumes
+    ]
+    return stripped
 
 
-def build_placeholder_volumes(set_object: Object, data: str) -> list[Object]:
-    """Volumes that go with the pod, for what a set mounts beside its members' data, as claims for logs.
-
-    :param data: the claim template of which a copy is.
-    """
-    templates = set_object["spec"].get("volumeClaimTemplates") or ()
-    names = [str(each["metadata"]["name"]) for each in templates]
-    return [{"name": name, "emptyDir": {}} for name in names if name != data]
+def build_placeholder_volumes(statefulset: Object, data_template_name: str) -> list[Object]:
+    """Return an emptyDir for each volumeClaimTemplate except the data one (for logs, for example)."""
+    templates = statefulset["spec"].get("volumeClaimTemplates") or ()
+    names = [str(template["metadata"]["name"]) for template in templates]
+    return [{"name": name, "emptyDir": {}} for name in names if name != data_template_name]
 
 
 def build_network_policy_spec(
-    copies: t.Mapping[str, str], among: t.Sequence[Object], asking: t.Sequence[Object]
+    pod_labels: t.Mapping[str, str], peer_copies: t.Sequence[Object], api_server_peers: t.Sequence[Object]
 ) -> Object:
-    """What a policy says: out to nobody, and in for the API server alone.
+    """Return a NetworkPolicy spec that blocks egress and allows ingress only from the API server.
 
-    :param copies: the labels of the copies. :param among: copies that may speak to one another.
-    :param asking: where the API server comes from. Where the members' own policy does not tell, nobody can be
-        shut out without it, and a copy is as open as they are.
+    :param pod_labels: the labels of the pods that run on copies.
+    :param peer_copies: the pods on copies that may still connect to each other.
+    :param api_server_peers: the sources of API server traffic, from the members' own NetworkPolicy. If empty,
+        ingress is as open as to the members, because a restriction would also block the API server.
     """
-    found: Object = {
-        "podSelector": {"matchLabels": dict(copies)},
+    spec: Object = {
+        "podSelector": {"matchLabels": dict(pod_labels)},
         "policyTypes": ["Egress"],
-        "egress": [{"to": list(among)}] if among else [],
+        "egress": [{"to": list(peer_copies)}] if peer_copies else [],
     }
-    if asking:
-        found["policyTypes"] = ["Ingress", "Egress"]
-        found["ingress"] = [{"from": [*among, *asking]}]
-    return found
+    if api_server_peers:
+        spec["policyTypes"] = ["Ingress", "Egress"]
+        spec["ingress"] = [{"from": [*peer_copies, *api_server_peers]}]
+    return spec
 
 
-def build_network_policy(namespace: str, name: str, asking: t.Sequence[Object]) -> Object:
-    """The policy of all copies of one cluster. It stays: a pod may outlive whoever has started it."""
+def build_network_policy(namespace: str, name: str, api_server_peers: t.Sequence[Object]) -> Object:
+    """Return the NetworkPolicy for all copies of one cluster.
+
+    The policy is never deleted, because a pod may outlive the run that started it.
+    """
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
         "metadata": {"name": copy_network_policy_name(name), "namespace": namespace},
-        "spec": build_network_policy_spec({COPY_OF_LABEL: name}, (), asking),
+        "spec": build_network_policy_spec({COPY_OF_LABEL: name}, (), api_server_peers),
     }
 
 
 def parse_ip_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
-    """The address that a host is; None for a name, which can be made to mean something else."""
+    """Return the host as an IP address, or None if it is a host name, whose resolution can be overridden."""
     try:
         return ipaddress.ip_address(host.strip("[]"))
     except ValueError:
@@ -100,29 +116,33 @@ def parse_ip_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address
 
 
 def explain_isolation_risk(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
-    """Why a copy would find the members by itself; empty where it cannot.
+    """Return why a server on a copy could reach the real members without DNS; empty if it cannot.
 
-    :param groups: raft's groups as a manifest has them, with the address of each node.
+    :param groups: the raft groups in the format of the backup manifest, with the address of each node.
     """
     for group in groups.values():
-        for number, address in group["nodes"].items():
-            found = parse_ip_address(str(address).rpartition(":")[0])
-            if found and not found.is_loopback:
+        for node_id, address in group["nodes"].items():
+            ip_address = parse_ip_address(str(address).rpartition(":")[0])
+            if ip_address and not ip_address.is_loopback:
                 return (
-                    f"raft knows member {number} as {address}, where a copy would find it and be a second one"
+                    f"Raft node {node_id} is registered with the IP address {address}, so a server on"
+                    " the copy could reach the running cluster and act as a duplicate member."
                 )
     return ""
 
 
-def build_helper_pod(set_object: Object, meta: Object, pod_spec: Object) -> Object:
-    """A pod that goes with the set, and that no mesh takes in. :param meta: its name, labels and notes."""
-    own = {
-        "namespace": set_object["metadata"]["namespace"],
-        "ownerReferences": [build_owner_reference(set_object)],
+def build_helper_pod(statefulset: Object, metadata: Object, pod_spec: Object) -> Object:
+    """Return a pod that the StatefulSet owns and that opts out of service mesh injection.
+
+    :param metadata: the pod's name, labels and annotations.
+    """
+    ownership = {
+        "namespace": statefulset["metadata"]["namespace"],
+        "ownerReferences": [build_owner_reference(statefulset)],
     }
     return {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": disable_mesh_injection(meta | own),
+        "metadata": disable_mesh_injection(metadata | ownership),
         "spec": pod_spec,
     }

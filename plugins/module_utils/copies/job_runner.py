@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a mover: a Job whose output is followed until it ends."""
+"""Runs a mover Job (restic or rclone) and follows its log until it ends."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster import names
-from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, Unauthorized, Unreachable
+from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, Unauthorized, Unreachable, end_sentence
 from ..k8s.client import Kube, ObjectList
 from ..k8s.event_messages import find_pod_creation_error, format_relevant_event
 from ..k8s.lookups import list_object_events
@@ -32,342 +32,391 @@ from .pending_pods import (
 
 POLL_SECONDS = 1.0
 LOG_TAIL_LINES = 5
-REPORT_STUCK_AFTER_SECONDS = 10.0  # seconds after which it is told what keeps a pod from running
-# Codes of a storage that takes no keys, or of a password that opens nothing.
+REPORT_STUCK_AFTER_SECONDS = 10.0  # after this long, the reason why a pod is not running is logged
+# Reason codes for rejected access keys and for a wrong repository password.
 CREDENTIAL_ERROR_CODES = ("repository_forbidden", "repository_password")
 
 
 class JobResult(t.NamedTuple):
-    """How a program ended: its exit code (None: its pods were taken away), and all that it said."""
+    """The outcome of a mover Job: its exit code (None if its pods were killed) and its full log."""
 
     exit_code: int | None
     log: str
     duration_seconds: float
-    kill_reason: str = ""  # why Kubernetes has ended it, where it was not the program's own end
+    kill_reason: str = ""  # why Kubernetes killed the program; empty if it exited by itself
 
 
 class JobStatus(t.NamedTuple):
-    """One look at a task."""
+    """One observation of a mover Job and its newest pod."""
 
-    pod_name: str  # the name of the newest
-    resource_version: str  # from which pods may change
+    pod_name: str  # the newest pod
+    resource_version: str  # of the pod list; a watch for changes starts here
     has_ended: bool = False
     exit_code: int | None = None
     is_running: bool = False
-    log_tail: str = ""  # the newest lines of its log
-    stuck_reason: str = ""  # why it does not run
-    lingering_pod: Object | None = None  # its pod, which others keep alive although the program has ended
-    kill_reason: str = ""  # as above
+    log_tail: str = ""  # the last lines of the pod's log
+    stuck_reason: str = ""  # why the pod is not running
+    lingering_pod: Object | None = None  # the pod, if a sidecar keeps it running after the program exited
+    kill_reason: str = ""  # why Kubernetes killed the program; empty if it did not
 
 
 @dataclass(frozen=True)
 class JobRunner:
-    """Runs tasks one after the other.
+    """Runs mover tasks as Jobs, one at a time.
 
-    The waiter's timeout is how long a task may go without progress.
+    The waiter's timeout is how long a task may run without making progress.
     """
 
     kube: Kube
     mover: MoverConfig
     log: t.Callable[[str], None]
     waiter: Waiter
-    adopt_existing_job: bool = (
-        False  # go on with the same Job of a run that was killed; another of its name goes first
-    )
+    # If True, reuse an equivalent Job that a killed run left, and replace a different Job of the same name.
+    adopt_existing_job: bool = False
 
     def run(
-        self, task: MoverTask, told: t.Callable[[str], str] = lambda log: "", timeout_seconds: float = 0
+        self,
+        task: MoverTask,
+        format_progress: t.Callable[[str], str] = lambda log: "",
+        timeout_seconds: float = 0,
     ) -> JobResult:
-        """The end of it, good or bad.
+        """Run a task and return its result, whether it succeeded or failed.
 
-        :param told: the line to say of the newest lines of its log, when it changes. :param patience: where
-            it is to have less.
-        :raises TimedOut: it stood still for too long. :raises Refused: its pod cannot run, or its repository
-            does not serve.
+        :param format_progress: builds a progress line from the log tail. The line is logged when it changes.
+        :param timeout_seconds: a stall timeout shorter than the waiter's; 0 uses the waiter's.
+        :raises TimedOut: the task made no progress for too long.
+        :raises Refused: the pod cannot run, or the repository is unavailable.
         """
-        start = time.monotonic()
-        made = self._create_or_adopt_job(task)
+        started_at = time.monotonic()
+        job = self._create_or_adopt_job(task)
         try:
-            last = self._wait_for_job_end(
-                task, told, min(timeout_seconds or self.waiter.timeout_seconds, self.waiter.timeout_seconds)
+            final_status = self._wait_for_job_end(
+                task,
+                format_progress,
+                min(timeout_seconds or self.waiter.timeout_seconds, self.waiter.timeout_seconds),
             )
-            if last.kill_reason.startswith(START_FAILURE_REASONS):
-                raise _build_stuck_pod_error(task, last.kill_reason)
-            log = self.waiter.retry(lambda: self._read_pod_log(last.pod_name, task.program))
+            if final_status.kill_reason.startswith(START_FAILURE_REASONS):
+                raise _build_stuck_pod_error(task, final_status.kill_reason)
+            log = self.waiter.retry(lambda: self._read_pod_log(final_status.pod_name, task.program))
         finally:
             with contextlib.suppress(PcError):
-                self.kube.delete({**made, "kind": "Job"})
+                self.kube.delete({**job, "kind": "Job"})
 
-        return JobResult(last.exit_code, log, time.monotonic() - start, last.kill_reason)
+        return JobResult(final_status.exit_code, log, time.monotonic() - started_at, final_status.kill_reason)
 
-    def run_checked(self, task: MoverTask, told: t.Callable[[str], str] = lambda log: "") -> JobResult:
-        """The same, where only exit code 0 will do.
+    def run_checked(
+        self, task: MoverTask, format_progress: t.Callable[[str], str] = lambda log: ""
+    ) -> JobResult:
+        """Run a task and return its result, requiring exit code 0.
 
-        :raises Refused: it ended otherwise.
+        :raises Refused: the program failed or was killed.
         """
-        ended = self.run(task, told)
-        if ended.exit_code != 0:
-            why = mover_output.classify_failure(task.program, ended.exit_code, ended.log)
-            if ended.kill_reason:
-                text = f"{task.name}: {task.program} was ended by Kubernetes: {ended.kill_reason}"
+        result = self.run(task, format_progress)
+        if result.exit_code != 0:
+            failure = mover_output.classify_failure(task.program, result.exit_code, result.log)
+            if result.kill_reason:
+                text = end_sentence(
+                    f"Kubernetes killed {task.program} in Job {task.name}: {result.kill_reason}"
+                )
                 raise Refused("mover_killed", text, find_hint_for_error(text))
-            raise self.build_error(why.code, f"{task.name}: {why.message}")
-        return ended
+            raise self.build_error(failure.code, f"Job {task.name} failed: {failure.message}")
+        return result
 
     @contextlib.contextmanager
-    def run_in_background(self, task: MoverTask, ready: str, seconds: float) -> t.Iterator[None]:
-        """A task runs while this lasts, from when it has said ``ready``.
+    def run_in_background(self, task: MoverTask, ready_line: str, timeout_seconds: float) -> t.Iterator[None]:
+        """Start a task, wait until it logs ``ready_line``, and keep it running until the context exits.
 
-        :raises PcError: it may not be made, has ended, or does not say that within so many ``seconds``.
+        :raises PcError: the Job cannot be created, has ended, or does not log the line in time.
         """
-        made = self._create_or_adopt_job(task)
+        job = self._create_or_adopt_job(task)
         try:
-            for _attempt in self.waiter.poll(0, seconds):
-                seen = self._read_job_status(task)
-                if seen.has_ended or ready in seen.log_tail:
+            for _attempt in self.waiter.poll(0, timeout_seconds):
+                status = self._read_job_status(task)
+                if status.has_ended or ready_line in status.log_tail:
                     break
-                self.kube.wait_for_change("Pod", self.mover.namespace, seen.resource_version, POLL_SECONDS)
-            if ready not in seen.log_tail:
+                self.kube.wait_for_change("Pod", self.mover.namespace, status.resource_version, POLL_SECONDS)
+            if ready_line not in status.log_tail:
                 raise _build_stuck_pod_error(
-                    task, seen.stuck_reason or seen.kill_reason or f"exit code {seen.exit_code}"
+                    task, status.stuck_reason or status.kill_reason or f"exit code {status.exit_code}"
                 )
             yield
         finally:
             with contextlib.suppress(PcError):
-                self.kube.delete({**made, "kind": "Job"})
+                self.kube.delete({**job, "kind": "Job"})
 
     def build_error(self, code: str, text: str) -> Refused:
-        """A program's failure; where the storage takes no keys, with what is wrong in the Secret."""
+        """Return the error for a failed program. If credentials were rejected, also inspect the Secret."""
         if code not in CREDENTIAL_ERROR_CODES:
             return Refused(code, text, find_hint_for_error(text))
-        name = self.mover.secret_name
+        secret_name = self.mover.secret_name
         try:
-            live = self.kube.get("Secret", name, self.mover.namespace) or {}
-        except PcError:  # few operators may read it
-            hint = f"{get_hint(code)} See that no value in Secret {name} ends with a line end."
+            secret = self.kube.get("Secret", secret_name, self.mover.namespace) or {}
+        except PcError:  # most users are not allowed to read the Secret
+            hint = f"{get_hint(code)} Check that no value in Secret {secret_name} ends with a newline."
             return Refused(code, text, hint)
-        keys = find_keys_with_trailing_newline(live.get("data") or {})
+        keys = find_keys_with_trailing_newline(secret.get("data") or {})
         if not keys:
             return Refused(code, text)
-        said = f"{text}; in Secret {name} a line end is part of {', '.join(keys)}"
-        anew = format_secret_patch_command(name, self.mover.namespace, keys)
-        return Refused("secret_line_end", said, f"write the value anew, without it: ``{anew}``")
+        message = (
+            f"{end_sentence(text)} In Secret {secret_name}, the values of these keys end with a newline:"
+            f" {', '.join(keys)}."
+        )
+        patch_command = format_secret_patch_command(secret_name, self.mover.namespace, keys)
+        return Refused(
+            "secret_line_end", message, f"Set the values again without the newline: ``{patch_command}``"
+        )
 
     def _create_or_adopt_job(self, task: MoverTask) -> Object:
-        wanted = jobs.build_job(self.mover, task)
+        desired = jobs.build_job(self.mover, task)
         while True:
             try:
-                return self.kube.create(wanted)
+                return self.kube.create(desired)
             except Conflict:
-                live = self.kube.get("Job", task.name, self.mover.namespace)
+                existing = self.kube.get("Job", task.name, self.mover.namespace)
                 if not self.adopt_existing_job:
                     raise
             if (
-                live is not None
-                and jobs.is_equivalent_job(live, wanted)
-                and "deletionTimestamp" not in live["metadata"]
+                existing is not None
+                and jobs.is_equivalent_job(existing, desired)
+                and "deletionTimestamp" not in existing["metadata"]
             ):
-                return live
+                return existing
             self.delete_job_and_wait(task.name)
 
     def delete_job_and_wait(self, name: str) -> None:
-        """Take a Job away, and be back when none of its pods mounts anything any more.
+        """Delete a Job and wait until its pods are gone, so that their volumes are no longer mounted.
 
-        :raises TimedOut: its pods do not go.
+        :raises TimedOut: the pods do not terminate.
         """
-        live = self.kube.get("Job", name, self.mover.namespace)
-        if live is not None:
-            self.kube.delete({**live, "kind": "Job"})
+        job = self.kube.get("Job", name, self.mover.namespace)
+        if job is not None:
+            self.kube.delete({**job, "kind": "Job"})
 
         for _attempt in self.waiter.poll(0):
             pods = self._list_job_pods(name)
             if not pods.items and self.kube.get("Job", name, self.mover.namespace) is None:
                 return
             self.kube.wait_for_change("Pod", self.mover.namespace, pods.resource_version, POLL_SECONDS)
-        raise TimedOut(f"pods of Job {name} do not go", "look after their node; then run again")
+        raise TimedOut(
+            f"Timed out waiting for the pods of Job {name} to terminate.",
+            "Check the node of the Job's pods, then run the playbook again.",
+        )
 
-    def _list_job_pods(self, job: str, uid: str = "") -> ObjectList:
-        """The pods that a Job has made, that of this UID or any of its name: its label can be on any pod."""
-        labelled = f"batch.kubernetes.io/job-name={job}"
-        found = self.kube.list_objects("Pod", self.mover.namespace, labelled)
-        made = [pod for pod in found.items if _is_owned_by_job(pod, job, uid)]
-        return ObjectList(made, found.resource_version)
+    def _list_job_pods(self, job_name: str, uid: str = "") -> ObjectList:
+        """Return the pods that a Job owns. The label alone is not enough, because any pod can carry it.
 
-    def _wait_for_job_end(self, task: MoverTask, told: t.Callable[[str], str], patience: float) -> JobStatus:
-        """The last look at the run that counted. :param patience: for a pod that runs; one that does not yet
-        has ours.
+        :param uid: the Job's UID; empty matches any Job with this name.
         """
-        moved = time.monotonic()
-        told_of = ""
-        before: set[str] = set()  # what was so before is no progress
-        pods: set[str] = set()
+        selector = f"batch.kubernetes.io/job-name={job_name}"
+        labelled_pods = self.kube.list_objects("Pod", self.mover.namespace, selector)
+        owned_pods = [pod for pod in labelled_pods.items if _is_owned_by_job(pod, job_name, uid)]
+        return ObjectList(owned_pods, labelled_pods.resource_version)
+
+    def _wait_for_job_end(
+        self, task: MoverTask, format_progress: t.Callable[[str], str], running_timeout_seconds: float
+    ) -> JobStatus:
+        """Follow the Job until it ends, and return its final status.
+
+        :param running_timeout_seconds: the stall timeout for a running pod. A pod that has not started yet
+            gets the waiter's timeout.
+        """
+        last_progress_at = time.monotonic()
+        last_logged_key = ""
+        known_states: set[str] = set()  # returning to an earlier state is not progress
+        pod_names: set[str] = set()
         while True:
             self.waiter.check()
-            seen = self.waiter.retry(lambda: self._read_job_status(task))
-            if seen.has_ended:
-                return seen
-            if seen.lingering_pod:  # its Job repeats the program once the pod is gone
+            status = self.waiter.retry(lambda: self._read_job_status(task))
+            if status.has_ended:
+                return status
+            if status.lingering_pod:  # the Job retries only after this pod is gone
                 try:
-                    self.kube.delete({**seen.lingering_pod, "kind": "Pod"})
+                    self.kube.delete({**status.lingering_pod, "kind": "Pod"})
                 except Forbidden:
-                    return seen
+                    return status
 
-            pods.add(seen.pod_name)  # one that is taken away again and again does not get on either
-            # What keeps it has other addresses and numbers each time, and is the same.
-            state = (
-                mover_output.build_progress_fingerprint(seen.log_tail)
-                if seen.is_running
-                else seen.stuck_reason.partition(":")[0]
+            pod_names.add(status.pod_name)  # endlessly replaced pods do not count as progress
+            # Compare only the prefix of a stuck reason: its details contain changing addresses and numbers.
+            fingerprint = (
+                mover_output.build_progress_fingerprint(status.log_tail)
+                if status.is_running
+                else status.stuck_reason.partition(":")[0]
             )
-            now = f"{min(len(pods), BACKOFF_LIMIT)} {state}"
-            if now not in before:
-                before.add(now)
-                moved = time.monotonic()
+            current_state = f"{min(len(pod_names), BACKOFF_LIMIT)} {fingerprint}"
+            if current_state not in known_states:
+                known_states.add(current_state)
+                last_progress_at = time.monotonic()
 
-            wrong = mover_output.find_retried_error(seen.log_tail)
-            text = f"restic repeats what fails: {wrong.message}" if wrong else told(seen.log_tail)
-            news = text
-            if seen.stuck_reason and time.monotonic() - moved > REPORT_STUCK_AFTER_SECONDS:
-                text, news = f"its pod does not run: {seen.stuck_reason}", state
-            if news and news != told_of:
-                told_of = news
-                self.log(f"{task.name}: {text}")
+            retried_error = mover_output.find_retried_error(status.log_tail)
+            text = (
+                f"restic is retrying after an error: {retried_error.message}"
+                if retried_error
+                else format_progress(status.log_tail)
+            )
+            log_key = text
+            if status.stuck_reason and time.monotonic() - last_progress_at > REPORT_STUCK_AFTER_SECONDS:
+                text, log_key = f"the pod is not running: {status.stuck_reason}", fingerprint
+            if log_key and log_key != last_logged_key:
+                last_logged_key = log_key
+                self.log(f"Job {task.name}: {text}")
 
-            hopeless = not task.pvc and wrong is not None and get_rule(wrong.code).never_retry
-            if hopeless or time.monotonic() - moved > self._choose_stall_timeout(seen, patience):
-                raise self._build_stall_error(task, seen, time.monotonic() - moved)
-            self.kube.wait_for_change("Pod", self.mover.namespace, seen.resource_version, POLL_SECONDS)
+            cannot_succeed = (
+                not task.pvc and retried_error is not None and get_rule(retried_error.code).never_retry
+            )
+            if cannot_succeed or time.monotonic() - last_progress_at > self._choose_stall_timeout(
+                status, running_timeout_seconds
+            ):
+                raise self._build_stall_error(task, status, time.monotonic() - last_progress_at)
+            self.kube.wait_for_change("Pod", self.mover.namespace, status.resource_version, POLL_SECONDS)
 
-    def _choose_stall_timeout(self, seen: JobStatus, running: float) -> float:
-        """How many seconds it may stand where it is."""
-        if seen.is_running:
-            return running
-        return min(self.waiter.timeout_seconds, choose_pending_timeout(seen.stuck_reason))
+    def _choose_stall_timeout(self, status: JobStatus, running_timeout_seconds: float) -> float:
+        """Return how many seconds the Job may stay in its current state."""
+        if status.is_running:
+            return running_timeout_seconds
+        return min(self.waiter.timeout_seconds, choose_pending_timeout(status.stuck_reason))
 
     def _read_job_status(self, task: MoverTask) -> JobStatus:
-        """Its newest pod, and what the program in it says: a sidecar that was put beside it may run on."""
+        """Return the status of the Job, based on the program's container in its newest pod.
+
+        The pod's phase is not enough, because an injected sidecar may keep running.
+        """
         job = self.kube.get("Job", task.name, self.mover.namespace)
         if job is None:
-            raise Refused("mover_killed", f"{task.name}: its Job was deleted by somebody")
+            raise Refused("mover_killed", f"Job {task.name} was deleted by another user or controller.")
 
         pods = self._list_job_pods(task.name, job["metadata"]["uid"])
-        newest = max(pods.items, key=lambda pod: pod["metadata"]["creationTimestamp"], default={})
-        name = newest.get("metadata", {}).get("name", "")
-        phase = newest.get("status", {}).get("phase")
-        words = (
-            self._read_pod_log(name, task.program, LOG_TAIL_LINES) if phase in ("Running", "Failed") else ""
+        pod = max(pods.items, key=lambda item: item["metadata"]["creationTimestamp"], default={})
+        pod_name = pod.get("metadata", {}).get("name", "")
+        phase = pod.get("status", {}).get("phase")
+        log_tail = (
+            self._read_pod_log(pod_name, task.program, LOG_TAIL_LINES)
+            if phase in ("Running", "Failed")
+            else ""
         )
-        code = get_exit_code(newest, task.program)
-        taken = describe_abnormal_termination(newest, task.program)
-        if code == 1 and names.is_pvc_terminating(
-            newest
-        ):  # restic may exit with 1 on SIGTERM, and its log may be gone
-            taken = taken or "its pod was deleted"
+        exit_code = get_exit_code(pod, task.program)
+        kill_reason = describe_abnormal_termination(pod, task.program)
+        # restic may exit with 1 on SIGTERM, and its log may already be gone.
+        if exit_code == 1 and names.is_pvc_terminating(pod):
+            kill_reason = kill_reason or "the pod was deleted"
 
-        ended = get_true_conditions(job)
-        succeeded = phase == "Succeeded" or code == 0  # a second or two before the Job says so
-        if "Complete" in ended or succeeded:
-            return JobStatus(name, pods.resource_version, True, 0)
+        job_conditions = get_true_conditions(job)
+        succeeded = phase == "Succeeded" or exit_code == 0  # 1 or 2 s before the Job reports it
+        if "Complete" in job_conditions or succeeded:
+            return JobStatus(pod_name, pods.resource_version, True, 0)
 
-        over = phase == "Failed" or code is not None
-        why = mover_output.classify_failure(task.program, code, words)
-        is_evicted = jobs.DISRUPTION_CONDITION in get_true_conditions(newest)
-        has_failed_for_good = (
-            code in jobs.FATAL_EXIT_CODES or mover_output.is_permanent_failure(why)
+        has_exited = phase == "Failed" or exit_code is not None
+        failure = mover_output.classify_failure(task.program, exit_code, log_tail)
+        is_evicted = jobs.DISRUPTION_CONDITION in get_true_conditions(pod)
+        has_failed_permanently = (
+            exit_code in jobs.FATAL_EXIT_CODES or mover_output.is_permanent_failure(failure)
         ) and not is_evicted
-        final = over and (has_failed_for_good or taken.startswith((OOM_KILLED, *START_FAILURE_REASONS)))
-        if "Failed" in ended or final:
-            return JobStatus(name, pods.resource_version, True, code, kill_reason=taken)
+        is_final = has_exited and (
+            has_failed_permanently or kill_reason.startswith((OOM_KILLED, *START_FAILURE_REASONS))
+        )
+        if "Failed" in job_conditions or is_final:
+            return JobStatus(pod_name, pods.resource_version, True, exit_code, kill_reason=kill_reason)
 
-        stuck = self._explain_pending_pod(newest, task.program) if newest else self._explain_missing_pod(job)
-        running = phase == "Running" and not over
-        held = None
-        if over and phase == "Running" and not names.is_pvc_terminating(newest):
-            held = newest
-        return JobStatus(name, pods.resource_version, False, code, running, words, stuck, held, taken)
+        stuck_reason = self._explain_pending_pod(pod, task.program) if pod else self._explain_missing_pod(job)
+        is_running = phase == "Running" and not has_exited
+        lingering_pod = None
+        if has_exited and phase == "Running" and not names.is_pvc_terminating(pod):
+            lingering_pod = pod
+        return JobStatus(
+            pod_name,
+            pods.resource_version,
+            False,
+            exit_code,
+            is_running,
+            log_tail,
+            stuck_reason,
+            lingering_pod,
+            kill_reason,
+        )
 
-    def _build_stall_error(self, task: MoverTask, seen: JobStatus, stood: float) -> PcError:
-        keeping = (
+    def _build_stall_error(self, task: MoverTask, status: JobStatus, stalled_seconds: float) -> PcError:
+        causes = (
             ()
-            if seen.is_running
-            else (seen.stuck_reason or seen.kill_reason, self._explain_unbound_pvc(task.pvc))
+            if status.is_running
+            else (status.stuck_reason or status.kill_reason, self._explain_unbound_pvc(task.pvc))
         )
-        stuck = "; ".join(filter(None, keeping))
-        if stuck:
-            return _build_stuck_pod_error(task, stuck)
+        stuck_reason = "; ".join(filter(None, causes))
+        if stuck_reason:
+            return _build_stuck_pod_error(task, stuck_reason)
 
-        why = mover_output.find_retried_error(seen.log_tail) or mover_output.classify_failure(
-            task.program, 1, seen.log_tail
+        failure = mover_output.find_retried_error(status.log_tail) or mover_output.classify_failure(
+            task.program, 1, status.log_tail
         )
-        code = why.code
-        if task.program == "restic" and not task.pvc and not mover_output.is_permanent_failure(why):
+        code = failure.code
+        if task.program == "restic" and not task.pvc and not mover_output.is_permanent_failure(failure):
             code = "repository_unreachable"
 
-        last = mover_output.find_last_message(seen.log_tail) or "it says nothing"
-        text = f"{task.name} has not moved for {stood:.0f} s; last: {last}"
+        last_message = mover_output.find_last_message(status.log_tail) or "(no output)"
+        text = (
+            f"Job {task.name} has made no progress for {stalled_seconds:.0f} s. Last output: {last_message}"
+        )
         if code != "mover_failed":
             return self.build_error(code, text)
-        return TimedOut(text, "see whether the repository answers; then run again")
+        return TimedOut(text, "Check that the backup repository responds, then run the playbook again.")
 
     def _explain_missing_pod(self, job: Object) -> str:
-        """Why a Job has no pod, in the controller's words where it has said any."""
+        """Return why a Job has no pod, using the Job controller's error if there is one."""
         if job["spec"].get("suspend"):
-            return "its Job is suspended, as Kueue does with one that names no queue"
-        if said := find_pod_creation_error(
+            return "the Job is suspended (Kueue suspends Jobs that do not name a queue)"
+        if creation_error := find_pod_creation_error(
             list_object_events(self.kube, self.mover.namespace, job["metadata"]["uid"])
         ):
-            return f"{FAILED_CREATE_REASON}: {said}"
-        return "it does not exist"
+            return f"{FAILED_CREATE_REASON}: {creation_error}"
+        return "the Job controller has not created the pod"
 
     def _explain_pending_pod(self, pod: Object, program: str) -> str:
-        """What keeps its pod from running; empty while nothing does."""
-        waits = pod.get("status", {}).get("phase") == "Pending"
-        events = list_object_events(self.kube, self.mover.namespace, pod["metadata"]["uid"]) if waits else []
+        """Return why the pod is Pending; empty if it is not Pending or no cause is reported."""
+        is_pending = pod.get("status", {}).get("phase") == "Pending"
+        events = (
+            list_object_events(self.kube, self.mover.namespace, pod["metadata"]["uid"]) if is_pending else []
+        )
         return explain_pending_pod(pod, program, events)
 
-    def _explain_unbound_pvc(self, claim: str) -> str:
-        """Why a claim has no volume, in the provisioner's words; empty where it has one, or that cannot be
-        learned.
-        """
-        if not claim:
+    def _explain_unbound_pvc(self, pvc_name: str) -> str:
+        """Return the provisioner's explanation of an unbound PVC; empty if the PVC is bound or unreadable."""
+        if not pvc_name:
             return ""
 
         with contextlib.suppress(PcError):
-            live = self.kube.get("PersistentVolumeClaim", claim, self.mover.namespace)
-            if live is not None and live.get("status", {}).get("phase") != "Bound":
-                uid = live["metadata"]["uid"]
+            pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.mover.namespace)
+            if pvc is not None and pvc.get("status", {}).get("phase") != "Bound":
+                uid = pvc["metadata"]["uid"]
                 events = list_object_events(self.kube, self.mover.namespace, uid)
-                return f"claim {claim} has no volume: {format_relevant_event(events, uid)}"
+                return f"PVC {pvc_name} is not bound: {format_relevant_event(events, uid)}"
         return ""
 
-    def _read_pod_log(self, pod: str, program: str, lines: int = 0) -> str:
-        if not pod:
+    def _read_pod_log(self, pod_name: str, program: str, tail_lines: int = 0) -> str:
+        if not pod_name:
             return ""
         try:
-            return self.kube.read_pod_log(self.mover.namespace, pod, program, lines)
+            return self.kube.read_pod_log(self.mover.namespace, pod_name, program, tail_lines)
         except (Unauthorized, Unreachable):
             raise
         except PcError:
-            return ""  # it has not started, or is gone
+            return ""  # the pod has not started yet, or is gone
 
 
-def _build_stuck_pod_error(task: MoverTask, why: str) -> Refused:
-    text = f"{task.name}: its pod does not run: {why}"
+def _build_stuck_pod_error(task: MoverTask, cause: str) -> Refused:
+    text = end_sentence(f"The pod of Job {task.name} is not running: {cause}")
     return Refused("mover_stuck", text, find_hint_for_error(text))
 
 
-def _is_owned_by_job(pod: Object, job: str, uid: str) -> bool:
+def _is_owned_by_job(pod: Object, job_name: str, uid: str) -> bool:
     for owner in pod["metadata"].get("ownerReferences") or []:
-        if owner.get("controller") and (owner["kind"], owner["name"]) == ("Job", job):
+        if owner.get("controller") and (owner["kind"], owner["name"]) == ("Job", job_name):
             return uid in ("", owner["uid"])
     return False
 
 
-def find_keys_with_trailing_newline(data: t.Mapping[str, str]) -> list[str]:
-    """Keys of a Secret whose value ends with a line end, as ``echo VALUE | base64`` leaves one."""
-    found = []
-    for key, value in sorted(data.items()):
+def find_keys_with_trailing_newline(secret_data: t.Mapping[str, str]) -> list[str]:
+    """Return the Secret keys whose value ends with a newline, as ``echo VALUE | base64`` produces."""
+    keys = []
+    for key, value in sorted(secret_data.items()):
         with contextlib.suppress(ValueError):
             if base64.b64decode(value).endswith((b"\n", b"\r")):
-                found.append(key)
-    return found
+                keys.append(key)
+    return keys

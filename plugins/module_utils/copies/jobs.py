@@ -1,10 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Programs that read or fill a volume, as Jobs, and what each is told. Pure.
+"""Builds the mover Jobs, which run restic or rclone to read or fill a volume. Pure.
 
-restic moves the data; rclone lists a volume's files with their hashes. Both run unprivileged. What is
-secret reaches them in the environment, from a Secret, and is never part of the object that is written
-here.
+restic moves the data, and rclone lists a volume's files with their hashes. Both run unprivileged. They get
+their credentials as environment variables from a Secret, so a Job manifest never contains any.
 """
 
 from __future__ import annotations
@@ -18,21 +17,20 @@ from ..cluster.names import KEY_PREFIX
 from ..errors import BadInput
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT
 
-DATA_MOUNT = "/data"  # where a volume is mounted
-SOURCE_MOUNT = "/source"  # and another, of which that one gets the files
-REPOSITORY_MOUNT = "/repository"  # where a claim is that serves as repository
-CONFIGMAP_MOUNT = "/papers"  # where a ConfigMap is that goes with the data
-# A certificate is no secret: it comes with the pod, as a note that is mounted as a file.
+DATA_MOUNT = "/data"  # the PVC that the task reads or fills
+SOURCE_MOUNT = "/source"  # the source PVC of a file copy
+REPOSITORY_MOUNT = "/repository"  # a PVC that contains the restic repository
+CONFIGMAP_MOUNT = "/papers"  # a ConfigMap with files that accompany the data
+# A CA certificate is not secret, so it is stored in a pod annotation and mounted as a file.
 CA_MOUNT, CA_ANNOTATION, CA_FILE = "/ca", f"{KEY_PREFIX}ca", "ca.crt"
-MAX_CA_LENGTH = 200_000  # characters; a pod's annotations have 256 KiB together
+MAX_CA_LENGTH = 200_000  # characters; a pod's annotations are limited to 256 KiB in total
 MANIFEST_FILES = ("manifest.json", "seal.json")
-LOST_AND_FOUND_DIR = "lost+found"  # ext4's own, which only root may read
-BACKOFF_LIMIT = 6  # pods of one Job that may be killed before it fails
-# Exit codes that a repetition would only repeat: restic has repeated for a quarter of an hour before it ends
-# with 1.
+LOST_AND_FOUND_DIR = "lost+found"  # created by ext4 and readable only by root
+BACKOFF_LIMIT = 6  # how many pods of a Job may be killed before the Job fails
+# Exit codes that a retry would not fix. restic has already retried for 15 minutes when it exits with 1.
 FATAL_EXIT_CODES = (1, 2, 3, 10, 12)
-# Where nobody is there to end a Job, it and the Secret's contents in its pod are gone after a day of work and
-# one of rest; the next run still finds how it ended.
+# An abandoned Job runs for at most a day and is deleted a day later, which also removes the Secret's values
+# in its pod. Until then, the next run can still read the Job's result.
 DAY_SECONDS = 86400
 CACHE_SIZE_LIMIT = "2Gi"  # for restic's cache, on the node's own disk
 
@@ -47,28 +45,26 @@ IGNORE_EVICTION_RULE = {
 
 @dataclass(frozen=True)
 class MoverConfig:
-    """What every program of one operation shares."""
+    """The settings that all mover Jobs of one operation share."""
 
     namespace: str
     labels: t.Mapping[str, str]
-    security_context: Object  # of its pods: what they read and write is the members'
+    security_context: Object  # for the Job's pods, which read and write files that the members own
     images: t.Mapping[str, str]  # program -> image
     resources: t.Mapping[str, t.Any] = field(default_factory=dict)
-    repository: str = ""  # restic's name of it, or pvc:CLAIM[/folder]
-    secret_name: str = ""  # password and keys, as environment variables
-    ca_certificate: str = (
-        ""  # by which restic knows the repository's server, instead of those that its image has
-    )
+    repository: str = ""  # a restic repository URL, or pvc:CLAIM[/folder]
+    secret_name: str = ""  # the Secret with the repository password and access keys, as environment variables
+    ca_certificate: str = ""  # verifies the repository's server, instead of the image's own CA bundle
 
     def parse_pvc_repository(self) -> tuple[str, str] | None:
-        """Claim and folder, where the repository is a claim."""
+        """Return the PVC name and folder of a ``pvc:`` repository, or None for any other repository."""
         if not self.repository.startswith("pvc:"):
             return None
-        claim, _slash, folder = self.repository.removeprefix("pvc:").partition("/")
-        return claim, folder
+        pvc_name, _slash, folder = self.repository.removeprefix("pvc:").partition("/")
+        return pvc_name, folder
 
 
-# Autoscalers empty nodes on which little is asked for, and a copy that is evicted begins again.
+# Autoscalers drain underused nodes, and an evicted copy has to start over.
 DO_NOT_EVICT_ANNOTATIONS = {
     "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
     "karpenter.sh/do-not-disrupt": "true",
@@ -76,73 +72,79 @@ DO_NOT_EVICT_ANNOTATIONS = {
 
 
 class MoverTask(t.NamedTuple):
-    """One run of one program."""
+    """The description of one restic or rclone run, from which a Job is built."""
 
     name: str
     program: str  # restic or rclone
     args: tuple[str, ...]
-    pvc: str = ""  # mounted at DATA
+    pvc: str = ""  # mounted at DATA_MOUNT
     is_writable: bool = False
-    configmap: str = ""  # a ConfigMap mounted at PAPERS
-    node: str = ""  # a live claim can only be mounted where its member runs
-    configmap_paths: tuple[str, ...] = (
-        MANIFEST_FILES  # where its keys are there; a slash of a path is a dot of the key
-    )
-    affinity: t.Mapping[str, t.Any] | None = None  # where the volume has to be made
-    needs_repository: bool = False  # it needs the mover's, mounted at REPOSITORY where that is a claim
-    source_pvc: str = ""  # a claim that is mounted at SOURCE, to be read
-    owner_pod: Object | None = None  # a pod with which its Job goes
-    command: tuple[str, ...] = ()  # in place of the image's own program
-    deadline_seconds: int = DAY_SECONDS  # after which it is ended
+    configmap: str = ""  # mounted at CONFIGMAP_MOUNT
+    node: str = ""  # a PVC that is in use can only be mounted on its member's node
+    # The ConfigMap's files, relative to CONFIGMAP_MOUNT. A slash in a path is a dot in the key.
+    configmap_paths: tuple[str, ...] = MANIFEST_FILES
+    affinity: t.Mapping[str, t.Any] | None = None  # determines where the volume is provisioned
+    needs_repository: bool = False  # if the repository is a PVC, it is mounted at REPOSITORY_MOUNT
+    source_pvc: str = ""  # mounted read-only at SOURCE_MOUNT
+    owner_pod: Object | None = None  # the Job is garbage-collected with this pod
+    command: tuple[str, ...] = ()  # overrides the image's entrypoint
+    deadline_seconds: int = DAY_SECONDS  # the Job's activeDeadlineSeconds
 
 
-_URL_CREDENTIALS_PATTERN = re.compile(
-    r"://.*@", re.DOTALL
-)  # a password may have a slash, and a token stands alone
+# The pattern is broad because a password may contain a slash, and a token has no user name before it.
+_URL_CREDENTIALS_PATTERN = re.compile(r"://.*@", re.DOTALL)
 _SFTP_USER_PATTERN = re.compile(r"sftp://[^:/@]+@[^@]*")
 _PVC_REPOSITORY_PATTERN = re.compile(r"pvc:[a-z0-9][-a-z0-9.]*(/(?!\.\.(/|$))[^/]+)*/?")
 
 
 def validate_repository(repository: str) -> str:
-    """The name of a repository, which stands in a Job for everybody to read.
+    """Return the repository if it is valid and safe to store in a Job, where others can read it.
 
-    :raises BadInput: it may hold a password, or names no claim.
+    :raises BadInput: the URL may contain a password, or a ``pvc:`` value is malformed.
     """
     if _URL_CREDENTIALS_PATTERN.search(repository) and not _SFTP_USER_PATTERN.fullmatch(repository):
-        hidden = _URL_CREDENTIALS_PATTERN.sub("://…@", repository)
+        redacted = _URL_CREDENTIALS_PATTERN.sub("://…@", repository)
         raise BadInput(
             "repository",
-            hidden,
-            "holds a login",
-            "leave it out, and put RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD into the Secret; an @ that"
-            " belongs to a folder is written %40",
+            redacted,
+            "it must not contain credentials.",
+            "Remove the credentials from the URL, and put RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD into"
+            " the backup Secret. Write an @ in a folder name as %40.",
         )
     if repository.startswith("pvc:") and not _PVC_REPOSITORY_PATTERN.fullmatch(repository):
-        raise BadInput("repository", repository, "is no claim and folder", "write it as pvc:CLAIM/folder")
+        raise BadInput(
+            "repository",
+            repository,
+            "it is not a valid PVC name and folder.",
+            "Use the form ``pvc:CLAIM/folder``.",
+        )
     return repository
 
 
 _PEM_CERTIFICATE_PATTERN = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 
 
-def extract_ca_certificates(text: str, said: str) -> str:
-    """The certificates of a PEM text, and nothing else that is in it. :param said: the option's value.
+def extract_ca_certificates(text: str, option_value: str) -> str:
+    """Return only the certificates from a PEM text.
 
-    :raises BadInput: there is none, or they are too many.
+    :param option_value: how an error message shows the option's value.
+    :raises BadInput: there is no certificate, or the certificates are too long.
     """
-    found = "".join(f"{each}\n" for each in _PEM_CERTIFICATE_PATTERN.findall(text))
-    if not found:
-        hint = "give the CA's certificate as PEM: -----BEGIN CERTIFICATE-----"
-        raise BadInput("ca", said, "has no certificate", hint)
-    if len(found) > MAX_CA_LENGTH:
-        hint = "give the certificate alone that has signed the server's, not all that a system trusts"
-        raise BadInput("ca", said, f"has more than {MAX_CA_LENGTH} characters of certificates", hint)
-    return found
+    certificates = "".join(f"{block}\n" for block in _PEM_CERTIFICATE_PATTERN.findall(text))
+    if not certificates:
+        hint = "Provide the CA certificate in PEM format, which starts with ``-----BEGIN CERTIFICATE-----``."
+        raise BadInput("ca", option_value, "it contains no certificate.", hint)
+    if len(certificates) > MAX_CA_LENGTH:
+        hint = "Provide only the CA that signed the server's certificate, not the system's whole CA bundle."
+        raise BadInput(
+            "ca", option_value, f"its certificates are longer than {MAX_CA_LENGTH} characters.", hint
+        )
+    return certificates
 
 
 def build_job(mover: MoverConfig, task: MoverTask) -> Object:
-    """The Job of a task."""
-    pod: Object = {
+    """Return the manifest of the Job that runs a task."""
+    pod_spec: Object = {
         "restartPolicy": "Never",
         "automountServiceAccountToken": False,
         "enableServiceLinks": False,
@@ -151,49 +153,52 @@ def build_job(mover: MoverConfig, task: MoverTask) -> Object:
         "volumes": _build_volumes(mover, task),
     }
     if task.node:
-        pod["nodeName"] = task.node
+        pod_spec["nodeName"] = task.node
     if task.affinity:
-        pod["affinity"] = dict(task.affinity)
+        pod_spec["affinity"] = dict(task.affinity)
 
     labels = dict(mover.labels)
-    pod_meta: Object = {"labels": labels, "annotations": dict(DO_NOT_EVICT_ANNOTATIONS)}
+    pod_metadata: Object = {"labels": labels, "annotations": dict(DO_NOT_EVICT_ANNOTATIONS)}
     if _needs_custom_ca(mover, task):
-        pod_meta["annotations"][CA_ANNOTATION] = mover.ca_certificate
+        pod_metadata["annotations"][CA_ANNOTATION] = mover.ca_certificate
     spec = {
         "activeDeadlineSeconds": task.deadline_seconds,
         "ttlSecondsAfterFinished": DAY_SECONDS,
         "backoffLimit": BACKOFF_LIMIT,
         "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, _build_fail_job_rule(task.program)]},
-        "template": {"metadata": pod_meta, "spec": pod},
+        "template": {"metadata": pod_metadata, "spec": pod_spec},
     }
-    meta: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
+    metadata: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
     if task.owner_pod:
-        named = {part: task.owner_pod["metadata"][part] for part in ("name", "uid")}
-        meta["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", **named}]
+        owner = {key: task.owner_pod["metadata"][key] for key in ("name", "uid")}
+        metadata["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", **owner}]
 
     return {
         "apiVersion": "batch/v1",
         "kind": "Job",
-        "metadata": meta,
+        "metadata": metadata,
         "spec": spec,
     }
 
 
-def is_equivalent_job(live: Object, wanted: Object) -> bool:
-    """Does a Job that is there do what the wanted one would?"""
-    program = wanted["spec"]["template"]["spec"]["containers"][0]["name"]
-    return _read_image_args_and_pvcs(live, program) == _read_image_args_and_pvcs(wanted, program)
+def is_equivalent_job(existing: Object, desired: Object) -> bool:
+    """Return whether an existing Job has the same image, arguments and PVCs as the desired Job."""
+    program = desired["spec"]["template"]["spec"]["containers"][0]["name"]
+    return _read_image_args_and_pvcs(existing, program) == _read_image_args_and_pvcs(desired, program)
 
 
 def _read_image_args_and_pvcs(job: Object, program: str) -> tuple[object, ...]:
-    """By which image, how, and on which claims."""
-    pod = job["spec"]["template"]["spec"]
-    volumes = [v["persistentVolumeClaim"] for v in pod.get("volumes") or () if "persistentVolumeClaim" in v]
-    claims = {volume["claimName"] for volume in volumes}
+    pod_spec = job["spec"]["template"]["spec"]
+    volumes = [
+        volume["persistentVolumeClaim"]
+        for volume in pod_spec.get("volumes") or ()
+        if "persistentVolumeClaim" in volume
+    ]
+    pvc_names = {volume["claimName"] for volume in volumes}
 
-    named = [each for each in pod["containers"] if each["name"] == program]
-    container: Object = named[0] if named else {}
-    return container.get("image"), container.get("args"), claims
+    matches = [candidate for candidate in pod_spec["containers"] if candidate["name"] == program]
+    container: Object = matches[0] if matches else {}
+    return container.get("image"), container.get("args"), pvc_names
 
 
 def _needs_custom_ca(mover: MoverConfig, task: MoverTask) -> bool:
@@ -215,13 +220,15 @@ def _build_container(mover: MoverConfig, task: MoverTask) -> Object:
         "RESTIC_PROGRESS_FPS": "1",
         "TMPDIR": "/tmp",
     }
-    more: Object = {"command": list(task.command)} if task.command else {}
+    extra_fields: Object = {"command": list(task.command)} if task.command else {}
     if task.program == "restic":
-        where = mover.parse_pvc_repository()
-        env["RESTIC_REPOSITORY"] = f"{REPOSITORY_MOUNT}/{where[1]}" if where else mover.repository
+        pvc_repository = mover.parse_pvc_repository()
+        env["RESTIC_REPOSITORY"] = (
+            f"{REPOSITORY_MOUNT}/{pvc_repository[1]}" if pvc_repository else mover.repository
+        )
         if mover.ca_certificate:
             env["RESTIC_CACERT"] = f"{CA_MOUNT}/{CA_FILE}"
-        more["envFrom"] = [{"secretRef": {"name": mover.secret_name}}]
+        extra_fields["envFrom"] = [{"secretRef": {"name": mover.secret_name}}]
 
     return {
         "name": task.program,
@@ -232,74 +239,75 @@ def _build_container(mover: MoverConfig, task: MoverTask) -> Object:
         "resources": dict(mover.resources),
         "securityContext": {**CONTAINER_SECURITY_CONTEXT, "readOnlyRootFilesystem": True},
         "volumeMounts": _build_volume_mounts(mover, task),
-        **more,
+        **extra_fields,
     }
 
 
 def _build_volume_mounts(mover: MoverConfig, task: MoverTask) -> list[Object]:
-    found: list[Object] = [{"name": "tmp", "mountPath": "/tmp"}]
+    mounts: list[Object] = [{"name": "tmp", "mountPath": "/tmp"}]
     if task.pvc:
-        found.append({"name": "data", "mountPath": DATA_MOUNT, "readOnly": not task.is_writable})
+        mounts.append({"name": "data", "mountPath": DATA_MOUNT, "readOnly": not task.is_writable})
     if task.source_pvc:
-        found.append({"name": "source", "mountPath": SOURCE_MOUNT, "readOnly": True})
+        mounts.append({"name": "source", "mountPath": SOURCE_MOUNT, "readOnly": True})
 
     if _needs_custom_ca(mover, task):
-        found.append({"name": "ca", "mountPath": CA_MOUNT, "readOnly": True})
-    if task.configmap:  # one by one: the folder of a ConfigMap is made of links
+        mounts.append({"name": "ca", "mountPath": CA_MOUNT, "readOnly": True})
+    if task.configmap:  # mount each file separately, because a ConfigMap directory contains symlinks
         for path in task.configmap_paths:
             mount = {
                 "name": "papers",
                 "mountPath": f"{CONFIGMAP_MOUNT}/{path}",
                 "subPath": to_configmap_key(path),
             }
-            found.append({**mount, "readOnly": True})
+            mounts.append({**mount, "readOnly": True})
     if task.needs_repository and mover.parse_pvc_repository():
-        found.append({"name": "repository", "mountPath": REPOSITORY_MOUNT})
-    return found
+        mounts.append({"name": "repository", "mountPath": REPOSITORY_MOUNT})
+    return mounts
 
 
 def to_configmap_key(path: str) -> str:
-    """Under which key a ConfigMap has a file: it takes no slash."""
+    """Return the ConfigMap key for a file path. A key cannot contain a slash."""
     return path.replace("/", ".")
 
 
 def _build_volumes(mover: MoverConfig, task: MoverTask) -> list[Object]:
-    found: list[Object] = [{"name": "tmp", "emptyDir": {"sizeLimit": CACHE_SIZE_LIMIT}}]
+    volumes: list[Object] = [{"name": "tmp", "emptyDir": {"sizeLimit": CACHE_SIZE_LIMIT}}]
     if task.pvc:
-        source: Object = {"claimName": task.pvc}
-        if task.node:  # else its files get this pod's group and SELinux label, and its member loses them
-            source["readOnly"] = True
-        found.append({"name": "data", "persistentVolumeClaim": source})
+        data_volume: Object = {"claimName": task.pvc}
+        # A writable volume's files would get this pod's group and SELinux label, locking the member out.
+        if task.node:
+            data_volume["readOnly"] = True
+        volumes.append({"name": "data", "persistentVolumeClaim": data_volume})
     if task.source_pvc:
-        read = {"claimName": task.source_pvc, "readOnly": True}
-        found.append({"name": "source", "persistentVolumeClaim": read})
+        source_volume = {"claimName": task.source_pvc, "readOnly": True}
+        volumes.append({"name": "source", "persistentVolumeClaim": source_volume})
     if task.configmap:
-        found.append({"name": "papers", "configMap": {"name": task.configmap}})
+        volumes.append({"name": "papers", "configMap": {"name": task.configmap}})
     if _needs_custom_ca(mover, task):
         item = {"path": CA_FILE, "fieldRef": {"fieldPath": f"metadata.annotations['{CA_ANNOTATION}']"}}
-        found.append({"name": "ca", "downwardAPI": {"items": [item]}})
-    where = mover.parse_pvc_repository() if task.needs_repository else None
-    if where:
-        found.append({"name": "repository", "persistentVolumeClaim": {"claimName": where[0]}})
-    return found
+        volumes.append({"name": "ca", "downwardAPI": {"items": [item]}})
+    pvc_repository = mover.parse_pvc_repository() if task.needs_repository else None
+    if pvc_repository:
+        volumes.append({"name": "repository", "persistentVolumeClaim": {"claimName": pvc_repository[0]}})
+    return volumes
 
 
-def build_rclone_task(name: str, *words: str, pvc: str = "") -> MoverTask:
-    """One command of rclone."""
-    return MoverTask(name, "rclone", (*words, "--log-level", "ERROR"), pvc)
+def build_rclone_task(name: str, *args: str, pvc: str = "") -> MoverTask:
+    """Return a task that runs one rclone command."""
+    return MoverTask(name, "rclone", (*args, "--log-level", "ERROR"), pvc)
 
 
-def build_hash_task(name: str, claim: str, node: str = "") -> MoverTask:
-    """List every file of a volume with its hash."""
-    words = ("lsjson", "--recursive", "--files-only", "--hash", "--hash-type", "sha256", "--metadata")
+def build_hash_task(name: str, pvc_name: str, node: str = "") -> MoverTask:
+    """Return a task that lists every file on a PVC with its hash."""
+    args = ("lsjson", "--recursive", "--files-only", "--hash", "--hash-type", "sha256", "--metadata")
     return build_rclone_task(
-        name, *words, "--exclude", f"/{LOST_AND_FOUND_DIR}/**", DATA_MOUNT, pvc=claim
+        name, *args, "--exclude", f"/{LOST_AND_FOUND_DIR}/**", DATA_MOUNT, pvc=pvc_name
     )._replace(node=node)
 
 
-def build_copy_task(name: str, source: str, claim: str) -> MoverTask:
-    """Bring every file of one claim to another; rclone compares the hashes of both."""
-    words = (
+def build_copy_task(name: str, source_pvc_name: str, target_pvc_name: str) -> MoverTask:
+    """Return a task that copies every file from one PVC to another. rclone compares the hashes."""
+    args = (
         "copy",
         "--create-empty-src-dirs",
         "--links",
@@ -308,41 +316,46 @@ def build_copy_task(name: str, source: str, claim: str) -> MoverTask:
         SOURCE_MOUNT,
         DATA_MOUNT,
     )
-    return build_rclone_task(name, *words, pvc=claim)._replace(source_pvc=source, is_writable=True)
+    return build_rclone_task(name, *args, pvc=target_pvc_name)._replace(
+        source_pvc=source_pvc_name, is_writable=True
+    )
 
 
 SYNC_READY_LINE = "synced"
-# The first process of a container ends by no signal that it does not ask for.
+# The trap is needed because PID 1 of a container ignores signals for which it has no handler.
 SYNC_LOOP_SCRIPT = (
     f"trap exit TERM; while sync -f {DATA_MOUNT}; do echo {SYNC_READY_LINE}; sleep 0.1; done; exit 1"
 )
 
 
-def build_disk_sync_task(name: str, claim: str, node: str, seconds: int) -> MoverTask:
-    """Bring what a member has written to its disk, again and again; by the shell of rclone's image."""
+def build_disk_sync_task(name: str, pvc_name: str, node: str, deadline_seconds: int) -> MoverTask:
+    """Return a task that keeps flushing a member's writes to disk, using the shell in the rclone image."""
     return MoverTask(
         name,
         "rclone",
         (SYNC_LOOP_SCRIPT,),
-        claim,
+        pvc_name,
         node=node,
         command=("/bin/sh", "-c"),
-        deadline_seconds=seconds,
+        deadline_seconds=deadline_seconds,
     )
 
 
 def build_restic_task(
-    name: str, *words: str, pvc: str = "", is_writable: bool = False, configmap: str = "", node: str = ""
+    name: str, *args: str, pvc: str = "", is_writable: bool = False, configmap: str = "", node: str = ""
 ) -> MoverTask:
-    """One command of restic."""
+    """Return a task that runs one restic command."""
     return MoverTask(
-        name, "restic", ("--json", *words), pvc, is_writable, configmap, node, needs_repository=True
+        name, "restic", ("--json", *args), pvc, is_writable, configmap, node, needs_repository=True
     )
 
 
-def build_backup_task(name: str, claim: str, host: str, tags: t.Sequence[str], node: str = "") -> MoverTask:
-    """Back a volume up. The parent is named by nobody: restic finds the last one of this host and path, or
-    reads everything.
+def build_backup_task(
+    name: str, pvc_name: str, host: str, tags: t.Sequence[str], node: str = ""
+) -> MoverTask:
+    """Return a task that backs up a PVC with restic.
+
+    No parent snapshot is given. restic uses the latest one for this host and path, or else reads every file.
     """
     return build_restic_task(
         name,
@@ -354,15 +367,16 @@ def build_backup_task(name: str, claim: str, host: str, tags: t.Sequence[str], n
         "--exclude",
         f"{DATA_MOUNT}/{LOST_AND_FOUND_DIR}",
         DATA_MOUNT,
-        pvc=claim,
+        pvc=pvc_name,
         node=node,
     )
 
 
-def build_restore_task(name: str, snapshot: str, claim: str) -> MoverTask:
-    """Write one exact snapshot into an empty volume. Whoever asks for it has every file hashed afterwards, so
-    restic need not read it too.
+def build_restore_task(name: str, snapshot_id: str, pvc_name: str) -> MoverTask:
+    """Return a task that restores one specific restic snapshot to an empty PVC.
+
+    restic does not verify the files, because the caller hashes every file afterwards.
     """
     return build_restic_task(
-        name, "restore", f"{snapshot}:{DATA_MOUNT}", "--target", DATA_MOUNT, pvc=claim, is_writable=True
+        name, "restore", f"{snapshot_id}:{DATA_MOUNT}", "--target", DATA_MOUNT, pvc=pvc_name, is_writable=True
     )

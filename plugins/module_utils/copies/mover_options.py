@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a module's options say of its movers."""
+"""The module options for mover Jobs (restic and rclone), and the configuration built from them."""
 
 from __future__ import annotations
 
@@ -28,66 +28,68 @@ RCLONE_SPEC: dict[str, t.Any] = {
 }
 MOVER_SPEC: dict[str, t.Any] = {
     "repository": {"type": "str"},
-    "secret": {"type": "str", "no_log": False},  # its name
+    "secret": {"type": "str", "no_log": False},  # only the Secret's name
     "ca": {"type": "str"},
     "restic_image": {"type": "str", "default": DEFAULT_RESTIC_IMAGE},
     **RCLONE_SPEC,
-    "signing_key_file": {"type": "path", "no_log": False},  # its name
+    "signing_key_file": {"type": "path", "no_log": False},  # only the file's path
     **MAX_LAG_SPEC,
     **STEP_TIMEOUT_SPEC,
     "progress_file": {"type": "path"},
 }
 
 
-def build_rclone_config(job: ModuleContext, labels: t.Mapping[str, str], template: Object) -> MoverConfig:
-    """The movers of a module that knows no repository.
+def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object) -> MoverConfig:
+    """Return the mover configuration for a module that needs rclone but no restic repository.
 
-    :param template: the pod template's spec; movers run as the same user, or as the project's where OpenShift
-        gives the members one.
+    :param pod_spec: the spec of the members' pod template. Movers run as the same user as the members, or
+        with the project's UID if OpenShift assigns one.
     """
-    want = job.params
-    member = views.find_server_container(template, names.MEMBER_CONTAINER) if template else {}
-    user = None
+    params = ctx.params
+    server_container = views.find_server_container(pod_spec, names.MEMBER_CONTAINER) if pod_spec else {}
+    project_uid = None
     with contextlib.suppress(PcError):
-        user = get_openshift_project_uid(job.kube.get("Namespace", job.namespace))
+        project_uid = get_openshift_project_uid(ctx.kube.get("Namespace", ctx.namespace))
     return MoverConfig(
-        namespace=job.namespace,
+        namespace=ctx.namespace,
         labels=labels,
         security_context=inherit_security_context(
-            template, member, DEFAULT_RUN_AS_USER if user is None else user
+            pod_spec, server_container, DEFAULT_RUN_AS_USER if project_uid is None else project_uid
         ),
-        images={"rclone": validate_pinned_image("rclone_image", want["rclone_image"], DEFAULT_RCLONE_IMAGE)},
-        resources=validate_resources("mover_resources", want["mover_resources"]),
+        images={
+            "rclone": validate_pinned_image("rclone_image", params["rclone_image"], DEFAULT_RCLONE_IMAGE)
+        },
+        resources=validate_resources("mover_resources", params["mover_resources"]),
     )
 
 
-def build_mover_config(job: ModuleContext, labels: t.Mapping[str, str], template: Object) -> MoverConfig:
-    """The same with restic and its repository."""
-    want = job.params
-    mover = build_rclone_config(job, labels, template)
+def build_mover_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object) -> MoverConfig:
+    """Return the mover configuration for both rclone and restic, including the restic repository."""
+    params = ctx.params
+    mover = build_rclone_config(ctx, labels, pod_spec)
     return replace(
         mover,
         images={
-            "restic": validate_pinned_image("restic_image", want["restic_image"], DEFAULT_RESTIC_IMAGE),
+            "restic": validate_pinned_image("restic_image", params["restic_image"], DEFAULT_RESTIC_IMAGE),
             **mover.images,
         },
-        repository=validate_repository(want["repository"] or ""),
-        secret_name=want["secret"] or f"{job.name}-backup",
-        ca_certificate=_load_ca_certificates(want["ca"] or ""),
+        repository=validate_repository(params["repository"] or ""),
+        secret_name=params["secret"] or f"{ctx.name}-backup",
+        ca_certificate=_load_ca_certificates(params["ca"] or ""),
     )
 
 
-def _load_ca_certificates(given: str) -> str:
-    """The CA's, of a text or of the file that it names.
+def _load_ca_certificates(pem_or_path: str) -> str:
+    """Return the CA certificates from PEM text or from a PEM file; empty if the option is not set.
 
-    :raises BadInput: it has none, or cannot be read.
+    :raises BadInput: the file cannot be read, or there is no certificate.
     """
-    if not given or "-----BEGIN" in given:
-        return extract_ca_certificates(given, "(a text)") if given else ""
-    path = os.path.expanduser(given)
+    if not pem_or_path or "-----BEGIN" in pem_or_path:
+        return extract_ca_certificates(pem_or_path, "(PEM text)") if pem_or_path else ""
+    path = os.path.expanduser(pem_or_path)
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             return extract_ca_certificates(file.read(), path)
     except OSError as exc:
-        hint = "name a file on the host where the task runs, or give its text"
-        raise BadInput("ca", path, f"cannot be read: {exc.strerror}", hint) from exc
+        hint = "Set ``pc_backup_ca`` to a file on the host where the task runs, or to the PEM text itself."
+        raise BadInput("ca", path, f"the file cannot be read: {exc.strerror}.", hint) from exc

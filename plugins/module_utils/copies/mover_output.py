@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What restic and rclone say: exit codes, JSON lines, lists of files. Pure."""
+"""Parses the output of restic and rclone: exit codes, JSON lines and file lists. Pure."""
 
 from __future__ import annotations
 
@@ -18,22 +18,22 @@ from .jobs import BACKOFF_LIMIT, DATA_MOUNT
 
 @dataclass(frozen=True)
 class HashedFile:
-    """One file of a volume, as its hash was read from it."""
+    """A file on a volume, with the hash of its content."""
 
     path: str
     size: int
-    mode: str  # octal, or empty where it was not told
+    mode: str  # octal; empty if rclone did not report it
     sha256: str
 
 
 class MoverFailure(t.NamedTuple):
-    """Why a program failed: a stable code, and its own words."""
+    """Why restic or rclone failed: a reason code, and a message that includes the program's own error."""
 
     code: str
     message: str
 
 
-# What restic's exit codes mean, and where that is 1, its words: the first that fits.
+# The reason code for each restic exit code. For exit code 1, the first matching error pattern decides.
 REASON_BY_EXIT_CODE = {
     3: "backup_incomplete",
     10: "repository_missing",
@@ -83,11 +83,11 @@ _RESTIC_ERROR_REGEXES = (
     ("repository_unreachable", r"returned error, retrying after"),
 )
 RESTIC_ERROR_PATTERNS = tuple(
-    (code, re.compile(words, re.IGNORECASE)) for code, words in _RESTIC_ERROR_REGEXES
+    (code, re.compile(regex, re.IGNORECASE)) for code, regex in _RESTIC_ERROR_REGEXES
 )
-# Lines that tell of an attempt which is repeated: nothing has moved.
+# Lines that report a retry. They do not count as progress.
 RETRY_LINE_PATTERN = re.compile(r"returned error, retrying after|^Load\(.*\) failed:|^Save\(.*\) failed:")
-_RCLONE_ERROR_PATTERN = re.compile(r"^\S+ \S+ ERROR\s*: ")  # after the date
+_RCLONE_ERROR_PATTERN = re.compile(r"^\S+ \S+ ERROR\s*: ")  # follows the date and time
 _ERROR_SUMMARY_PATTERN = re.compile(
     r"There were \d+ errors?|at least one source file could not be read|^Fatal: unable to save snapshot: no"
     r" result"
@@ -95,130 +95,138 @@ _ERROR_SUMMARY_PATTERN = re.compile(
 
 
 def classify_failure(program: str, exit_code: int | None, log: str) -> MoverFailure:
-    """What a failed run means. Only restic's codes and words have a meaning of their own; no code at all is a
-    pod that was taken.
+    """Return the reason code and message for a failed run.
+
+    Only restic's exit codes and errors have specific reason codes.
+
+    :param exit_code: None if the pod was killed before the program exited.
     """
-    words = find_last_message(log) or "it said nothing"
+    last_message = find_last_message(log) or "(no output)"
     if exit_code is None:
-        return MoverFailure("mover_killed", f"its pods were taken away {BACKOFF_LIMIT} times; last: {words}")
-    text = f"{program} ended with {exit_code}: {words}"
-    code = REASON_BY_EXIT_CODE.get(exit_code, _match_reason_code(words)) if program == "restic" else ""
+        return MoverFailure(
+            "mover_killed", f"The {program} pod was killed {BACKOFF_LIMIT} times. Last output: {last_message}"
+        )
+    text = f"{program} exited with code {exit_code}: {last_message}"
+    code = REASON_BY_EXIT_CODE.get(exit_code, _match_reason_code(last_message)) if program == "restic" else ""
     return MoverFailure(code, text) if code else MoverFailure("mover_failed", text)
 
 
-def _match_reason_code(words: str) -> str:
-    return next((code for code, mark in RESTIC_ERROR_PATTERNS if mark.search(words)), "")
+def _match_reason_code(message: str) -> str:
+    return next((code for code, pattern in RESTIC_ERROR_PATTERNS if pattern.search(message)), "")
 
 
 def find_last_message(log: str) -> str:
-    """The last thing that was said in words, of a JSON line its message; what only counts errors is passed
-    over for the errors.
+    """Return the last human-readable message in a log, or an empty string if there is none.
+
+    A JSON line contributes its message field. A line that only summarizes errors is returned only if the log
+    has no other message.
     """
-    found = ""
+    last_summary = ""
     for line in reversed(log.strip().splitlines()):
         text = _parse_line_message(line)
         if text and not _ERROR_SUMMARY_PATTERN.search(text):
             return text
-        found = found or text
-    return found
+        last_summary = last_summary or text
+    return last_summary
 
 
 def _parse_line_message(line: str) -> str:
     try:
-        said = parse_json(line)
+        entry = parse_json(line)
     except ValueError:
         return format_safe_excerpt(line)
 
-    if not isinstance(said, dict):
+    if not isinstance(entry, dict):
         return ""
-    error = said.get("error")
-    inner = error.get("message") if isinstance(error, dict) else error
-    return format_safe_excerpt(said.get("message") or inner or "")
+    error = entry.get("error")
+    error_message = error.get("message") if isinstance(error, dict) else error
+    return format_safe_excerpt(entry.get("message") or error_message or "")
 
 
 def build_progress_fingerprint(log: str) -> str:
-    """What shows that something moves: bytes and files, and lines in words, but for attempts that are
-    repeated.
+    """Return a text that changes only if the program makes progress.
+
+    It consists of the byte and file counts, and of all other log lines except retries.
     """
     lines = [
         line
         for line in log.splitlines()
         if '"message_type":"status"' not in line and not RETRY_LINE_PATTERN.search(line)
     ]
-    done = parse_progress(log)
-    if done:
-        lines.append(f"{done.bytes_done} {done.files_done}")
+    progress = parse_progress(log)
+    if progress:
+        lines.append(f"{progress.bytes_done} {progress.files_done}")
     return "\n".join(lines)
 
 
 def find_retried_error(log: str) -> MoverFailure | None:
-    """Why restic repeats requests, if that was the last it said."""
-    words = find_last_message(log)
-    if not RETRY_LINE_PATTERN.search(words):
+    """Return the error that restic is retrying, or None if its last message is not about a retry."""
+    message = find_last_message(log)
+    if not RETRY_LINE_PATTERN.search(message):
         return None
-    return MoverFailure(_match_reason_code(words), words)
+    return MoverFailure(_match_reason_code(message), message)
 
 
-def is_permanent_failure(failed: MoverFailure) -> bool:
-    """Would another pod only fail in the same way?"""
-    return not get_rule(failed.code).retry_in_new_pod
+def is_permanent_failure(failure: MoverFailure) -> bool:
+    """Return whether a new pod would fail in the same way."""
+    return not get_rule(failure.code).retry_in_new_pod
 
 
-def list_messages_of_type(log: str, kind: str) -> list[Object]:
-    """The JSON lines of one ``message_type``."""
-    return [said for said in parse_json_lines(log) if said.get("message_type") == kind]
+def list_messages_of_type(log: str, message_type: str) -> list[Object]:
+    """Return the JSON log lines that have this ``message_type``."""
+    return [entry for entry in parse_json_lines(log) if entry.get("message_type") == message_type]
 
 
 def parse_json_lines(log: str) -> list[Object]:
-    """Every line that is a JSON object."""
-    found = []
+    """Return every log line that is a JSON object, parsed."""
+    entries = []
     for line in log.splitlines():
         if line.lstrip().startswith("{"):
             try:
-                found.append(parse_json(line.strip().rstrip(",")))
+                entries.append(parse_json(line.strip().rstrip(",")))
             except ValueError:
-                continue  # a line that was cut
-    return found
+                continue  # a truncated line
+    return entries
 
 
 def parse_json_array(log: str) -> list[Object]:
-    """The objects of an answer that is one JSON array."""
+    """Return the objects in the first log line that is a JSON array; empty if there is no such line."""
     for line in log.splitlines():
         if line.startswith("["):
             try:
-                found = parse_json(line)
+                items = parse_json(line)
             except ValueError:
                 continue
-            return [o for o in found if isinstance(o, dict)]
+            return [item for item in items if isinstance(item, dict)]
     return []
 
 
 def parse_file_list(log: str) -> tuple[HashedFile, ...] | None:
-    """The files that rclone has listed; None where the list is not whole."""
+    """Return the files that rclone listed, sorted by path, or None if the list is incomplete."""
     lines = log.strip().split("\n")
     if "[" not in lines:
         return None
 
-    listed = "\n".join(lines[lines.index("[") :])
+    json_text = "\n".join(lines[lines.index("[") :])
     try:
-        found = [_parse_file_entry(each) for each in parse_json(listed)]
-    except (ValueError, KeyError, TypeError, AttributeError):  # cut somewhere, or a file could not be read
+        files = [_parse_file_entry(entry) for entry in parse_json(json_text)]
+    except (ValueError, KeyError, TypeError, AttributeError):  # truncated output, or an unreadable file
         return None
-    if not all(file.sha256 for file in found):
+    if not all(file.sha256 for file in files):
         return None
-    return tuple(sorted(found, key=lambda file: file.path))
+    return tuple(sorted(files, key=lambda file: file.path))
 
 
-def _parse_file_entry(said: Object) -> HashedFile:
-    path = str(said["Path"])
-    size = int(said["Size"])
-    metadata = said.get("Metadata") or {}
+def _parse_file_entry(entry: Object) -> HashedFile:
+    path = str(entry["Path"])
+    size = int(entry["Size"])
+    metadata = entry.get("Metadata") or {}
     mode = str(metadata.get("mode", ""))
-    return HashedFile(path, size, mode[-4:], said["Hashes"]["sha256"])
+    return HashedFile(path, size, mode[-4:], entry["Hashes"]["sha256"])
 
 
 def find_read_error(log: str) -> str:
-    """What rclone says of a file that it could not read; empty where it says nothing."""
+    """Return rclone's error about a file that it could not read; empty if there is none."""
     for line in log.splitlines():
         if _RCLONE_ERROR_PATTERN.search(line):
             return format_safe_excerpt(_RCLONE_ERROR_PATTERN.sub("", line, count=1))
@@ -226,7 +234,7 @@ def find_read_error(log: str) -> str:
 
 
 class ResticProgress(t.NamedTuple):
-    """How far restic is."""
+    """The progress of a restic backup or restore."""
 
     bytes_done: int
     bytes_total: int
@@ -235,48 +243,48 @@ class ResticProgress(t.NamedTuple):
 
 
 def parse_progress(log: str) -> ResticProgress | None:
-    """The newest status line, of a backup or of a restore."""
-    said = list_messages_of_type(log, "status")
-    if not said:
+    """Return the progress from restic's latest status line, or None if there is no status line."""
+    statuses = list_messages_of_type(log, "status")
+    if not statuses:
         return None
 
-    last = said[-1]
+    latest = statuses[-1]
     return ResticProgress(
-        bytes_done=read_count(last, "bytes_done") or read_count(last, "bytes_restored") or 0,
-        bytes_total=read_count(last, "total_bytes") or 0,
-        files_done=read_count(last, "files_done") or read_count(last, "files_restored") or 0,
-        seconds_left=read_count(last, "seconds_remaining"),
+        bytes_done=read_count(latest, "bytes_done") or read_count(latest, "bytes_restored") or 0,
+        bytes_total=read_count(latest, "total_bytes") or 0,
+        files_done=read_count(latest, "files_done") or read_count(latest, "files_restored") or 0,
+        seconds_left=read_count(latest, "seconds_remaining"),
     )
 
 
-def read_count(said: Object, key: str) -> int | None:
-    """A whole number that restic tells; None where it tells none."""
-    return parse_non_negative_int(said.get(key))
+def read_count(entry: Object, key: str) -> int | None:
+    """Return a non-negative integer from a restic JSON line, or None if it is missing or invalid."""
+    return parse_non_negative_int(entry.get(key))
 
 
 _SNAPSHOT_SCHEMA: t.Mapping[str, type] = {"id": str, "time": str}
-_SNAPSHOT_ID_PATTERN = re.compile(r"[0-9a-f]{64}|[0-9a-f]{8}")  # whole, or as restic shortens it
+_SNAPSHOT_ID_PATTERN = re.compile(r"[0-9a-f]{64}|[0-9a-f]{8}")  # the full ID or restic's short form
 
 
-def validate_snapshot_id(said: object) -> str:
-    """restic's id of a snapshot, which becomes an argument of the next command.
+def validate_snapshot_id(snapshot_id: object) -> str:
+    """Return a restic snapshot ID after checking that it is safe to use as a command argument.
 
-    :raises Refused: it is none.
+    :raises Refused: the value is not a valid snapshot ID.
     """
-    if not _SNAPSHOT_ID_PATTERN.fullmatch(str(said)):
-        raise Refused("data_damaged", "what names restic's snapshot is no id of one")
-    return str(said)
+    if not _SNAPSHOT_ID_PATTERN.fullmatch(str(snapshot_id)):
+        raise Refused("data_damaged", "The backup's restic snapshot ID is not a valid snapshot ID.")
+    return str(snapshot_id)
 
 
 def parse_snapshot_list(log: str) -> list[Object]:
-    """Those that restic lists: id, time and tags of each."""
-    found = []
-    for said in parse_json_array(log):
-        tags = said.get("tags") or []
+    """Return the snapshots that restic listed, each with its ID, time and tags. Skip malformed entries."""
+    snapshots = []
+    for entry in parse_json_array(log):
+        tags = entry.get("tags") or []
         if (
-            has_typed_keys(said, _SNAPSHOT_SCHEMA)
-            and _SNAPSHOT_ID_PATTERN.fullmatch(said["id"])
+            has_typed_keys(entry, _SNAPSHOT_SCHEMA)
+            and _SNAPSHOT_ID_PATTERN.fullmatch(entry["id"])
             and isinstance(tags, list)
         ):
-            found.append({**said, "tags": [str(tag) for tag in tags]})
-    return found
+            snapshots.append({**entry, "tags": [str(tag) for tag in tags]})
+    return snapshots

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Why a pod of ours does not run, in the words of whoever keeps it, how long that is worth waiting for, and
-the option that helps. Pure.
-"""
+"""Explains why a helper pod is Pending, how long to wait for it, and which setting may fix it. Pure."""
 
 from __future__ import annotations
 
@@ -13,60 +11,61 @@ from ..aliases import Object
 from ..cluster import views
 from ..k8s.event_messages import format_relevant_event
 
-# a Secret, a key of it, or a claim that is not there: rarely does anybody bring it meanwhile
+# A missing Secret, Secret key or PVC. These rarely appear while the pod waits.
 CONFIG_ERROR_PATTERN = re.compile(r'CreateContainerConfigError|persistentvolumeclaim "[^"]*" not found')
 CONFIG_ERROR_TIMEOUT_SECONDS = 20.0
-# an image that no registry gives, or a container beside ours that ends: by then it was tried three times
+# An image that cannot be pulled, or a sidecar that crashes. The kubelet tries three times within the timeout.
 BACKOFF_CODES = ("pod_image", "pod_crashing")
 BACKOFF_TIMEOUT_SECONDS = 60.0
-# What refuses the pod of a Job, in the controller's words: a quota that is used up may have room again, and a
-# new namespace has its account in a moment; no other refusal passes.
+# The Job controller's errors for a rejected pod. Only two rejections are transient: an exhausted quota may
+# free up, and a new namespace soon gets its ServiceAccount.
 FAILED_CREATE_REASON = "FailedCreate"
 POD_REJECTED_PATTERN = re.compile(r"forbidden: |denied|is invalid")
 TRANSIENT_REJECTION_PATTERN = re.compile(r"exceeded quota|error looking up service account")
-# What stands in the words of a failure -> the option that helps; the first that fits.
+# Maps a fragment of an error message to a hint. The first match wins.
 HINT_BY_ERROR_TEXT = {
-    "must specify": "give the pods requests and limits: mover_resources (pc_mover_resources)",
-    "usage per Container": "give the pods what the namespace allows: mover_resources (pc_mover_resources)",
-    "is suspended": "name the queue of the namespace: pc_labels with kueue.x-k8s.io/queue-name",
-    "pod_image": "name images that the nodes can have: pc_restic_image and pc_rclone_image",
-    "StartError": "name images that have the program: pc_restic_image and pc_rclone_image",
-    "OOMKilled": "give the pods more memory: mover_resources (pc_mover_resources)",
-    "certificate is valid for": "take an address that the storage's certificate names (pc_backup_repository)",
-    "certificate for": "take an address that the storage's certificate names (pc_backup_repository)",
-    "expired or is not yet valid": "renew the storage's certificate, or set the nodes' clocks",
-    "x509: ": "give the certificate of its authority (pc_backup_ca)",
+    "must specify": "Set requests and limits for the mover pods in ``pc_mover_resources``.",
+    "usage per Container": "Set ``pc_mover_resources`` to values that the namespace's LimitRange allows.",
+    "is suspended": "Set ``kueue.x-k8s.io/queue-name`` in ``pc_labels`` to the namespace's Kueue queue.",
+    "pod_image": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that the nodes can pull.",
+    "StartError": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that contain restic and rclone.",
+    "OOMKilled": "Raise the memory limit of the mover pods in ``pc_mover_resources``.",
+    "certificate is valid for": "In ``pc_backup_repository``, use a host that the TLS certificate lists.",
+    "certificate for": "In ``pc_backup_repository``, use a host that the TLS certificate lists.",
+    "expired or is not yet valid": "Renew the repository's TLS certificate, or correct the nodes' clocks.",
+    "x509: ": "Set ``pc_backup_ca`` to the certificate of the CA that signed the repository's certificate.",
 }
-IMAGE_PULL_BACKOFF_TEXT = "Back-off pulling image"  # what an older kubelet says of an image, and not why
+IMAGE_PULL_BACKOFF_TEXT = "Back-off pulling image"  # older kubelets report only this, without the cause
 
 
-def find_hint_for_error(words: str) -> str | None:
-    """The option that helps, where the words of a failure tell it."""
-    return next((way for mark, way in HINT_BY_ERROR_TEXT.items() if mark in words), None)
+def find_hint_for_error(error_text: str) -> str | None:
+    """Return the hint for a known error message, or None if the message is not recognized."""
+    return next((hint for fragment, hint in HINT_BY_ERROR_TEXT.items() if fragment in error_text), None)
 
 
-def explain_pending_pod(pod: Object, program: str, events: list[Object]) -> str:
-    """What keeps a pod from running, in Kubernetes' words; empty while nothing does.
+def explain_pending_pod(pod: Object, container_name: str, events: list[Object]) -> str:
+    """Return Kubernetes' explanation of why a pod is Pending; empty if it is not Pending or there is none.
 
-    :param events: of its namespace, or its own: the pod does not tell why a volume or a network is not there.
+    :param events: the Events of the pod or of its namespace. Volume and network errors appear only there.
     """
-    view = views.parse_pod(pod, program)
+    view = views.parse_pod(pod, container_name)
     if view.phase != "Pending":
         return ""
-    said = format_relevant_event(events, view.uid)
-    if view.problem_code and not (IMAGE_PULL_BACKOFF_TEXT in view.message and said):
+    event_message = format_relevant_event(events, view.uid)
+    if view.problem_code and not (IMAGE_PULL_BACKOFF_TEXT in view.message and event_message):
         return f"{view.problem_code}: {view.message}"
-    return f"{view.problem_code}: {said}" if view.problem_code else said
+    return f"{view.problem_code}: {event_message}" if view.problem_code else event_message
 
 
-def choose_pending_timeout(stuck: str) -> float:
-    """How many seconds a pod that does not run is worth, by what keeps it."""
-    if stuck.startswith(FAILED_CREATE_REASON):
+def choose_pending_timeout(stuck_reason: str) -> float:
+    """Return how many seconds to wait for a pod that is stuck for this reason; infinite if it is unknown."""
+    if stuck_reason.startswith(FAILED_CREATE_REASON):
         return (
             0.0
-            if POD_REJECTED_PATTERN.search(stuck) and not TRANSIENT_REJECTION_PATTERN.search(stuck)
+            if POD_REJECTED_PATTERN.search(stuck_reason)
+            and not TRANSIENT_REJECTION_PATTERN.search(stuck_reason)
             else CONFIG_ERROR_TIMEOUT_SECONDS
         )
-    if CONFIG_ERROR_PATTERN.search(stuck):
+    if CONFIG_ERROR_PATTERN.search(stuck_reason):
         return CONFIG_ERROR_TIMEOUT_SECONDS
-    return BACKOFF_TIMEOUT_SECONDS if stuck.startswith(BACKOFF_CODES) else math.inf
+    return BACKOFF_TIMEOUT_SECONDS if stuck_reason.startswith(BACKOFF_CODES) else math.inf

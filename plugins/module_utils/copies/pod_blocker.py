@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stops the source of a seed, keeps it from starting for a limited time, and makes the pods that follow."""
+"""Stops the source member of a seed, blocks its restart for a limited time, and recreates member pods."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..aliases import Object
 from ..cluster import names, views
 from ..cluster.model import Member, Pod
 from ..cluster.observe import Observer
-from ..errors import Conflict, Refused, TimedOut, Unreachable
+from ..errors import Conflict, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.lookups import list_object_events
 from ..operation import pod_specs
@@ -29,7 +29,7 @@ SCHEDULING_WAIT_SECONDS = 2.0
 
 @dataclass(frozen=True)
 class PodBlocker:
-    """Holds members of one cluster; ``ordinal`` is replaced, and ``patience`` is in seconds."""
+    """Keeps the source member and the replaced member from being scheduled, by means of a blocker pod."""
 
     kube: Kube
     observer: Observer
@@ -37,50 +37,68 @@ class PodBlocker:
     timeout_seconds: float
 
     def find_blocker_pod(self) -> Pod | None:
-        """The pod that holds them."""
-        live = self._read_pod(names.seed_blocker_pod_name(self.observer.name))
-        ours = live is not None and names.is_seed_object(live, self.observer.name)
-        return views.parse_pod(live, pod_specs.BLOCKER_CONTAINER_NAME) if live and ours else None
+        """Return the blocker pod, or None if it does not exist or this collection did not create it."""
+        pod = self._read_pod(names.seed_blocker_pod_name(self.observer.name))
+        is_own_pod = pod is not None and names.is_seed_object(pod, self.observer.name)
+        return views.parse_pod(pod, pod_specs.BLOCKER_CONTAINER_NAME) if pod and is_own_pod else None
 
     def dry_run(self, source: Member) -> None:
-        """:raises PcError: it could not be held, or not be given its pod again."""
+        """Dry-run the creation of the blocker pod and of the source's next pod.
+
+        :raises PcError: one of the two pods would be rejected.
+        """
         self._create_blocker_pod(source, 1, dry_run=True)
         self._dry_run_member_pod(source)
 
     def start_blocking(self, source: Member, seconds: int) -> Object:
-        """The pod that holds the next pod of the source for so many seconds; it serves on so far.
+        """Create and return the pod that blocks the source's next pod for ``seconds``.
 
-        :raises PcError: it cannot be held, or not be given its pod again.
+        The source's current pod keeps serving.
+
+        :raises PcError: the source cannot be blocked, or its pod could not be recreated afterwards.
         """
-        hold = self._create_blocker_pod(source, seconds)
-        self._wait_until_node_accepts_pod(hold, seconds / 2)
+        blocker_pod = self._create_blocker_pod(source, seconds)
+        self._wait_until_node_accepts_pod(blocker_pod, seconds / 2)
         self._dry_run_member_pod(source)
-        return hold
+        return blocker_pod
 
     def recreate_pod(self, ordinal: int, pod: Pod) -> None:
-        """Delete a member's pod; back when the next one is there. :raises TimedOut: it does not end."""
+        """Delete a member's pod and wait until its replacement exists.
+
+        :raises TimedOut: the old pod does not terminate.
+        """
         self._delete_pod(pod)
         self._ensure_pod_exists(ordinal)
 
     def _ensure_pod_exists(self, ordinal: int) -> None:
-        """Not even a run that is given up leaves before a member has a pod: the controller may make none."""
+        """Wait until the member has a pod that is not terminating, and create one if needed.
+
+        Even an aborted run waits here, because the StatefulSet controller may not create the pod.
+        """
         name = f"{self.observer.name}-{ordinal}"
         for _attempt in poll_until_timeout(self.timeout_seconds, POLL_SECONDS):
             with contextlib.suppress(Conflict, Unreachable):
-                live = self._read_pod(name)
-                if live is None:
+                pod = self._read_pod(name)
+                if pod is None:
                     self.create_member_pod(ordinal)
-                if live is None or not names.is_pvc_terminating(live):
+                if pod is None or not names.is_pvc_terminating(pod):
                     return
         raise TimedOut(
-            f"pod {name} does not end, or is not made again", "look after its node; then run again"
+            f"Timed out waiting for pod {name} to terminate and be recreated.",
+            "Check the pod's node, then run the playbook again.",
         )
 
     def require_still_blocked(self, source: Member) -> None:
-        """:raises Refused: it has a node again, so that what was read of its volume may have changed."""
-        live = self._read_pod(t.cast(Pod, source.pod).name)
-        if live is None or live["spec"].get("nodeName"):
-            text = f"the hold of member {source.ordinal} has ended before its copy was made; it starts again"
+        """Check that the source's pod exists and is still unscheduled.
+
+        :raises Refused: the block has ended, so the volume may have changed while it was being read.
+        """
+        pod = self._read_pod(t.cast(Pod, source.pod).name)
+        if pod is None or pod["spec"].get("nodeName"):
+            text = (
+                f"The pause of member {source.ordinal} ended before its volume was copied. The member is"
+                " starting again."
+            )
             raise Refused("pause_exceeded", text)
 
     def build_still_blocked_check(self, source: Member) -> t.Callable[[], None]:
@@ -95,78 +113,91 @@ class PodBlocker:
 
         return check
 
-    def stop_blocking(self, source: int) -> None:
-        """Let whoever is held start."""
-        hold = self.find_blocker_pod()
-        if hold is None:
+    def stop_blocking(self, source_ordinal: int) -> None:
+        """Delete the blocker pod, so that the blocked members can start."""
+        blocker_pod = self.find_blocker_pod()
+        if blocker_pod is None:
             return
-        self._delete_pod(hold)
-        self._ensure_pod_exists(source)
+        self._delete_pod(blocker_pod)
+        self._ensure_pod_exists(source_ordinal)
 
-        # Some schedulers miss that a pod which kept others away is gone (kubernetes/kubernetes#134393).
+        # Some schedulers do not notice that a pod with anti-affinity is gone (kubernetes/kubernetes#134393).
         for _attempt in poll_until_timeout(SCHEDULING_WAIT_SECONDS, POLL_SECONDS):
-            if not self._find_unscheduled_pods(source):
+            if not self._find_unscheduled_pods(source_ordinal):
                 return
-        for ordinal, pod in self._find_unscheduled_pods(source).items():
+        for ordinal, pod in self._find_unscheduled_pods(source_ordinal).items():
             self.recreate_pod(ordinal, pod)
 
-    def _find_unscheduled_pods(self, source: int) -> dict[int, Pod]:
-        found = {}
-        for ordinal in (source, self.replaced_ordinal):
-            live = self._read_pod(f"{self.observer.name}-{ordinal}")
-            if live and not live["spec"].get("nodeName"):
-                found[ordinal] = views.parse_pod(live, self.observer.profile.container_name)
-        return found
+    def _find_unscheduled_pods(self, source_ordinal: int) -> dict[int, Pod]:
+        pod_by_ordinal = {}
+        for ordinal in (source_ordinal, self.replaced_ordinal):
+            pod = self._read_pod(f"{self.observer.name}-{ordinal}")
+            if pod and not pod["spec"].get("nodeName"):
+                pod_by_ordinal[ordinal] = views.parse_pod(pod, self.observer.profile.container_name)
+        return pod_by_ordinal
 
     def create_member_pod(self, ordinal: int) -> None:
-        """:raises Conflict: the controller was first."""
+        """Create a member's pod as the StatefulSet controller would.
+
+        :raises Conflict: the controller has already created the pod.
+        """
         self.kube.create(self._build_member_pod(ordinal))
 
     def remove_fence(self) -> None:
-        """That of the member which is replaced; its claim keeps it from starting by now."""
+        """Remove the fence of the replaced member. By now, its PVC keeps the member from starting."""
         name = self.observer.name
-        if live := self._read_pod(names.fence_pod_name(name)):
-            self.kube.delete(live)
+        if fence_pod := self._read_pod(names.fence_pod_name(name)):
+            self.kube.delete(fence_pod)
         patch = {"metadata": {"annotations": {names.FENCED_ANNOTATION: None}}}
         self.kube.merge_patch("StatefulSet", self.observer.namespace, name, patch)
 
     def create_member_pvc(self) -> None:
-        """That of the member which is replaced. :raises Conflict: the controller was first."""
-        live = self._read_statefulset()
-        (template,) = live["spec"]["volumeClaimTemplates"]
-        name = names.format_pvc_name(self.observer.name, self.replaced_ordinal, template["metadata"]["name"])
-        self.kube.create(pod_specs.build_member_pvc(live, template, {"name": name}))
+        """Create the PVC of the replaced member.
 
-    def _wait_until_node_accepts_pod(self, hold: Object, seconds: float) -> None:
-        """Wait until its node counts its time, and has shown that it still gets the source's image."""
-        name = hold["metadata"]["name"]
-        for _attempt in poll_until_timeout(seconds, POLL_SECONDS):
-            hold = self._read_pod(name) or hold
-            if views.parse_pod(hold, pod_specs.BLOCKER_CONTAINER_NAME).problem_code == "pod_config":
+        :raises Conflict: the StatefulSet controller has already created the PVC.
+        """
+        statefulset = self._read_statefulset()
+        (template,) = statefulset["spec"]["volumeClaimTemplates"]
+        name = names.format_pvc_name(self.observer.name, self.replaced_ordinal, template["metadata"]["name"])
+        self.kube.create(pod_specs.build_member_pvc(statefulset, template, {"name": name}))
+
+    def _wait_until_node_accepts_pod(self, blocker_pod: Object, timeout_seconds: float) -> None:
+        """Wait until the kubelet has started the pod's deadline and can still get the source's image."""
+        name = blocker_pod["metadata"]["name"]
+        for _attempt in poll_until_timeout(timeout_seconds, POLL_SECONDS):
+            blocker_pod = self._read_pod(name) or blocker_pod
+            if views.parse_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME).problem_code == "pod_config":
                 return
 
-        events = list_object_events(self.kube, self.observer.namespace, hold["metadata"]["uid"])
-        why = (
-            explain_pending_pod(hold, pod_specs.BLOCKER_CONTAINER_NAME, events)
-            or views.parse_pod(hold, pod_specs.BLOCKER_CONTAINER_NAME).message
-            or "nobody says why"
+        events = list_object_events(self.kube, self.observer.namespace, blocker_pod["metadata"]["uid"])
+        cause = (
+            explain_pending_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME, events)
+            or views.parse_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME).message
+            or "Kubernetes reports no reason"
         )
-        raise Refused("pause_impossible", f"its node does not take pod {name}, so nobody is held: {why}")
+        raise Refused(
+            "pause_impossible",
+            end_sentence(f"Cannot pause writes: the node did not accept blocker pod {name}: {cause}"),
+        )
 
     def _dry_run_member_pod(self, source: Member) -> None:
-        with contextlib.suppress(Conflict):  # its name is taken, which is said once it was let in
+        with contextlib.suppress(Conflict):  # the name conflict is reported only after admission has passed
             self.kube.create(self._build_member_pod(source.ordinal), dry_run=True)
 
     def _build_blocker_pod(self, source: Member, seconds: int) -> Object:
-        live = self._read_statefulset()
+        statefulset = self._read_statefulset()
         pod = t.cast(Pod, source.pod)
-        held = (source.ordinal, self.replaced_ordinal)
-        meta = {
+        blocked_ordinals = (source.ordinal, self.replaced_ordinal)
+        metadata = {
             "name": names.seed_blocker_pod_name(self.observer.name),
             "labels": {names.SEED_LABEL: self.observer.name},
         }
         return build_helper_pod(
-            live, meta, pod_specs.build_blocker_pod_spec(live, self.observer.profile, held, pod, seconds)
+            statefulset,
+            metadata,
+            pod_specs.build_blocker_pod_spec(
+                statefulset, self.observer.profile, blocked_ordinals, pod, seconds
+            ),
         )
 
     def _build_member_pod(self, ordinal: int) -> Object:
@@ -175,11 +206,14 @@ class PodBlocker:
     def _create_blocker_pod(self, source: Member, seconds: int, dry_run: bool = False) -> Object:
         try:
             return self.kube.create(self._build_blocker_pod(source, seconds), dry_run)
-        except Conflict as taken:
+        except Conflict as conflict:
             if self.find_blocker_pod():
                 raise
-            text = f"the name of pod {names.seed_blocker_pod_name(self.observer.name)} is taken by somebody else's"
-            raise Refused("pause_impossible", text) from taken
+            text = (
+                f"Cannot pause writes: pod {names.seed_blocker_pod_name(self.observer.name)} already exists"
+                " and was not created by this collection."
+            )
+            raise Refused("pause_impossible", text) from conflict
 
     def _read_statefulset(self) -> Object:
         return require_statefulset(self.kube, self.observer.namespace, self.observer.name)
@@ -188,5 +222,5 @@ class PodBlocker:
         return self.kube.get("Pod", name, self.observer.namespace)
 
     def _delete_pod(self, pod: Pod) -> None:
-        meta = {"name": pod.name, "namespace": self.observer.namespace, "uid": pod.uid}
-        self.kube.delete({"kind": "Pod", "metadata": meta})
+        metadata = {"name": pod.name, "namespace": self.observer.namespace, "uid": pod.uid}
+        self.kube.delete({"kind": "Pod", "metadata": metadata})

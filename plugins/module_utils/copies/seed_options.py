@@ -26,28 +26,27 @@ SEED_SPEC: dict[str, t.Any] = {
 }
 
 
-def parse_discard_messages(job: ModuleContext) -> frozenset[int]:
-    """Return the ordinals of the members whose messages the user gives up.
+def parse_discard_messages(ctx: ModuleContext) -> frozenset[int]:
+    """Return the ordinals of the members whose stored messages the user has agreed to discard.
 
     :raises BadInput: an entry is not the name of a pod of this StatefulSet.
     """
     ordinals = set()
-    for pod in filter(None, map(str.strip, job.params["discard_messages"])):
+    for pod in filter(None, map(str.strip, ctx.params["discard_messages"])):
         ordinal = parse_non_negative_int(pod.rpartition("-")[2])
-        if ordinal is None or pod != f"{job.name}-{ordinal}":
-            hint = f"set ``pc_discard_messages`` to pod names such as {job.name}-1, separated by commas"
-            raise BadInput("discard_messages", pod, f"is not a pod of {job.name}", hint, "not_confirmed")
+        if ordinal is None or pod != f"{ctx.name}-{ordinal}":
+            hint = f"Set ``pc_discard_messages`` to pod names such as {ctx.name}-1, separated by commas."
+            raise BadInput(
+                "discard_messages", pod, f"it is not a pod of StatefulSet {ctx.name}.", hint, "not_confirmed"
+            )
         ordinals.add(ordinal)
     return frozenset(ordinals)
 
 
-def build_volume_copier(run: RunContext, live: Object | None) -> VolumeCopier:
-    """Return the volume copier that these options describe.
-
-    :param live: the StatefulSet.
-    """
-    job = run.ctx
+def build_volume_copier(run: RunContext, statefulset: Object | None) -> VolumeCopier:
+    """Return a volume copier configured from the module options."""
+    ctx = run.ctx
     mover = build_rclone_config(
-        job, {names.SEED_LABEL: job.name}, live["spec"]["template"]["spec"] if live else {}
+        ctx, {names.SEED_LABEL: ctx.name}, statefulset["spec"]["template"]["spec"] if statefulset else {}
     )
-    return VolumeCopier(run.kube, run.observer, job.params["snapshot_class"], run.log, run.waiter, mover)
+    return VolumeCopier(run.kube, run.observer, ctx.params["snapshot_class"], run.log, run.waiter, mover)

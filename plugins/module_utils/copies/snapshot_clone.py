@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes a seed: a volume of a snapshot of a whole voter's, proven by a twin that the server has opened."""
+"""Creates a seed: a volume cloned from a VolumeSnapshot of a healthy voter.
+
+The server is run on a second clone of the same snapshot to verify it, so the seed itself stays untouched.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ from ..cluster.names import (
 )
 from ..cluster.observe import Observer
 from ..cluster.scheduling import is_out_of_service
-from ..errors import PcError, Refused, TimedOut, Unreachable
+from ..errors import PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events
@@ -45,26 +48,25 @@ from .job_runner import JobRunner
 from .jobs import MoverConfig
 from .verification import CopyVerifier
 
-SELECTED_NODE_ANNOTATION = (
-    "volume.kubernetes.io/selected-node"  # where a claim's volume is to be, without a pod that asks for it
-)
+# Tells the provisioner on which node to create a PVC's volume, even though no pod uses the PVC.
+SELECTED_NODE_ANNOTATION = "volume.kubernetes.io/selected-node"
 
 SNAPSHOT_API_GROUP = "snapshot.storage.k8s.io"
 POLL_SECONDS = 0.2
-UNMOUNT_SECONDS = 1  # from the end of a pod until its disk has everything
-PROVISIONING_RETRY_SECONDS = 60.0  # for a provisioner that fails: it repeats by itself
+UNMOUNT_SECONDS = 1  # from a pod's termination until all its writes are on disk
+PROVISIONING_RETRY_SECONDS = 60.0  # how long a failing provisioner may keep retrying
 
 
 class SeedVolume(t.NamedTuple):
-    """A copy that is ready."""
+    """A copy of a member's volume that is ready for another member to use."""
 
     volume: str
-    log_ends: LogIndexByGroup  # group -> where its log ends
+    log_ends: LogIndexByGroup  # group -> last log index in the copy
 
 
 @dataclass(frozen=True)
 class VolumeCopier:
-    """Copies volumes of one cluster's members."""
+    """Clones the volumes of one cluster's members, and hands a clone over to another member."""
 
     kube: Kube
     observer: Observer
@@ -75,159 +77,180 @@ class VolumeCopier:
 
     @property
     def runner(self) -> JobRunner:
-        """Of its Jobs."""
+        """The runner for the copier's mover Jobs."""
         return JobRunner(self.kube, self.mover, self.log, self.waiter)
 
     @property
     def snapshots(self) -> VolumeSnapshotClient:
-        """Those of its namespace."""
+        """The VolumeSnapshot client for the cluster's namespace."""
         return VolumeSnapshotClient(self.kube, self.observer.namespace, self.waiter)
 
     @property
     def labels(self) -> dict[str, str]:
-        """What all carries that is made on the way."""
+        """The labels of every temporary object that the copier creates."""
         return {SEED_LABEL: self.observer.name}
 
     def clone_running_member(
-        self, source: Member, look: EvaluatedState, note: ReplacementRecord
+        self, source: Member, state: EvaluatedState, record: ReplacementRecord
     ) -> SeedVolume:
-        """A copy of ``source``'s volume for the member that has stopped.
+        """Clone the volume of a running member, and return it as the seed for the stopped member.
 
-        :raises Refused: it could not be made, or lacks what was committed; nothing of it is left.
+        :raises Refused: the clone failed or is missing committed writes. The clone is deleted.
         """
-        self.prepare_source(source, look, note)
+        self.prepare_source(source, state, record)
 
-        def attempt(settling: int) -> SeedVolume:
+        def attempt(flush_delay_seconds: int) -> SeedVolume:
             with (
-                self.seed_name_with_cleanup(note) as name,
-                verification.keep_disk_synced(self.runner, f"{name}-sync", source, settling),
+                self.seed_name_with_cleanup(record) as name,
+                verification.keep_disk_synced(self.runner, f"{name}-sync", source, flush_delay_seconds),
             ):
-                return self._clone_and_verify(name, source, look, note.node)
+                return self._clone_and_verify(name, source, state, record.node)
 
         return verification.retry_after_disk_sync(
             attempt, self.observer.profile.disk_flush_delay_seconds, self.log
         )
 
     def clone_stopped_member(
-        self, source: Member, look: EvaluatedState, note: ReplacementRecord
+        self, source: Member, state: EvaluatedState, record: ReplacementRecord
     ) -> SeedVolume:
-        """The same of a source that was prepared, and has stopped since."""
+        """Clone the volume of a member that was stopped after ``prepare_source``, and return the seed."""
 
-        def attempt(settling: int) -> SeedVolume:
-            self.waiter.sleep(settling)
-            with self.seed_name_with_cleanup(note) as name:
-                return self._clone_and_verify(name, source, look, note.node)
+        def attempt(flush_delay_seconds: int) -> SeedVolume:
+            self.waiter.sleep(flush_delay_seconds)
+            with self.seed_name_with_cleanup(record) as name:
+                return self._clone_and_verify(name, source, state, record.node)
 
         return verification.retry_after_disk_sync(attempt, UNMOUNT_SECONDS, self.log)
 
-    def prepare_source(self, source: Member, look: EvaluatedState, note: ReplacementRecord) -> None:
-        """Back when the source has all that the member may have acknowledged.
+    def prepare_source(self, source: Member, state: EvaluatedState, record: ReplacementRecord) -> None:
+        """Wait until the source has every write that the replaced member may have acknowledged.
 
-        :raises Refused: nobody knows that the member has stopped. :raises TimedOut: the source stays behind.
+        :raises Refused: it is unknown whether the replaced member has stopped.
+        :raises TimedOut: the source does not catch up.
         """
-        self.require_node_ready_or_off(note.node)
+        self.require_node_ready_or_off(record.node)
         self.delete_temporary_objects()
-        self._wait_for_catch_up(source, get_leader_log_indexes(look.observation, look.health))
+        self._wait_for_catch_up(source, get_leader_log_indexes(state.observation, state.health))
 
     @contextlib.contextmanager
-    def seed_name_with_cleanup(self, note: ReplacementRecord) -> t.Iterator[str]:
-        """The name of a copy's claim; nothing else that is made on the way stays, nor a copy that fails."""
-        name = f"{self.observer.name}-seed-{note.ordinal}-{secrets.token_hex(3)}"
-        keep = ""
+    def seed_name_with_cleanup(self, record: ReplacementRecord) -> t.Iterator[str]:
+        """Yield a name for the seed PVC. On exit, delete the temporary objects; on error, that PVC too."""
+        name = f"{self.observer.name}-seed-{record.ordinal}-{secrets.token_hex(3)}"
+        kept_pvc_name = ""
         try:
             yield name
-            keep = name
+            kept_pvc_name = name
         finally:
-            with contextlib.suppress(PcError):  # the next run removes it
-                self.delete_temporary_objects(keep)
+            with contextlib.suppress(PcError):  # the next run deletes any leftovers
+                self.delete_temporary_objects(kept_pvc_name)
 
-    def require_node_ready_or_off(self, node: str) -> None:
-        """A pod that was deleted by force may still run on a node that nobody reaches, and acknowledge writes
-        with the vote that the copy has too.
+    def require_node_ready_or_off(self, node_name: str) -> None:
+        """Check that the replaced member's process cannot still be running on an unreachable node.
 
-        :raises Refused: nobody can tell.
+        A force-deleted pod may keep running there, and acknowledge writes with the same vote as the copy.
+
+        :raises Refused: the node is neither Ready nor marked out of service.
         """
-        live = self.kube.get("Node", node) if node else None
-        if live is None or "Ready" in get_true_conditions(live):
+        node = self.kube.get("Node", node_name) if node_name else None
+        if node is None or "Ready" in get_true_conditions(node):
             return
-        if not is_out_of_service(live):
-            text = f"node {node} is not Ready: nobody knows whether the member's process there has ended"
+        if not is_out_of_service(node):
+            text = f"Node {node_name} is not Ready, so the member's process may still be running on it."
             raise Refused(
-                "node_not_ready", text, f"bring it back; or switch it off, and say ``pc_node_off={node}``"
+                "node_not_ready",
+                text,
+                f"Bring the node back, or power it off and set ``pc_node_off={node_name}``.",
             )
 
-    def _clone_and_verify(self, name: str, source: Member, look: EvaluatedState, node: str) -> SeedVolume:
-        """Two claims of one snapshot: one to be opened, and one that nobody has ever started on."""
-        began = time.monotonic()
-        wanted = get_leader_log_indexes(look.observation, look.health)
+    def _clone_and_verify(self, name: str, source: Member, state: EvaluatedState, node: str) -> SeedVolume:
+        """Create two PVCs from one snapshot: one to verify with a server, and one to return untouched."""
+        started_at = time.monotonic()
+        required_indexes = get_leader_log_indexes(state.observation, state.health)
 
-        sts = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
-        origin = t.cast(Pvc, source.pvc)
-        taken = self.snapshots.create_and_wait_until_ready(
-            name, origin.name, self.find_snapshot_class(origin), self.labels
+        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
+        source_pvc = t.cast(Pvc, source.pvc)
+        snapshot = self.snapshots.create_and_wait_until_ready(
+            name, source_pvc.name, self.find_snapshot_class(source_pvc), self.labels
         )
 
-        twin = f"{name}-twin"
-        self.kube.create(self.build_pvc(twin, sts, origin, taken))
-        place = self._build_node_annotation(node)
-        if place:
-            self.kube.create(self.build_pvc(name, sts, origin, taken, place))
+        verification_pvc = f"{name}-twin"
+        self.kube.create(self.build_pvc(verification_pvc, statefulset, source_pvc, snapshot))
+        node_annotation = self._build_node_annotation(node)
+        if node_annotation:
+            self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot, node_annotation))
 
-        groups = commit_index.describe_raft_groups(look.observation, look.health)
-        found = self._read_copy_raft_status(sts, source, twin, f"{name}-open", groups)
-        doubts = commit_index.list_copy_problems(found, wanted, groups)
-        if doubts:
-            raise Refused(doubts[0].code, doubts[0].message)
+        groups = commit_index.describe_raft_groups(state.observation, state.health)
+        copy_views = self._read_copy_raft_status(
+            statefulset, source, verification_pvc, f"{name}-open", groups
+        )
+        problems = commit_index.list_copy_problems(copy_views, required_indexes, groups)
+        if problems:
+            raise Refused(problems[0].code, problems[0].message)
 
-        if not place:
-            beside_twin = self._read_node_annotation(twin)
-            self.kube.create(self.build_pvc(name, sts, origin, taken, beside_twin))
+        if not node_annotation:
+            same_node_annotation = self._read_node_annotation(verification_pvc)
+            self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot, same_node_annotation))
 
-        volume = self.wait_for_bound_volume(name)
-        seconds = time.monotonic() - began
-        self.log(f"the copy is on {volume}, proven after {seconds:.0f} s")
-        ends = {group: view.last_log or 0 for group, view in found.items()}
-        return SeedVolume(volume, ends)
+        volume_name = self.wait_for_bound_volume(name)
+        seconds = time.monotonic() - started_at
+        self.log(f"cloned the volume to PersistentVolume {volume_name} and verified it in {seconds:.0f} s")
+        log_ends = {group: view.last_log or 0 for group, view in copy_views.items()}
+        return SeedVolume(volume_name, log_ends)
 
     @property
     def _verifier(self) -> CopyVerifier:
         return CopyVerifier(self.observer, self.labels, self.waiter, waits_for_pod_deletion=False)
 
     def _read_copy_raft_status(
-        self, sts: Object, source: Member, claim: str, pod: str, groups: Object
+        self, statefulset: Object, source: Member, pvc_name: str, pod_name: str, groups: Object
     ) -> dict[str, RaftGroupView]:
-        """What the server says of every group in a copy. :raises Refused: it cannot be run on it here."""
-        found = self._verifier.run_server_on_copy(sts, source.ordinal, claim, pod, groups)
+        """Run a server on a copy and return its raft status by group.
 
-        if isinstance(found, str):
-            raise Refused("not_opened", f"the copy could not be proven: {found}")
-        return found
-
-    def dry_run(self, look: EvaluatedState, m: Member) -> list[Refused]:
-        """Why no copy could be made once the member has stopped: what is made for one is tried now."""
-        sts = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
-        origins = [o.pvc for o in look.observation.members if o.pvc and o.ordinal != m.ordinal]
-        name = f"{self.observer.name}-seed-{m.ordinal}"
-        doubt = isolation.explain_isolation_risk(
-            commit_index.describe_raft_groups(look.observation, look.health)
+        :raises Refused: the server cannot be run on the copy.
+        """
+        raft_status = self._verifier.run_server_on_copy(
+            statefulset, source.ordinal, pvc_name, pod_name, groups
         )
-        if doubt:
-            return [Refused("not_opened", f"no copy could be proven: {doubt}")]
-        if not origins:
-            return [Refused("no_voter_fit", "no other member has a claim whose volume could be copied")]
+
+        if isinstance(raft_status, str):
+            raise Refused(
+                "not_opened",
+                end_sentence(f"Could not verify the copy of member {source.ordinal}: {raft_status}"),
+            )
+        return raft_status
+
+    def dry_run(self, state: EvaluatedState, member: Member) -> list[Refused]:
+        """Dry-run every object that a clone needs, and return the failures; empty if a clone is possible.
+
+        This finds problems before the member is stopped.
+        """
+        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
+        other_pvcs = [
+            other.pvc for other in state.observation.members if other.pvc and other.ordinal != member.ordinal
+        ]
+        name = f"{self.observer.name}-seed-{member.ordinal}"
+        isolation_risk = isolation.explain_isolation_risk(
+            commit_index.describe_raft_groups(state.observation, state.health)
+        )
+        if isolation_risk:
+            return [Refused("not_opened", f"Cannot verify a copy safely: {isolation_risk}")]
+        if not other_pvcs:
+            return [Refused("no_voter_fit", "No other member has a PVC that could be copied.")]
         try:
-            self.require_node_ready_or_off(m.pod.node if m.pod else "")
+            self.require_node_ready_or_off(member.pod.node if member.pod else "")
             self._verifier.apply_network_policy(dry_run=True)
-            origin = origins[0]
-            snapshot_class = self.find_snapshot_class(origin)
-            snapshot = self.snapshots.build_snapshot_object(name, origin.name, snapshot_class, self.labels)
+            source_pvc = other_pvcs[0]
+            snapshot_class = self.find_snapshot_class(source_pvc)
+            snapshot = self.snapshots.build_snapshot_object(
+                name, source_pvc.name, snapshot_class, self.labels
+            )
             self.kube.create(snapshot, True)
 
-            taken = ReadySnapshot(name, "", "", "", "", 0)
-            claim = self.build_pvc(name, sts, origin, taken)
-            self.kube.create(claim, True)
+            placeholder_snapshot = ReadySnapshot(name, "", "", "", "", 0)
+            pvc = self.build_pvc(name, statefulset, source_pvc, placeholder_snapshot)
+            self.kube.create(pvc, True)
 
-            pod = verification.build_verification_pod(sts, m.ordinal, name, name, self.labels)
+            pod = verification.build_verification_pod(statefulset, member.ordinal, name, name, self.labels)
             self.kube.create(pod, True)
         except Unreachable:
             raise
@@ -235,65 +258,80 @@ class VolumeCopier:
             return [Refused(exc.reason, str(exc), exc.hint or None)]
         return []
 
-    def find_snapshot_class(self, origin: Pvc) -> str:
-        """The snapshot class for a claim's volume. :raises Refused: there is none."""
-        found = self.kube.get("PersistentVolume", origin.volume) or {"spec": {}}
-        csi = found["spec"].get("csi", {})
+    def find_snapshot_class(self, source_pvc: Pvc) -> str:
+        """Return the name of the VolumeSnapshotClass for a PVC's volume.
+
+        :raises Refused: there is no suitable VolumeSnapshotClass.
+        """
+        pv = self.kube.get("PersistentVolume", source_pvc.volume) or {"spec": {}}
+        csi = pv["spec"].get("csi", {})
         driver = csi.get("driver", "")
         return self.snapshots.choose_snapshot_class(str(driver), self.snapshot_class)
 
-    def _wait_for_catch_up(self, source: Member, wanted: LogIndexByGroup) -> None:
-        """Wait until a member's log has all that its leaders had. :raises TimedOut: it does not get there."""
-        pod = source.pod.name if source.pod else ""
-        for _attempt in self.waiter.poll(POLL_SECONDS):
-            views, _why = self.observer.read_raft_status(pod)
-            has = {group: view.last_log or 0 for group, view in (views or {}).items()}
-            if all(has.get(group, -1) >= mark for group, mark in wanted.items()):
-                return
-        raise TimedOut(f"{pod} does not catch up with its leaders", "see what ``status`` says of it")
+    def _wait_for_catch_up(self, source: Member, required_indexes: LogIndexByGroup) -> None:
+        """Wait until the source's log reaches the required index in every group.
 
-    def _build_node_annotation(self, node: str) -> dict[str, str]:
-        """The annotation by which the copy is made where the member ran, though no pod asks for it; empty
-        where that node is gone.
+        :raises TimedOut: the source does not catch up.
         """
-        live = self.kube.get("Node", node) if node else None
-        if live is None or "Ready" not in get_true_conditions(live) or live["spec"].get("unschedulable"):
-            return {}
-        return {SELECTED_NODE_ANNOTATION: node}
+        pod_name = source.pod.name if source.pod else ""
+        for _attempt in self.waiter.poll(POLL_SECONDS):
+            views, _failure = self.observer.read_raft_status(pod_name)
+            log_ends = {group: view.last_log or 0 for group, view in (views or {}).items()}
+            if all(log_ends.get(group, -1) >= index for group, index in required_indexes.items()):
+                return
+        raise TimedOut(
+            f"Timed out waiting for pod {pod_name} to catch up with the raft leaders.",
+            "Run the ``status`` playbook to check the member.",
+        )
 
-    def _read_node_annotation(self, claim: str) -> dict[str, str]:
-        """Where another claim's volume was made."""
-        live = self.kube.get("PersistentVolumeClaim", claim, self.observer.namespace) or {"metadata": {}}
-        node = live["metadata"].get("annotations", {}).get(SELECTED_NODE_ANNOTATION)
+    def _build_node_annotation(self, node_name: str) -> dict[str, str]:
+        """Return the annotation that provisions the copy on the member's previous node, without a pod.
+
+        The result is empty if that node is gone, not Ready or cordoned.
+        """
+        node = self.kube.get("Node", node_name) if node_name else None
+        if node is None or "Ready" not in get_true_conditions(node) or node["spec"].get("unschedulable"):
+            return {}
+        return {SELECTED_NODE_ANNOTATION: node_name}
+
+    def _read_node_annotation(self, pvc_name: str) -> dict[str, str]:
+        """Return a PVC's selected-node annotation; empty if it has none."""
+        pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.observer.namespace) or {"metadata": {}}
+        node = pvc["metadata"].get("annotations", {}).get(SELECTED_NODE_ANNOTATION)
         return {SELECTED_NODE_ANNOTATION: node} if node else {}
 
     def build_pvc(
         self,
         name: str,
-        sts: Object,
-        origin: Pvc,
-        taken: ReadySnapshot | None = None,
+        statefulset: Object,
+        source_pvc: Pvc,
+        snapshot: ReadySnapshot | None = None,
         annotations: t.Mapping[str, str] | None = None,
     ) -> Object:
-        """A claim, empty or of a snapshot, that is what the set's template asks for: only then its volume
-        fits the claim that the controller makes. No smaller than the volume that is copied.
+        """Return a PVC for a copy: empty, or restored from ``snapshot``.
+
+        The PVC follows the StatefulSet's volumeClaimTemplate, so that its volume can later bind to the PVC
+        that the controller creates. It is at least as large as the source volume.
         """
-        template = find_data_pvc_template(sts)
-        templates = {each["metadata"]["name"]: each["spec"] for each in sts["spec"]["volumeClaimTemplates"]}
-        spec = deepcopy(templates[template])
+        data_template_name = find_data_pvc_template(statefulset)
+        spec_by_template = {
+            template["metadata"]["name"]: template["spec"]
+            for template in statefulset["spec"]["volumeClaimTemplates"]
+        }
+        spec = deepcopy(spec_by_template[data_template_name])
         requests = spec["resources"]["requests"]
         sizes = [
             requests["storage"],
-            origin.capacity or origin.requested_size,
-            str(taken.restore_size_bytes if taken else 0),
+            source_pvc.capacity or source_pvc.requested_size,
+            str(snapshot.restore_size_bytes if snapshot else 0),
         ]
         requests["storage"] = max(sizes, key=parse_quantity)
-        spec.setdefault("storageClassName", origin.storage_class)
-        if taken:
+        spec.setdefault("storageClassName", source_pvc.storage_class)
+        if snapshot:
             spec["dataSource"] = {
                 "apiGroup": SNAPSHOT_API_GROUP,
                 "kind": "VolumeSnapshot",
-                "name": taken.name,
+                "name": snapshot.name,
             }
 
         return {
@@ -308,118 +346,142 @@ class VolumeCopier:
             "spec": spec,
         }
 
-    def wait_for_bound_volume(self, claim: str) -> str:
-        """The volume behind a claim. :raises TimedOut: it gets none."""
-        start = time.monotonic()
+    def wait_for_bound_volume(self, pvc_name: str) -> str:
+        """Wait until a PVC is bound, and return the name of its PersistentVolume.
+
+        :raises TimedOut: provisioning keeps failing or takes too long.
+        """
+        started_at = time.monotonic()
         while True:
             self.waiter.check()
-            live = self.kube.get("PersistentVolumeClaim", claim, self.observer.namespace)
-            if live is None:
-                raise Refused("claim_missing", f"{claim} was deleted by somebody")
-            if live.get("status", {}).get("phase") == "Bound":
-                return str(live["spec"]["volumeName"])
-            waited = time.monotonic() - start
-            if waited > min(self.waiter.timeout_seconds, PROVISIONING_RETRY_SECONDS):
-                said = self._read_latest_pvc_warning(live)
-                if said.startswith("ProvisioningFailed") or waited > self.waiter.timeout_seconds:
-                    raise TimedOut(f"{claim} gets no volume: {said}", self._format_describe_pvc_hint(claim))
-            version = live["metadata"]["resourceVersion"]
+            pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.observer.namespace)
+            if pvc is None:
+                raise Refused("claim_missing", f"PVC {pvc_name} was deleted by another user or controller.")
+            if pvc.get("status", {}).get("phase") == "Bound":
+                return str(pvc["spec"]["volumeName"])
+            waited_seconds = time.monotonic() - started_at
+            if waited_seconds > min(self.waiter.timeout_seconds, PROVISIONING_RETRY_SECONDS):
+                warning = self._read_latest_pvc_warning(pvc)
+                if warning.startswith("ProvisioningFailed") or waited_seconds > self.waiter.timeout_seconds:
+                    raise TimedOut(
+                        end_sentence(f"Timed out waiting for PVC {pvc_name} to be bound: {warning}"),
+                        self._format_describe_pvc_hint(pvc_name),
+                    )
+            version = pvc["metadata"]["resourceVersion"]
             namespace = self.observer.namespace
-            pause = POLL_SECONDS if waited < PROVISIONING_RETRY_SECONDS else 10 * POLL_SECONDS
-            self.kube.wait_for_change("PersistentVolumeClaim", namespace, version, pause, claim)
+            poll_seconds = POLL_SECONDS if waited_seconds < PROVISIONING_RETRY_SECONDS else 10 * POLL_SECONDS
+            self.kube.wait_for_change("PersistentVolumeClaim", namespace, version, poll_seconds, pvc_name)
 
-    def delete_temporary_objects(self, keep: str = "") -> None:
-        """Remove what was made on the way, with its volumes. :param keep: a claim that stays."""
+    def delete_temporary_objects(self, kept_pvc_name: str = "") -> None:
+        """Delete the copier's temporary objects and their volumes, except for ``kept_pvc_name``."""
         selector = f"{SEED_LABEL}={self.observer.name}"
         for kind in SEED_KINDS:
-            for each in self.kube.list_objects(kind, self.observer.namespace, selector).items:
+            for obj in self.kube.list_objects(kind, self.observer.namespace, selector).items:
                 if kind == "VolumeSnapshot":
-                    self.snapshots.delete_snapshot(each)
-                elif each["metadata"]["name"] not in (keep, seed_blocker_pod_name(self.observer.name)):
-                    self._delete_object({**each, "kind": kind})
+                    self.snapshots.delete_snapshot(obj)
+                elif obj["metadata"]["name"] not in (
+                    kept_pvc_name,
+                    seed_blocker_pod_name(self.observer.name),
+                ):
+                    self._delete_object({**obj, "kind": kind})
 
-    def _delete_object(self, each: Object) -> None:
-        """Delete a pod, or a claim with its volume, whatever its class says."""
-        if each["kind"] == "PersistentVolumeClaim":
-            set_pv_to_delete_with_pvc(self.kube, each)
-        self.kube.delete(each)
+    def _delete_object(self, obj: Object) -> None:
+        """Delete an object. A PVC's volume is deleted too, whatever its StorageClass's reclaim policy is."""
+        if obj["kind"] == "PersistentVolumeClaim":
+            set_pv_to_delete_with_pvc(self.kube, obj)
+        self.kube.delete(obj)
 
-    # Handing it over
+    # Handing the seed over to the member
 
-    def reserve_volume_for_pvc(self, volume: str, claim: str) -> None:
-        """Have the volume wait for a claim that does not exist yet; may be repeated after any part of it."""
-        live = self._require_seed_volume(volume, claim)
-        if live["spec"]["persistentVolumeReclaimPolicy"] != "Retain":
+    def reserve_volume_for_pvc(self, volume_name: str, pvc_name: str) -> None:
+        """Reserve the seed volume for a PVC that does not exist yet. Safe to repeat after an interruption."""
+        pv = self._require_seed_volume(volume_name, pvc_name)
+        if pv["spec"]["persistentVolumeReclaimPolicy"] != "Retain":
             self._patch_seed_volume(
-                volume, claim, build_reclaim_policy_patch("Retain", live["metadata"]["resourceVersion"])
+                volume_name, pvc_name, build_reclaim_policy_patch("Retain", pv["metadata"]["resourceVersion"])
             )
 
-        first = str(live["spec"]["claimRef"]["name"])
-        if first == claim:
+        bound_pvc_name = str(pv["spec"]["claimRef"]["name"])
+        if bound_pvc_name == pvc_name:
             return
-        self._delete_seed_pvc(first)
-        live = self._require_seed_volume(volume, claim)
+        self._delete_seed_pvc(bound_pvc_name)
+        pv = self._require_seed_volume(volume_name, pvc_name)
         patch = build_reserve_for_pvc_patch(
-            live["metadata"]["resourceVersion"], self.observer.namespace, claim
+            pv["metadata"]["resourceVersion"], self.observer.namespace, pvc_name
         )
-        self._patch_seed_volume(volume, claim, patch)
-        with contextlib.suppress(PcError):  # what a run before this one could not remove
+        self._patch_seed_volume(volume_name, pvc_name, patch)
+        with contextlib.suppress(PcError):  # best effort: leftovers of an earlier run
             self.delete_temporary_objects()
 
-    def discard_seed(self, volume: str, claim: str) -> None:
-        """Remove a copy that nobody has started on. :param claim: for which it may wait already."""
-        if self.kube.get("PersistentVolume", volume) is None:
-            return
-        live = self._require_seed_volume(volume, claim)
-        reference = live["spec"]["claimRef"]
-        patch = build_delete_with_pvc_patch(
-            live["metadata"]["resourceVersion"], str(reference.get("uid", ""))
-        )
-        self._patch_seed_volume(volume, claim, patch)
-        self._delete_seed_pvc(str(reference["name"]))
+    def discard_seed(self, volume_name: str, pvc_name: str) -> None:
+        """Delete a seed volume that no member has started on.
 
-    def _require_seed_volume(self, volume: str, claim: str) -> Object:
-        """A volume that this class has made. Its name is an annotation's, which anybody may have written.
-
-        :raises Refused: it is none, or is in use.
+        :param pvc_name: the member's PVC, for which the volume may already be reserved.
         """
-        live = self.kube.get("PersistentVolume", volume)
-        if live is None:
-            raise Refused("claim_missing", f"volume {volume}, the copy, was deleted by somebody")
+        if self.kube.get("PersistentVolume", volume_name) is None:
+            return
+        pv = self._require_seed_volume(volume_name, pvc_name)
+        claim_ref = pv["spec"]["claimRef"]
+        patch = build_delete_with_pvc_patch(pv["metadata"]["resourceVersion"], str(claim_ref.get("uid", "")))
+        self._patch_seed_volume(volume_name, pvc_name, patch)
+        self._delete_seed_pvc(str(claim_ref["name"]))
 
-        if not self._is_seed_claim_ref(get_claim_ref(live), claim):
-            text = f"the note of a replacement names volume {volume}, which is no copy that one has made"
+    def _require_seed_volume(self, volume_name: str, pvc_name: str) -> Object:
+        """Return the PersistentVolume after checking that it is a seed that this class created.
+
+        The name comes from an annotation, which other users can edit.
+
+        :raises Refused: the volume is missing, is not a seed, or is in use.
+        """
+        pv = self.kube.get("PersistentVolume", volume_name)
+        if pv is None:
+            raise Refused(
+                "claim_missing",
+                f"PersistentVolume {volume_name}, which contained the copy, was deleted by another user"
+                " or controller.",
+            )
+
+        if not self._is_seed_claim_ref(get_claim_ref(pv), pvc_name):
+            text = (
+                f"The replacement annotation refers to PersistentVolume {volume_name}, which is not an unused"
+                " copy created by a replacement."
+            )
             raise Refused("replacement_unfinished", text)
-        return live
+        return pv
 
     def _delete_seed_pvc(self, name: str) -> None:
-        """Delete a claim of our own, and be back when it is gone."""
-        claim: Object = {}
+        """Delete a PVC if it has this cluster's seed label, and wait until it is gone."""
+        last_observed: Object = {}
         for _attempt in self.waiter.poll(POLL_SECONDS):
-            live = self.kube.get("PersistentVolumeClaim", name, self.observer.namespace) if name else None
-            if live is None or live["metadata"].get("labels", {}).get(SEED_LABEL) != self.observer.name:
+            pvc = self.kube.get("PersistentVolumeClaim", name, self.observer.namespace) if name else None
+            if pvc is None or pvc["metadata"].get("labels", {}).get(SEED_LABEL) != self.observer.name:
                 return
-            claim = {**live, "kind": "PersistentVolumeClaim"}
-            if "deletionTimestamp" not in live["metadata"]:
-                self.kube.delete(claim)
+            last_observed = {**pvc, "kind": "PersistentVolumeClaim"}
+            if "deletionTimestamp" not in pvc["metadata"]:
+                self.kube.delete(last_observed)
 
-        kept = ", ".join(claim["metadata"].get("finalizers") or ()) or self._read_latest_pvc_warning(claim)
-        raise TimedOut(f"claim {name} does not go: {kept}", self._format_describe_pvc_hint(name))
+        cause = ", ".join(last_observed["metadata"].get("finalizers") or ()) or self._read_latest_pvc_warning(
+            last_observed
+        )
+        raise TimedOut(
+            end_sentence(f"Timed out waiting for PVC {name} to be deleted. It is blocked by: {cause}"),
+            self._format_describe_pvc_hint(name),
+        )
 
-    def _read_latest_pvc_warning(self, claim: Object) -> str:
-        """The newest warning about a claim, in the provisioner's or controller's words."""
-        uid = claim["metadata"]["uid"]
+    def _read_latest_pvc_warning(self, pvc: Object) -> str:
+        """Return the provisioner's or controller's latest warning Event about a PVC."""
+        uid = pvc["metadata"]["uid"]
         events = list_object_events(self.kube, self.observer.namespace, uid)
-        return format_relevant_event(events, uid) or "nobody says why"
+        return format_relevant_event(events, uid) or "Kubernetes reports no reason"
 
-    def _format_describe_pvc_hint(self, claim: str) -> str:
-        return f"``kubectl describe pvc {claim} -n {self.observer.namespace}`` says more"
+    def _format_describe_pvc_hint(self, pvc_name: str) -> str:
+        return f"For details, run ``kubectl describe pvc {pvc_name} -n {self.observer.namespace}``."
 
-    def _is_seed_claim_ref(self, ref: ClaimRef, claim: str) -> bool:
-        """Does a volume belong to a claim that this class makes, or wait for the member's?"""
-        waits = ref.name == claim and not ref.uid
-        ours = waits or ref.name.startswith(f"{self.observer.name}-seed-")
-        return ours and ref.namespace == self.observer.namespace
+    def _is_seed_claim_ref(self, ref: ClaimRef, pvc_name: str) -> bool:
+        """Return whether a claimRef points to a seed PVC, or reserves the volume for the member's PVC."""
+        is_reserved = ref.name == pvc_name and not ref.uid
+        is_seed = is_reserved or ref.name.startswith(f"{self.observer.name}-seed-")
+        return is_seed and ref.namespace == self.observer.namespace
 
-    def _patch_seed_volume(self, volume: str, claim: str, patch: Object) -> None:
-        patch_owned_pv(self.kube, volume, patch, lambda ref: self._is_seed_claim_ref(ref, claim))
+    def _patch_seed_volume(self, volume_name: str, pvc_name: str, patch: Object) -> None:
+        patch_owned_pv(self.kube, volume_name, patch, lambda ref: self._is_seed_claim_ref(ref, pvc_name))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Brings a volume's content to another claim, and opens it under a member of its own."""
+"""Verifies a copy of a member's volume: hashes its files, and runs an isolated server on it."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ..cluster import views
 from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
 from ..cluster.observe import Observer
-from ..errors import Forbidden, InvalidObject, PcError, Refused
+from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
 from ..k8s.api_server_peers import find_api_server_peers
 from ..k8s.client import Kube, check_references_exist
 from ..k8s.lookups import list_api_server_cidrs_if_allowed, list_object_events
@@ -33,119 +33,133 @@ from .mover_output import HashedFile
 from .pending_pods import choose_pending_timeout, explain_pending_pod
 
 T = t.TypeVar("T")
-# What becomes of a copy of blocks that lacks what was not synced: its log ends early, or a file is empty.
+# How a block-level copy fails if it is missing unsynced writes: its log ends early, or a file is empty.
 UNSYNCED_DISK_CODES = ("copy_short", "copy_does_not_open")
 
 
-def retry_after_disk_sync(make: t.Callable[[int], T], unwritten: int, say: Log) -> T:
-    """What ``make`` makes of a snapshot; of one that lacks what was committed, once more, when the disk has
-    what the server had acknowledged and not synced.
+def retry_after_disk_sync(create_copy: t.Callable[[int], T], flush_delay_seconds: int, log: Log) -> T:
+    """Return the result of ``create_copy``. Retry once if the snapshot was missing committed writes.
 
-    :param make: told for how many seconds the disk is to have had what must be in the snapshot.
-    :param unwritten: so many it may take; 0: another snapshot would lack the same.
+    The retry lets the disk receive the writes that the server had acknowledged but not synced.
+
+    :param create_copy: takes a snapshot. Its argument is the seconds to allow for flushing; 0 at first.
+    :param flush_delay_seconds: how long the flush may take; 0 if a second snapshot would be no better.
     """
     try:
-        return make(0)
-    except Refused as short:
-        if short.reason not in UNSYNCED_DISK_CODES or not unwritten:
+        return create_copy(0)
+    except Refused as error:
+        if error.reason not in UNSYNCED_DISK_CODES or not flush_delay_seconds:
             raise
-        say(f"{short}; once more: the disk lacks what the server has not synced")
-    return make(unwritten)
+        log(f"retrying the copy, because the server's unsynced writes were not on disk yet: {error}")
+    return create_copy(flush_delay_seconds)
 
 
 @contextlib.contextmanager
-def keep_disk_synced(runner: JobRunner, name: str, source: Member, settling: float) -> t.Iterator[None]:
-    """While this lasts, the disk of a member that serves has what it has written.
+def keep_disk_synced(
+    runner: JobRunner, name: str, source: Member, flush_delay_seconds: float
+) -> t.Iterator[None]:
+    """Keep flushing a running member's writes to disk until the context exits.
 
-    To wait is only the second best: RobustMQ 0.4 makes a file each 100 entries without which it does not
-    start, so that under steady writes there always is one that the disk lacks.
+    If the sync Job cannot run, wait for the kernel's own flush instead. That is less reliable: every 100
+    entries, RobustMQ 0.4 creates a file that it needs in order to start. Under steady writes, one such file
+    is therefore always missing from the disk.
 
-    :param settling: seconds after which Linux has written it by itself; 0: nothing is done.
+    :param flush_delay_seconds: how long Linux takes to flush writes by itself; 0 disables the sync.
     """
-    written = time.monotonic() + settling
+    flushed_at = time.monotonic() + flush_delay_seconds
     with contextlib.ExitStack() as stack:
         try:
-            if settling and source.pvc and source.pod:
+            if flush_delay_seconds and source.pvc and source.pod:
                 task = jobs.build_disk_sync_task(
-                    name, source.pvc.name, source.pod.node, round(settling + runner.waiter.timeout_seconds)
+                    name,
+                    source.pvc.name,
+                    source.pod.node,
+                    round(flush_delay_seconds + runner.waiter.timeout_seconds),
                 )
-                stack.enter_context(runner.run_in_background(task, jobs.SYNC_READY_LINE, settling))
+                stack.enter_context(runner.run_in_background(task, jobs.SYNC_READY_LINE, flush_delay_seconds))
         except PcError as exc:
             runner.waiter.check()
-            runner.log(f"waits up to {settling:.0f} s for the disk, which cannot be synced: {exc}")
-            runner.waiter.sleep(written - time.monotonic())
+            runner.log(
+                f"cannot sync the disk; waiting up to {flush_delay_seconds:.0f} s for the kernel to flush it:"
+                f" {exc}"
+            )
+            runner.waiter.sleep(flushed_at - time.monotonic())
         yield
 
 
 def list_files_with_hashes(
-    runner: JobRunner, name: str, claim_name: str, node: str = ""
+    runner: JobRunner, job_name: str, pvc_name: str, node: str = ""
 ) -> tuple[HashedFile, ...]:
-    """Every file of a volume with its hash.
+    """Return every file on a PVC with its hash.
 
-    :raises Refused: the list is not whole.
+    :raises Refused: a file could not be read, or the list is truncated.
     """
-    ended = runner.run_checked(jobs.build_hash_task(name, claim_name, node))
-    files = mover_output.parse_file_list(ended.log)
+    result = runner.run_checked(jobs.build_hash_task(job_name, pvc_name, node))
+    files = mover_output.parse_file_list(result.log)
     if files is not None:
         return files
 
-    unread = mover_output.find_read_error(ended.log)
-    if unread:
-        raise Refused("backup_incomplete", f"{name}: a file could not be read: {unread}")
-    raise Refused("listing_incomplete", f"{name}: the list of files was cut off")
+    read_error = mover_output.find_read_error(result.log)
+    if read_error:
+        raise Refused("backup_incomplete", f"Job {job_name} could not read a file: {read_error}")
+    raise Refused("listing_incomplete", f"The file list in the log of Job {job_name} is truncated.")
 
 
 PROBE_AND_LIFECYCLE_KEYS = ("livenessProbe", "readinessProbe", "startupProbe", "lifecycle")
 
 
 def build_verification_pod(
-    sts: Object, ordinal: int, pvc_name: str, name: str, labels: t.Mapping[str, str]
+    statefulset: Object, ordinal: int, pvc_name: str, name: str, labels: t.Mapping[str, str]
 ) -> Object:
-    """A pod like member ``ordinal`` of the set, on another claim, out of everybody's reach.
+    """Return an isolated pod that runs member ``ordinal`` of the StatefulSet on another PVC.
 
-    It has a member's name and a member's data. Were it to reach the members, it would be one more of them: so
-    it knows no DNS, and it carries none of the labels that services and the StatefulSet select by.
+    The pod has a member's host name and data, so it would act as that member if it reached the cluster. It
+    therefore has no DNS, and none of the labels that the Services and the StatefulSet select.
     """
-    spec = isolation.strip_sidecars(sts["spec"]["template"]["spec"])
-    template = find_data_pvc_template(sts)
-    volumes = [v for v in spec["volumes"] if v["name"] != template]
-    volumes += isolation.build_placeholder_volumes(sts, template)
-    spec["volumes"] = [*volumes, {"name": template, "persistentVolumeClaim": {"claimName": pvc_name}}]
+    spec = isolation.strip_sidecars(statefulset["spec"]["template"]["spec"])
+    data_template_name = find_data_pvc_template(statefulset)
+    volumes = [volume for volume in spec["volumes"] if volume["name"] != data_template_name]
+    volumes += isolation.build_placeholder_volumes(statefulset, data_template_name)
+    spec["volumes"] = [
+        *volumes,
+        {"name": data_template_name, "persistentVolumeClaim": {"claimName": pvc_name}},
+    ]
     spec |= {
-        "hostname": f"{sts['metadata']['name']}-{ordinal}",
+        "hostname": f"{statefulset['metadata']['name']}-{ordinal}",
         "restartPolicy": "Never",
         "terminationGracePeriodSeconds": 1,
         **copy.deepcopy(DISABLED_DNS_SETTINGS),
     }
 
-    for each in spec["containers"]:
-        for probe in PROBE_AND_LIFECYCLE_KEYS:
-            each.pop(probe, None)
-    for gone in (spread.SPREAD_CONSTRAINTS_KEY, "hostNetwork", "hostAliases", "subdomain"):
-        spec.pop(gone, None)
-    # A member whose node is gone gets its volume where this one is made.
-    spec["affinity"] = spread.build_preferred_anti_affinity(sts["spec"]["selector"])
+    for container in spec["containers"]:
+        for key in PROBE_AND_LIFECYCLE_KEYS:
+            container.pop(key, None)
+    for key in (spread.SPREAD_CONSTRAINTS_KEY, "hostNetwork", "hostAliases", "subdomain"):
+        spec.pop(key, None)
+    # If a member's node is gone, its new volume is provisioned on the node where this pod runs.
+    spec["affinity"] = spread.build_preferred_anti_affinity(statefulset["spec"]["selector"])
 
-    meta = {
+    metadata = {
         "name": name,
-        "namespace": sts["metadata"]["namespace"],
-        "labels": {**labels, POD_INDEX_LABEL: str(ordinal), COPY_OF_LABEL: sts["metadata"]["name"]},
+        "namespace": statefulset["metadata"]["namespace"],
+        "labels": {**labels, POD_INDEX_LABEL: str(ordinal), COPY_OF_LABEL: statefulset["metadata"]["name"]},
     }
     return {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": isolation.disable_mesh_injection(meta),
+        "metadata": isolation.disable_mesh_injection(metadata),
         "spec": spec,
     }
 
 
 POLL_SECONDS = 0.5
-MAX_PENDING_SECONDS = 120.0  # for one more member: a copy that nobody can open is a concern, and no failure
+# How long to wait for capacity for the extra pod. A copy that cannot be verified is only a warning.
+MAX_PENDING_SECONDS = 120.0
 
 
-def create_within_quota(kube: Kube, obj: Object, seconds: float, waiter: Waiter) -> Object:
-    """Create an object and return it. While a ResourceQuota rejects it, try again for this long."""
-    deadline = time.monotonic() + seconds
+def create_within_quota(kube: Kube, obj: Object, timeout_seconds: float, waiter: Waiter) -> Object:
+    """Create an object and return it. While a ResourceQuota rejects it, retry until the timeout."""
+    deadline = time.monotonic() + timeout_seconds
     while True:
         waiter.check()
         try:
@@ -157,115 +171,127 @@ def create_within_quota(kube: Kube, obj: Object, seconds: float, waiter: Waiter)
 
 
 def read_api_server_peers(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Where the API server comes from when it asks the members, as their network policy says."""
-    own = kube.get("NetworkPolicy", name, namespace)
-    return find_api_server_peers(own, list_api_server_cidrs_if_allowed(kube) or ()) if own else []
+    """Return the sources of API server traffic from the members' NetworkPolicy; empty if there is none."""
+    members_policy = kube.get("NetworkPolicy", name, namespace)
+    return (
+        find_api_server_peers(members_policy, list_api_server_cidrs_if_allowed(kube) or ())
+        if members_policy
+        else []
+    )
 
 
 @dataclass(frozen=True)
 class CopyVerifier:
-    """Opens copies of one cluster's members."""
+    """Verifies copies of one cluster's volumes by running an isolated server on them."""
 
     observer: Observer
     labels: t.Mapping[str, str]
     waiter: Waiter
-    waits_for_pod_deletion: bool = True  # wait until the pod is gone: somebody else needs its claim
+    waits_for_pod_deletion: bool = True  # needed if another pod mounts the PVC next
     quota_wait_seconds: float = 0.0  # how long to wait for a ResourceQuota to allow the pod
 
     def run_server_on_copy(
         self,
-        sts: Object,
+        statefulset: Object,
         ordinal: int,
-        claim: str,
-        name: str,
+        pvc_name: str,
+        pod_name: str,
         groups: t.Mapping[str, t.Any],
-        while_open: t.Callable[[str], None] = lambda pod: None,
+        while_open: t.Callable[[str], None] = lambda _pod_name: None,
     ) -> dict[str, RaftGroupView] | str:
-        """What the server says of every raft group in the copy; words, where its pod could not be run here.
+        """Run a server on a copy and return its raft status by group, or a message if the pod cannot run.
 
-        :param groups: of the cluster, as a manifest tells them.
-        :param while_open: asks the pod for more, once it has answered.
-        :raises Refused: the server ended on it, or said nothing.
+        :param groups: the cluster's raft groups, in the format of the backup manifest.
+        :param while_open: called with the pod's name once the server responds, to run further queries.
+        :raises Refused: the server exited or did not respond.
         """
         kube = self.observer.kube
-        wanted = build_verification_pod(sts, ordinal, claim, name, self.labels)
-        waited = check_references_exist(kube, self.observer.namespace, find_config_references(wanted))
-        if waited:
-            return str(waited[0])
-        doubt = isolation.explain_isolation_risk(groups)
-        if doubt:
-            return doubt
+        pod_manifest = build_verification_pod(statefulset, ordinal, pvc_name, pod_name, self.labels)
+        missing_references = check_references_exist(
+            kube, self.observer.namespace, find_config_references(pod_manifest)
+        )
+        if missing_references:
+            return str(missing_references[0])
+        isolation_risk = isolation.explain_isolation_risk(groups)
+        if isolation_risk:
+            return isolation_risk
         try:
             self.apply_network_policy()
-        except (Forbidden, InvalidObject) as exc:  # an account's rights, or a policy of the cluster
-            return f"it may not be kept apart from others: {exc}"
-        made = create_within_quota(kube, wanted, self.quota_wait_seconds, self.waiter)
+        except (Forbidden, InvalidObject) as exc:  # RBAC or an admission policy
+            return f"Cannot apply the NetworkPolicy that isolates the verification pod: {exc}"
+        pod = create_within_quota(kube, pod_manifest, self.quota_wait_seconds, self.waiter)
         try:
-            said = self._wait_for_raft_status(name)
-            if not isinstance(said, str):
-                while_open(name)
-            return said
+            raft_status = self._wait_for_raft_status(pod_name)
+            if not isinstance(raft_status, str):
+                while_open(pod_name)
+            return raft_status
         finally:
-            kube.delete({**made, "kind": "Pod"})
+            kube.delete({**pod, "kind": "Pod"})
             if self.waits_for_pod_deletion:
-                self._wait_for_pod_deletion(name)
+                self._wait_for_pod_deletion(pod_name)
 
     def apply_network_policy(self, dry_run: bool = False) -> None:
-        """Have the policy that keeps copies to themselves, before there is one.
+        """Apply the NetworkPolicy that isolates verification pods. Call this before creating such a pod.
 
-        :raises Forbidden: it may not be made.
+        :raises Forbidden: the user is not allowed to apply the policy.
         """
         kube, namespace, name = self.observer.kube, self.observer.namespace, self.observer.name
         policy = isolation.build_network_policy(namespace, name, read_api_server_peers(kube, namespace, name))
         kube.apply(policy, dry_run, force=True)
 
-    def _wait_for_raft_status(self, name: str) -> dict[str, RaftGroupView] | str:
+    def _wait_for_raft_status(self, pod_name: str) -> dict[str, RaftGroupView] | str:
         kube = self.observer.kube
         namespace = self.observer.namespace
-        start = time.monotonic()
-        why = "it has not started"
+        started_at = time.monotonic()
+        last_error = "the pod has not started"
         while True:
             self.waiter.check()
-            found = self.waiter.retry(lambda: kube.get("Pod", name, namespace))
-            if found is None:
-                raise Refused("mover_killed", f"pod {name} was deleted by somebody")
+            pod = self.waiter.retry(lambda: kube.get("Pod", pod_name, namespace))
+            if pod is None:
+                raise Refused("mover_killed", f"Pod {pod_name} was deleted by another user or controller.")
 
-            view = views.parse_pod(found, self.observer.profile.container_name)
+            view = views.parse_pod(pod, self.observer.profile.container_name)
             if view.container_running:
-                said, failed = self.observer.read_raft_status(name)
-                if said:
-                    return said
-                why = failed.detail or failed.reason
-            member = views.find_server_container(found["spec"], self.observer.profile.container_name)["name"]
-            if taken := describe_abnormal_termination(found, member):  # that says nothing of the copy
-                return f"its pod was ended by Kubernetes: {taken}"
-            if view.phase in ("Failed", "Succeeded") or get_exit_code(found, member) is not None:
-                words = (
-                    format_safe_excerpt(kube.read_pod_log(namespace, name, member, 5), MAX_LINE_LENGTH)
-                    or "it said nothing"
+                raft_status, failure = self.observer.read_raft_status(pod_name)
+                if raft_status:
+                    return raft_status
+                last_error = failure.detail or failure.reason
+            container_name = views.find_server_container(pod["spec"], self.observer.profile.container_name)[
+                "name"
+            ]
+            # A killed pod is not evidence of a bad copy.
+            if kill_reason := describe_abnormal_termination(pod, container_name):
+                return end_sentence(f"Kubernetes killed pod {pod_name}: {kill_reason}")
+            if view.phase in ("Failed", "Succeeded") or get_exit_code(pod, container_name) is not None:
+                log_tail = (
+                    format_safe_excerpt(
+                        kube.read_pod_log(namespace, pod_name, container_name, 5), MAX_LINE_LENGTH
+                    )
+                    or "(no output)"
                 )
-                text = f"the server ended on the copy: {words[-MAX_EXCERPT_LENGTH:]}"
+                text = f"The server exited when it was started on the copy: {log_tail[-MAX_EXCERPT_LENGTH:]}"
                 raise Refused("copy_does_not_open", text)
 
-            stuck = "" if view.container_running else explain_pending_pod(found, member, [])
-            waited = time.monotonic() - start
-            if stuck and waited > min(choose_pending_timeout(stuck), MAX_PENDING_SECONDS):
-                return self._explain_pod_not_started(found, member)
-            if waited > self.waiter.timeout_seconds:
+            stuck_reason = "" if view.container_running else explain_pending_pod(pod, container_name, [])
+            waited_seconds = time.monotonic() - started_at
+            if stuck_reason and waited_seconds > min(
+                choose_pending_timeout(stuck_reason), MAX_PENDING_SECONDS
+            ):
+                return self._explain_pod_not_started(pod, container_name)
+            if waited_seconds > self.waiter.timeout_seconds:
                 if not view.container_running:
-                    return self._explain_pod_not_started(found, member)
-                text = f"the server runs on the copy and does not answer: {why}"
+                    return self._explain_pod_not_started(pod, container_name)
+                text = end_sentence(f"The server is running on the copy but does not respond: {last_error}")
                 raise Refused("copy_does_not_open", text)
-            kube.wait_for_change("Pod", namespace, found["metadata"]["resourceVersion"], POLL_SECONDS, name)
+            kube.wait_for_change("Pod", namespace, pod["metadata"]["resourceVersion"], POLL_SECONDS, pod_name)
 
-    def _explain_pod_not_started(self, pod: Object, member: str) -> str:
-        """Why it does not start."""
+    def _explain_pod_not_started(self, pod: Object, container_name: str) -> str:
         events = list_object_events(self.observer.kube, self.observer.namespace, pod["metadata"]["uid"])
-        return explain_pending_pod(pod, member, events) or "it has not started"
+        return explain_pending_pod(pod, container_name, events) or "The pod has not started."
 
-    def _wait_for_pod_deletion(self, name: str) -> None:
-        """Its volume is free once it is."""
+    def _wait_for_pod_deletion(self, pod_name: str) -> None:
+        """Wait until the pod is gone, which frees its volume."""
         kube = self.observer.kube
         for _attempt in self.waiter.without_check().poll(POLL_SECONDS):
-            if kube.get("Pod", name, self.observer.namespace) is None:
+            if kube.get("Pod", pod_name, self.observer.namespace) is None:
                 return
