@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Carries out the growth of volumes; makes the StatefulSet anew where its template must change."""
+"""Carries out a volume expansion: resizes the PVCs, and recreates the StatefulSet with the new size."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ POLL_INTERVAL_SECONDS = 1.0
 
 @dataclass
 class VolumeExpansion(Operation[ExpandState]):
-    """The growth of a cluster's claims, as ``reconcile`` carries it out."""
+    """The operation that expands a cluster's PVCs, as run by the reconcile loop."""
 
     kube: Kube
     storage_observer: StorageObserver
@@ -46,55 +46,51 @@ class VolumeExpansion(Operation[ExpandState]):
     options: ExpandOptions
     log: Log
     waiter: Waiter
-    is_resumed: bool = False  # a run before this one has changed something
-    logged_phase_by_pvc: dict[str, str] = field(default_factory=dict)  # claim -> what was last said of it
-    resize_requested_at: dict[str, float] = field(
-        default_factory=dict
-    )  # claim -> Unix time at which it was asked to grow
-    resize_seconds_by_pvc: dict[str, float] = field(
-        default_factory=dict
-    )  # claim -> from being asked to having the size
+    is_resumed: bool = False  # an earlier run has already changed something
+    logged_phase_by_pvc: dict[str, str] = field(default_factory=dict)  # the phase that was last logged
+    resize_requested_at: dict[str, float] = field(default_factory=dict)  # PVC name -> Unix time
+    resize_seconds_by_pvc: dict[str, float] = field(default_factory=dict)  # from request to completion
     final_action_types = (Done,)
     poll_interval_seconds = POLL_INTERVAL_SECONDS
 
-    def observe(self, before: Iteration[ExpandState] | None) -> ExpandState:
-        """One look, judged and remembered."""
-        if before is None:
+    def observe(self, previous: Iteration[ExpandState] | None) -> ExpandState:
+        """Observe the PVCs and members, continuing the history of the previous iteration."""
+        if previous is None:
             return self.observe_once(ExpandHistory(has_written=self.is_resumed), self.is_resumed)
-        return self.observe_once(before.state.history, before.did_write)
+        return self.observe_once(previous.state.history, previous.did_write)
 
-    def observe_once(self, memory: ExpandHistory, wrote: bool) -> ExpandState:
-        """One look after another that left ``memory``."""
-        claims = self.storage_observer.observe()
-        seen = self.observer.observe()
-        judged = evaluation.evaluate_health(seen, self.health_limits)
-        state = ExpandState(claims, seen, judged, memory)
-        return replace(state, history=update_history(memory, state, self.options, wrote))
+    def observe_once(self, history: ExpandHistory, did_write: bool) -> ExpandState:
+        """Observe the PVCs and members, and return a state that includes the updated history."""
+        storage = self.storage_observer.observe()
+        observation = self.observer.observe()
+        health = evaluation.evaluate_health(observation, self.health_limits)
+        state = ExpandState(storage, observation, health, history)
+        return replace(state, history=update_history(history, state, self.options, did_write))
 
     def decide(self, state: ExpandState) -> Action:
-        """The next action."""
+        """Return the next action."""
         return decide(state, self.options)
 
     def format_progress_lines(self, state: ExpandState, action: Action) -> t.Iterable[str]:
-        """What is news of each claim."""
+        """Return a line for each PVC whose phase has changed, and record how long finished resizes took."""
         self.logged_phase_by_pvc, lines = build_progress_lines(
             self.logged_phase_by_pvc, state, self.options, action, self.resize_requested_at
         )
         for name, phase in self.logged_phase_by_pvc.items():
             if phase != "grown" or name not in self.resize_requested_at:
                 continue
-            took = round(state.storage.observed_at - self.resize_requested_at[name], 1)
-            self.resize_seconds_by_pvc.setdefault(name, took)
+            resize_seconds = round(state.storage.observed_at - self.resize_requested_at[name], 1)
+            self.resize_seconds_by_pvc.setdefault(name, resize_seconds)
         return lines
 
-    def wait_for_next_iteration(self, done: Iteration[ExpandState]) -> Iteration[ExpandState]:
-        """A claim tells of its growth by itself, slowly."""
-        if not done.did_write:
+    def wait_for_next_iteration(self, iteration: Iteration[ExpandState]) -> Iteration[ExpandState]:
+        """Sleep for one poll interval unless the iteration wrote something. A PVC's status changes slowly."""
+        if not iteration.did_write:
             time.sleep(POLL_INTERVAL_SECONDS)
-        return done
+        return iteration
 
     def act(self, action: Action, state: ExpandState) -> bool:
-        """One write, under the version that was observed."""
+        """Resize one PVC or recreate the StatefulSet, provided that it is unchanged since it was observed."""
         if isinstance(action, RequestResize):
             patch = {
                 "metadata": {"resourceVersion": action.pvc.resource_version},
@@ -107,124 +103,147 @@ class VolumeExpansion(Operation[ExpandState]):
         return True
 
     def _recreate_if_unchanged(self, state: ExpandState) -> None:
-        template = find_data_pvc_template(state.storage)
-        live = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
+        pvc_template = find_data_pvc_template(state.storage)
+        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         if (
             state.observation.sts is None
-            or live["metadata"]["resourceVersion"] != state.observation.sts.resource_version
+            or statefulset["metadata"]["resourceVersion"] != state.observation.sts.resource_version
         ):
-            raise Conflict("the StatefulSet was changed since it was looked at")
+            raise Conflict(f"StatefulSet {self.observer.name} has changed since it was last read.")
         try:
             recreate_statefulset(
-                self.kube, live, template.name if template else "", self.options.size, self.log, self.waiter
+                self.kube,
+                statefulset,
+                pvc_template.name if pvc_template else "",
+                self.options.size,
+                self.log,
+                self.waiter,
             )
         except PcError as exc:
             exc.partial_result.setdefault("changed", True)
             raise
 
 
-DELETION_TIMEOUT_SECONDS = (
-    120.0  # the garbage collector takes the set's name from its pods, claims and revisions first
-)
+# The garbage collector must first remove the owner references from the pods, PVCs and ControllerRevisions.
+DELETION_TIMEOUT_SECONDS = 120.0
 DELETION_POLL_SECONDS = 0.2
 
 
-def dry_run_recreation(kube: Kube, live: Object, template: str, size: str) -> None:
-    """Would the API server let it be deleted and made? Asked before anything is changed.
+def dry_run_recreation(kube: Kube, statefulset: Object, template_name: str, size: str) -> None:
+    """Dry-run the deletion and recreation of the StatefulSet, before anything is changed.
 
-    :raises PcError: it would not; the words are its own.
+    :raises PcError: the API server would reject one of the two requests.
     """
     kube.create(
-        plan.build_dry_run_statefulset(plan.build_resized_statefulset(live, template, size)), dry_run=True
+        plan.build_dry_run_statefulset(plan.build_resized_statefulset(statefulset, template_name, size)),
+        dry_run=True,
     )
-    kube.delete({**live, "kind": "StatefulSet"}, dry_run=True)
+    kube.delete({**statefulset, "kind": "StatefulSet"}, dry_run=True)
 
 
 def recreate_statefulset(
-    kube: Kube, live: Object, template: str, size: str, say: Log, waiter: Waiter
+    kube: Kube, statefulset: Object, template_name: str, size: str, log: Log, waiter: Waiter
 ) -> None:
-    """Delete exactly this version, leaving its pods, and make it with larger claims.
+    """Delete this exact version of the StatefulSet, keeping its pods, and recreate it with the new PVC size.
 
-    :raises Conflict: it was changed since it was read; nothing was done.
+    :raises Conflict: the StatefulSet has changed since it was read. Nothing was done.
     """
-    meta = live["metadata"]
-    wanted = plan.build_resized_statefulset(live, template, size)
-    doubt = _check_saved_statefulset(kube, wanted)
-    if doubt:  # whoever had to finish it from the note could not
-        raise Conflict(f"StatefulSet {meta['name']} cannot be made again yet: {doubt}")
-    kube.apply(plan.build_recreation_configmap(live, wanted), force=True)
-    say(f"{meta['name']}: deleted without its pods, to be made again with claims of {size}")
-    kube.delete({**live, "kind": "StatefulSet"}, orphan=True)
-    # An API server that is away for a moment is no reason to leave the members without a set.
+    metadata = statefulset["metadata"]
+    desired = plan.build_resized_statefulset(statefulset, template_name, size)
+    mismatch = _check_saved_statefulset(kube, desired)
+    if mismatch:  # a later run could not finish the recreation from the ConfigMap
+        raise Conflict(f"Cannot recreate StatefulSet {metadata['name']} yet: {mismatch}.")
+    kube.apply(plan.build_recreation_configmap(statefulset, desired), force=True)
+    log(f"deleting StatefulSet {metadata['name']} to recreate it with {size} PVCs; its pods keep running")
+    kube.delete({**statefulset, "kind": "StatefulSet"}, orphan=True)
+    # Retry, so that a brief API server outage does not leave the members without a StatefulSet.
     replace(waiter, timeout_seconds=DELETION_TIMEOUT_SECONDS).retry(
-        lambda: finish_recreation(kube, meta["namespace"], meta["name"], say, waiter)
+        lambda: finish_recreation(kube, metadata["namespace"], metadata["name"], log, waiter)
     )
 
 
 def find_recreation_configmap(kube: Kube, namespace: str, name: str) -> Object | None:
-    """The note of a set that is to be made again."""
+    """Return the ConfigMap that stores a StatefulSet during its recreation, or None if there is none."""
     return kube.get("ConfigMap", names.recreate_config_map_name(name), namespace)
 
 
-def finish_recreation(kube: Kube, namespace: str, name: str, say: Log, waiter: Waiter) -> bool:
-    """Finish it from the note; True where the set was not there.
+def finish_recreation(kube: Kube, namespace: str, name: str, log: Log, waiter: Waiter) -> bool:
+    """Finish a recreation from its ConfigMap, and return whether the StatefulSet was missing.
 
-    :param waiter: stops the wait when another operation has the cluster: the old set may take minutes to go.
+    :param waiter: aborts the wait if another operation takes over the cluster. Deleting the old StatefulSet
+        can take minutes.
     """
-    found = find_recreation_configmap(kube, namespace, name)
-    if found is None:
+    configmap = find_recreation_configmap(kube, namespace, name)
+    if configmap is None:
         return False
-    uid, wanted, managers = plan.parse_recreation_configmap(found)
-    live = _wait_for_statefulset_deletion(kube, namespace, name, uid, waiter)
-    made = live is None
+    old_uid, desired, managers = plan.parse_recreation_configmap(configmap)
+    statefulset = _wait_for_statefulset_deletion(kube, namespace, name, old_uid, waiter)
+    was_missing = statefulset is None
     waiter.check()
-    if live is None:
-        doubt = _check_saved_statefulset(kube, wanted)
-        if doubt:
-            text = f"ConfigMap {found['metadata']['name']} is not followed: {doubt}"
+    if statefulset is None:
+        mismatch = _check_saved_statefulset(kube, desired)
+        if mismatch:
+            text = (
+                f"Cannot recreate StatefulSet {name} from the definition in ConfigMap"
+                f" {configmap['metadata']['name']}: {mismatch}."
+            )
             raise Refused("recreate_pending", text, plan.INVALID_CONFIGMAP_HINT)
-        with contextlib.suppress(Conflict):  # somebody was quicker
-            kube.create(wanted)
-            say(f"{name}: made again; its pods are its own as before")
-        live = kube.get("StatefulSet", name, namespace)
-    if live is not None and live["metadata"]["uid"] != uid and managers and plan.is_newly_recreated(live):
+        with contextlib.suppress(Conflict):  # another client has already created it
+            kube.create(desired)
+            log(f"recreated StatefulSet {name}; it adopts its existing pods")
+        statefulset = kube.get("StatefulSet", name, namespace)
+    if (
+        statefulset is not None
+        and statefulset["metadata"]["uid"] != old_uid
+        and managers
+        and plan.is_newly_recreated(statefulset)
+    ):
         _restore_field_managers(kube, namespace, name, managers)
-    kube.delete({**found, "kind": "ConfigMap"})
-    return made
+    kube.delete({**configmap, "kind": "ConfigMap"})
+    return was_missing
 
 
-def _check_saved_statefulset(kube: Kube, wanted: Object) -> str:
-    """Why this is not the set that the members have, or had."""
-    namespace = wanted["metadata"]["namespace"]
+def _check_saved_statefulset(kube: Kube, desired: Object) -> str:
+    """Return how the saved StatefulSet differs from the one the members ran under; empty if it matches."""
+    namespace = desired["metadata"]["namespace"]
     revisions = kube.list_objects("ControllerRevision", namespace).items
-    return plan.describe_statefulset_mismatch(wanted, revisions, kube.list_objects("Pod", namespace).items)
+    return plan.describe_statefulset_mismatch(desired, revisions, kube.list_objects("Pod", namespace).items)
 
 
 def _wait_for_statefulset_deletion(
     kube: Kube, namespace: str, name: str, uid: str, waiter: Waiter
 ) -> Object | None:
-    """The set that is there, if it is not one that is just being deleted.
+    """Wait while the StatefulSet with this UID is terminating. Return the current StatefulSet, or None.
 
-    :raises Refused: it does not go.
+    :raises Refused: the deletion does not finish in time.
     """
     for _attempt in waiter.poll(DELETION_POLL_SECONDS, DELETION_TIMEOUT_SECONDS):
-        live = kube.get("StatefulSet", name, namespace)
-        if live is None or live["metadata"]["uid"] != uid or "deletionTimestamp" not in live["metadata"]:
-            return live
+        statefulset = kube.get("StatefulSet", name, namespace)
+        if (
+            statefulset is None
+            or statefulset["metadata"]["uid"] != uid
+            or "deletionTimestamp" not in statefulset["metadata"]
+        ):
+            return statefulset
 
     text = (
-        f"StatefulSet {name} is being deleted and does not go; its pods run on, and ConfigMap {name}-recreate"
-        " has what is to be made"
+        f"Timed out waiting for StatefulSet {name} to be deleted. Its pods are still running, and ConfigMap"
+        f" {name}-recreate contains the definition from which to recreate it."
     )
-    hint = "look after the controller manager, whose garbage collector lets it go; then run expand again"
+    hint = (
+        "Check kube-controller-manager, whose garbage collector must finish the deletion. Then run the"
+        " ``expand`` playbook again."
+    )
     raise Refused("recreate_pending", text, hint)
 
 
 def _restore_field_managers(kube: Kube, namespace: str, name: str, managers: list[Object]) -> None:
     def write() -> None:
-        live = kube.get("StatefulSet", name, namespace)
-        if live is not None:
-            kube.merge_patch("StatefulSet", namespace, name, plan.build_managed_fields_patch(live, managers))
+        statefulset = kube.get("StatefulSet", name, namespace)
+        if statefulset is not None:
+            kube.merge_patch(
+                "StatefulSet", namespace, name, plan.build_managed_fields_patch(statefulset, managers)
+            )
 
     with contextlib.suppress(Conflict):
-        retry_on_conflict(write, 10)  # the controller writes the status of a new set several times at first
+        retry_on_conflict(write, 10)  # the controller updates a new StatefulSet's status several times

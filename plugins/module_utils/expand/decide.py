@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the growth of the claims does next: one look and a goal in, one action out. Pure; time is a field of
-what was seen.
+"""Decides the next action of a volume expansion from the observed state and the options.
+
+The functions are pure. They take the current time from the observation.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from ..cluster.pvc_findings import (
     mark_usage_unavailable,
     needs_remount_to_resize,
 )
+from ..errors import end_sentence
 from ..k8s.quantities import parse_quantity
 from ..operation import model
 from ..operation.model import Hold, Wait
@@ -23,9 +25,9 @@ from ..timing import Timing
 from ..volumes import findings
 from ..volumes.model import PvcTemplate, StorageObservation
 
-MAX_WARNING_AGE_SECONDS = 60  # a warning that is older may be of an attempt before this one
-KUBELET_RESIZE_WAIT_SECONDS = 180  # within which a kubelet has tried to grow a file system that is mounted
-NEARLY_FULL_FREE_PERCENT = 5  # a member with less free may be ill of it, and growth is the cure
+MAX_WARNING_AGE_SECONDS = 60  # an older warning may belong to an earlier resize attempt
+KUBELET_RESIZE_WAIT_SECONDS = 180  # a kubelet tries to resize a mounted file system within this time
+NEARLY_FULL_FREE_PERCENT = 5  # less free space can make a member unhealthy, which the expansion fixes
 RESIZE_NEEDED, RESIZE_IN_PROGRESS, RESIZE_FAILED, RESIZE_UNVERIFIED, RESIZE_COMPLETE = (
     "small",
     "growing",
@@ -37,23 +39,21 @@ RESIZE_NEEDED, RESIZE_IN_PROGRESS, RESIZE_FAILED, RESIZE_UNVERIFIED, RESIZE_COMP
 
 @dataclass(frozen=True)
 class ExpandOptions(Timing):
-    """How large, and how patiently; times in seconds."""
+    """The target size and the timeouts of a volume expansion. Times are in seconds."""
 
     size: str
-    measure_filesystem: bool = (
-        True  # the kubelet's own figure is asked for, else the claim's status is believed
-    )
-    restarted_ordinals: frozenset[int] = frozenset()  # ordinals, by this run, so that their file systems grow
+    measure_filesystem: bool = True  # confirm the size with kubelet statistics; False trusts the PVC status
+    restarted_ordinals: frozenset[int] = frozenset()  # members that this run restarted for an offline resize
 
 
 @dataclass(frozen=True)
 class ExpandHistory:
-    """What looks before this one have left."""
+    """What the expansion remembers from earlier observations."""
 
     observed_at: float | None = None
-    # claim -> bytes of its file system before it was asked to grow
+    # PVC name -> size of its file system before the resize was requested
     original_filesystem_bytes: t.Mapping[str, int] = field(default_factory=dict)
-    stall: model.StallTracker = field(default_factory=model.StallTracker)  # how long nothing was gained
+    stall: model.StallTracker = field(default_factory=model.StallTracker)  # time since the last progress
     failing_seconds: float = 0.0
     healthy_seconds: float = 0.0
     has_written: bool = False
@@ -61,7 +61,7 @@ class ExpandHistory:
 
 @dataclass(frozen=True)
 class ExpandState:
-    """One look at claims and members, and the memory after it."""
+    """One observation of the PVCs and members, with the history up to and including that observation."""
 
     storage: StorageObservation
     observation: Observation
@@ -76,238 +76,262 @@ class ExpandState:
 
 @dataclass(frozen=True)
 class RequestResize:
-    """Ask for the new size of one claim."""
+    """The action that sets one PVC's storage request to the new size."""
 
     pvc: Pvc
 
 
 @dataclass(frozen=True)
 class RecreateStatefulSet:
-    """All claims have grown: bring the claim template up to date."""
+    """The action that updates the volumeClaimTemplate after all PVCs have been resized."""
 
 
 @dataclass(frozen=True)
 class Done:
-    """Every claim, its file system and the template have the size."""
+    """The final action: every PVC, its file system and the volumeClaimTemplate have the new size."""
 
 
 Action: t.TypeAlias = RequestResize | RecreateStatefulSet | Wait | Hold | Done
 
 
-def decide(look: ExpandState, goal: ExpandOptions) -> Action:
-    """The next action; a write only as long as writes gain anything."""
-    action = _choose_next_action(look, goal)
+def decide(state: ExpandState, options: ExpandOptions) -> Action:
+    """Return the next action, or a Hold instead of a write if earlier writes have made no progress."""
+    action = _choose_next_action(state, options)
     if isinstance(action, (RequestResize, RecreateStatefulSet)):
-        return model.check_for_stall(look.history.stall, goal.step_timeout + goal.stable_seconds) or action
+        return (
+            model.check_for_stall(state.history.stall, options.step_timeout + options.stable_seconds)
+            or action
+        )
     return action
 
 
-def _choose_next_action(look: ExpandState, goal: ExpandOptions) -> Action:
-    template = find_data_pvc_template(look.storage)
+def _choose_next_action(state: ExpandState, options: ExpandOptions) -> Action:
+    template = find_data_pvc_template(state.storage)
     if template is None:
-        return Hold((Reason("set_missing", "the StatefulSet, or its claim template, does not exist"),))
+        return Hold((Reason("set_missing", "The StatefulSet or its volumeClaimTemplate does not exist."),))
 
-    todo = []
-    for claim in list_pvcs_in_resize_order(look.storage):
-        where = get_resize_status(claim, look, goal)
-        if where in (RESIZE_IN_PROGRESS, RESIZE_FAILED, RESIZE_UNVERIFIED):
-            return _decide_during_resize(claim, where, look, goal)
-        if where == RESIZE_NEEDED:
-            todo.append(claim)
-    stale = parse_quantity(template.size) != parse_quantity(goal.size)
-    if not (todo or stale or look.history.has_written):
+    pvcs_to_resize = []
+    for pvc in list_pvcs_in_resize_order(state.storage):
+        status = get_resize_status(pvc, state, options)
+        if status in (RESIZE_IN_PROGRESS, RESIZE_FAILED, RESIZE_UNVERIFIED):
+            return _decide_during_resize(pvc, status, state, options)
+        if status == RESIZE_NEEDED:
+            pvcs_to_resize.append(pvc)
+    is_template_outdated = parse_quantity(template.size) != parse_quantity(options.size)
+    if not (pvcs_to_resize or is_template_outdated or state.history.has_written):
         return Done()
 
-    against = find_expansion_blockers(look)
-    if against:
-        return _wait_or_time_out(against, look, goal)
-    healthy_for = look.history.healthy_seconds
-    if healthy_for < goal.stable_seconds:
+    blockers = find_expansion_blockers(state)
+    if blockers:
+        return _wait_or_time_out(blockers, state, options)
+    healthy_seconds = state.history.healthy_seconds
+    if healthy_seconds < options.stable_seconds:
         return model.wait_for_stable_window(
-            look.history.stall, goal.step_timeout, healthy_for, goal.stable_seconds
+            state.history.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
 
-    if todo:
-        return RequestResize(todo[0])
-    return RecreateStatefulSet() if stale else Done()
+    if pvcs_to_resize:
+        return RequestResize(pvcs_to_resize[0])
+    return RecreateStatefulSet() if is_template_outdated else Done()
 
 
-def find_data_pvc_template(seen: StorageObservation) -> PvcTemplate | None:
-    """The template whose claims grow: the one with the members' data."""
-    if seen.sts is None:
+def find_data_pvc_template(storage: StorageObservation) -> PvcTemplate | None:
+    """Return the volumeClaimTemplate for the members' data, or None if it or the StatefulSet is missing."""
+    if storage.sts is None:
         return None
-    data = seen.sts.data_template_name
-    return next((each for each in seen.sts.pvc_templates if each.name == data), None)
+    data_template_name = storage.sts.data_template_name
+    return next(
+        (template for template in storage.sts.pvc_templates if template.name == data_template_name), None
+    )
 
 
-def list_expected_pvc_names(seen: StorageObservation) -> list[str]:
-    """The names of the claims that are to have the size."""
-    template = find_data_pvc_template(seen)
-    slots = findings.list_expected_pvcs(seen.sts) if seen.sts else []
-    return [slot.pvc for slot in slots if slot.template == template]
+def list_expected_pvc_names(storage: StorageObservation) -> list[str]:
+    """Return the names of the PVCs that must have the new size."""
+    template = find_data_pvc_template(storage)
+    expected_pvcs = findings.list_expected_pvcs(storage.sts) if storage.sts else []
+    return [expected.pvc for expected in expected_pvcs if expected.template == template]
 
 
-def has_all_pvcs(seen: StorageObservation) -> bool:
-    """Are they all there? Of one that is not, or of no member at all, nobody can say that it has grown."""
-    names = list_expected_pvc_names(seen)
-    return bool(names) and all(name in seen.pvcs for name in names)
+def has_all_pvcs(storage: StorageObservation) -> bool:
+    """Return whether the cluster has at least one member and every member's PVC exists."""
+    names = list_expected_pvc_names(storage)
+    return bool(names) and all(name in storage.pvcs for name in names)
 
 
-def list_pvcs_in_resize_order(seen: StorageObservation) -> list[Pvc]:
-    """The claims that grow, those first whose volume is full, then the highest ordinal."""
-    names = list_expected_pvc_names(seen)
-    mine = [seen.pvcs[name] for name in names if name in seen.pvcs]
-    ill = find_ordinals_with_full_volumes(seen)
-    return sorted(mine, key=lambda c: (c.ordinal not in ill, -c.ordinal))
+def list_pvcs_in_resize_order(storage: StorageObservation) -> list[Pvc]:
+    """Return the PVCs to resize: nearly full volumes first, then from the highest ordinal down."""
+    names = list_expected_pvc_names(storage)
+    pvcs = [storage.pvcs[name] for name in names if name in storage.pvcs]
+    full_ordinals = find_ordinals_with_full_volumes(storage)
+    return sorted(pvcs, key=lambda pvc: (pvc.ordinal not in full_ordinals, -pvc.ordinal))
 
 
-def find_ordinals_with_full_volumes(seen: StorageObservation) -> set[int]:
-    """Ordinals whose volume has hardly anything free."""
+def find_ordinals_with_full_volumes(storage: StorageObservation) -> set[int]:
+    """Return the ordinals of the members whose volume is nearly full."""
     return {
-        c.ordinal
-        for c in seen.pvcs.values()
-        if isinstance(c.usage, VolumeUsage) and c.usage.free_percent < NEARLY_FULL_FREE_PERCENT
+        pvc.ordinal
+        for pvc in storage.pvcs.values()
+        if isinstance(pvc.usage, VolumeUsage) and pvc.usage.free_percent < NEARLY_FULL_FREE_PERCENT
     }
 
 
-def find_expansion_blockers(look: ExpandState) -> tuple[Reason, ...]:
-    """What speaks against going on; not what a full volume does to its member, since growth is the cure."""
-    ill = find_ordinals_with_full_volumes(look.storage)
-    if 2 * len(ill) > len(
-        list_expected_pvc_names(look.storage)
-    ):  # nobody is well before a majority has room again
-        return tuple(r for r in look.health.reasons if r.code == "split_brain")
+def find_expansion_blockers(state: ExpandState) -> tuple[Reason, ...]:
+    """Return the health problems that block the expansion.
+
+    Problems of a member with a full volume are ignored, because the expansion fixes them.
+    """
+    full_ordinals = find_ordinals_with_full_volumes(state.storage)
+    # No member can be healthy until a majority has free space again.
+    if 2 * len(full_ordinals) > len(list_expected_pvc_names(state.storage)):
+        return tuple(reason for reason in state.health.reasons if reason.code == "split_brain")
     return tuple(
-        r
-        for r in look.health.reasons
-        if r.code != "claim_resizing" and (r.member is None or r.member not in ill)
+        reason
+        for reason in state.health.reasons
+        if reason.code != "claim_resizing" and (reason.member is None or reason.member not in full_ordinals)
     )
 
 
-def get_resize_status(claim: Pvc, look: ExpandState, goal: ExpandOptions) -> str:
-    """How far a claim is."""
-    if parse_quantity(claim.requested_size) != parse_quantity(goal.size):
+def get_resize_status(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> str:
+    """Return how far the resize of a PVC has progressed, as one of the ``RESIZE_*`` constants."""
+    if parse_quantity(pvc.requested_size) != parse_quantity(options.size):
         return RESIZE_NEEDED
-    now = look.storage.observed_at
-    codes = {reason.code for reason in check_resize(claim)}
+    now = state.storage.observed_at
+    codes = {reason.code for reason in check_resize(pvc)}
     if codes:
-        failed = "resize_failed" in codes or _has_recent_resize_warning(claim, now)
+        failed = "resize_failed" in codes or _has_recent_resize_warning(pvc, now)
         return RESIZE_FAILED if failed else RESIZE_IN_PROGRESS
 
-    believed = not goal.measure_filesystem or any(check_space_measurable(mark_usage_unavailable(claim, now)))
-    return RESIZE_COMPLETE if believed or _has_filesystem_grown(claim, look) else RESIZE_UNVERIFIED
+    trusts_pvc_status = not options.measure_filesystem or any(
+        check_space_measurable(mark_usage_unavailable(pvc, now))
+    )
+    return RESIZE_COMPLETE if trusts_pvc_status or _has_filesystem_grown(pvc, state) else RESIZE_UNVERIFIED
 
 
-def _has_recent_resize_warning(claim: Pvc, now: float) -> bool:
-    """A driver that says it may yet succeed leaves no condition on the claim, only a warning at each
-    attempt.
+def _has_recent_resize_warning(pvc: Pvc, now: float) -> bool:
+    """Return whether a recent Event reports a failed resize.
+
+    A CSI driver that reports a retryable error sets no PVC condition. It only causes a warning per attempt.
     """
-    if claim.resize_status.startswith("Node") or "FileSystemResizePending" in claim.conditions:
-        return False  # the volume has grown since; a node's failure is a condition
-    lately = claim.event_timestamp is not None and now - claim.event_timestamp <= MAX_WARNING_AGE_SECONDS
-    return lately and claim.event_message.startswith(("VolumeResizeFailed", "FileSystemResizeFailed"))
+    if pvc.resize_status.startswith("Node") or "FileSystemResizePending" in pvc.conditions:
+        return False  # the volume has been resized since; a failure on the node sets a condition
+    is_recent = pvc.event_timestamp is not None and now - pvc.event_timestamp <= MAX_WARNING_AGE_SECONDS
+    return is_recent and pvc.event_message.startswith(("VolumeResizeFailed", "FileSystemResizeFailed"))
 
 
-def _has_filesystem_grown(claim: Pvc, look: ExpandState) -> bool:
-    """Has the file system itself the size? It keeps a part for itself, the same before and after as far as is
-    known.
+def _has_filesystem_grown(pvc: Pvc, state: ExpandState) -> bool:
+    """Return whether the file system itself has the new size.
+
+    A file system reserves part of the volume. As far as is known, a resize does not change that share.
     """
-    used = claim.usage
-    before = look.history.original_filesystem_bytes.get(claim.name)
-    if not isinstance(used, VolumeUsage):
+    usage = pvc.usage
+    original_bytes = state.history.original_filesystem_bytes.get(pvc.name)
+    if not isinstance(usage, VolumeUsage):
         return False
-    size = parse_quantity(claim.requested_size)
-    if before is None:  # asked by a run before this one
-        return used.capacity_bytes >= size * 85 / 100
-    return used.capacity_bytes > before and used.capacity_bytes >= size * 85 / 100
+    size = parse_quantity(pvc.requested_size)
+    if original_bytes is None:  # an earlier run requested the resize
+        return usage.capacity_bytes >= size * 85 / 100
+    return usage.capacity_bytes > original_bytes and usage.capacity_bytes >= size * 85 / 100
 
 
-def _decide_during_resize(claim: Pvc, where: str, look: ExpandState, goal: ExpandOptions) -> Action:
-    if where == RESIZE_UNVERIFIED:
-        return _wait_or_time_out((_build_unverified_size_reason(claim),), look, goal)
+def _decide_during_resize(pvc: Pvc, status: str, state: ExpandState, options: ExpandOptions) -> Action:
+    if status == RESIZE_UNVERIFIED:
+        return _wait_or_time_out((_build_unverified_size_reason(pvc),), state, options)
 
-    if needs_remount_to_resize(claim) and claim.ordinal not in goal.restarted_ordinals:
-        return _wait_for_online_resize(claim, look, goal)
+    if needs_remount_to_resize(pvc) and pvc.ordinal not in options.restarted_ordinals:
+        return _wait_for_online_resize(pvc, state, options)
 
-    reasons = tuple(check_resize(claim))
-    if where == RESIZE_FAILED:
-        reasons = tuple(replace(r, code="resize_failed") for r in reasons)
-        if look.history.failing_seconds >= goal.stuck_timeout:
+    reasons = tuple(check_resize(pvc))
+    if status == RESIZE_FAILED:
+        reasons = tuple(replace(reason, code="resize_failed") for reason in reasons)
+        if state.history.failing_seconds >= options.stuck_timeout:
             return Hold(reasons)
-    return _wait_or_time_out(reasons, look, goal)
+    return _wait_or_time_out(reasons, state, options)
 
 
-def _wait_for_online_resize(claim: Pvc, look: ExpandState, goal: ExpandOptions) -> Wait | Hold:
-    """Its node is given time to grow the file system under the member."""
-    begun = claim.resize_status == "NodeResizeInProgress"
-    if look.history.stall.stalled_seconds < max(
-        goal.stuck_timeout, 0 if begun else KUBELET_RESIZE_WAIT_SECONDS
+def _wait_for_online_resize(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> Wait | Hold:
+    """Wait for the kubelet to resize the mounted file system, or stop if it takes too long."""
+    has_started = pvc.resize_status == "NodeResizeInProgress"
+    if state.history.stall.stalled_seconds < max(
+        options.stuck_timeout, 0 if has_started else KUBELET_RESIZE_WAIT_SECONDS
     ):
-        return _wait_or_time_out(tuple(check_resize(claim)), look, goal)
-    text = f"the file system of {claim.name} does not grow while it is mounted"
-    return Hold.from_reasons(Reason("resize_offline", text, claim.ordinal), *check_resize(claim))
+        return _wait_or_time_out(tuple(check_resize(pvc)), state, options)
+    text = f"The file system on PVC {pvc.name} does not grow while it is mounted."
+    return Hold.from_reasons(Reason("resize_offline", text, pvc.ordinal), *check_resize(pvc))
 
 
-def _build_unverified_size_reason(claim: Pvc) -> Reason:
-    """It has grown, and its file system is not known to have."""
-    used = claim.usage
-    code, has = "resize_pending", "not measured yet"
-    if isinstance(used, VolumeUsage):
-        has = f"{used.capacity_bytes} bytes"
-    elif used is not None:
-        code, has = used.code, used.message
-    return Reason(code, f"{claim.name} has {claim.capacity}; its file system: {has}", claim.ordinal)
+def _build_unverified_size_reason(pvc: Pvc) -> Reason:
+    """Return the reason for a resized PVC whose file system is not yet known to have grown."""
+    usage = pvc.usage
+    code, filesystem_size = "resize_pending", "it has not been measured yet"
+    if isinstance(usage, VolumeUsage):
+        filesystem_size = f"the kubelet reports {usage.capacity_bytes} bytes"
+    elif usage is not None:
+        code, filesystem_size = usage.code, usage.message
+    return Reason(
+        code,
+        end_sentence(
+            f"PVC {pvc.name} was resized to {pvc.capacity}, but the new size of its file system is"
+            f" not confirmed: {filesystem_size}"
+        ),
+        pvc.ordinal,
+    )
 
 
-def _wait_or_time_out(reasons: tuple[Reason, ...], look: ExpandState, goal: ExpandOptions) -> Wait | Hold:
-    return model.wait_or_time_out(look.history.stall, goal.step_timeout, reasons)
+def _wait_or_time_out(reasons: tuple[Reason, ...], state: ExpandState, options: ExpandOptions) -> Wait | Hold:
+    return model.wait_or_time_out(state.history.stall, options.step_timeout, reasons)
 
 
 def update_history(
-    before: ExpandHistory, look: ExpandState, goal: ExpandOptions, wrote: bool = False
+    previous: ExpandHistory, state: ExpandState, options: ExpandOptions, did_write: bool = False
 ) -> ExpandHistory:
-    """The memory after a look; ``wrote`` is whether something was written since the one before."""
-    now = look.storage.observed_at
-    passed = 0.0 if before.observed_at is None else now - before.observed_at
+    """Return the history updated with a new observation.
 
-    claims = list_pvcs_in_resize_order(look.storage)
-    places = {c.name: get_resize_status(c, look, goal) for c in claims}
-    failing = RESIZE_FAILED in places.values()
-    sizes = dict(before.original_filesystem_bytes)
-    for claim in claims:
-        if places[claim.name] == RESIZE_NEEDED and isinstance(claim.usage, VolumeUsage):
-            sizes[claim.name] = claim.usage.capacity_bytes
+    :param did_write: whether anything was written since the previous observation.
+    """
+    now = state.storage.observed_at
+    elapsed_seconds = 0.0 if previous.observed_at is None else now - previous.observed_at
 
-    well = not find_expansion_blockers(look)
-    healthy_for = (
-        model.extend_observed_duration(before.healthy_seconds, passed) if well and not wrote else 0.0
+    pvcs = list_pvcs_in_resize_order(state.storage)
+    status_by_pvc = {pvc.name: get_resize_status(pvc, state, options) for pvc in pvcs}
+    is_failing = RESIZE_FAILED in status_by_pvc.values()
+    original_sizes = dict(previous.original_filesystem_bytes)
+    for pvc in pvcs:
+        if status_by_pvc[pvc.name] == RESIZE_NEEDED and isinstance(pvc.usage, VolumeUsage):
+            original_sizes[pvc.name] = pvc.usage.capacity_bytes
+
+    is_healthy = not find_expansion_blockers(state)
+    healthy_seconds = (
+        model.extend_observed_duration(previous.healthy_seconds, elapsed_seconds)
+        if is_healthy and not did_write
+        else 0.0
     )
-    stable = healthy_for >= goal.stable_seconds if well else None
-    facts = _list_progress_facts(look, goal, places, stable)
+    is_stable = healthy_seconds >= options.stable_seconds if is_healthy else None
+    facts = _list_progress_facts(state, options, status_by_pvc, is_stable)
     return ExpandHistory(
         observed_at=now,
-        original_filesystem_bytes=sizes,
-        stall=model.update_stall_tracker(before.stall, facts, passed, wrote),
-        failing_seconds=before.failing_seconds + passed if failing else 0.0,
-        healthy_seconds=healthy_for,
-        has_written=before.has_written or wrote,
+        original_filesystem_bytes=original_sizes,
+        stall=model.update_stall_tracker(previous.stall, facts, elapsed_seconds, did_write),
+        failing_seconds=previous.failing_seconds + elapsed_seconds if is_failing else 0.0,
+        healthy_seconds=healthy_seconds,
+        has_written=previous.has_written or did_write,
     )
 
 
 def _list_progress_facts(
-    look: ExpandState, goal: ExpandOptions, places: t.Mapping[str, str], stable: bool | None
+    state: ExpandState, options: ExpandOptions, status_by_pvc: t.Mapping[str, str], is_stable: bool | None
 ) -> t.Iterator[model.ProgressFact]:
-    """How far the growth is. :param stable: the stable window has passed; None where something speaks against
-    the members.
-    """
-    template = find_data_pvc_template(look.storage)
-    done = (
-        sum(where == RESIZE_COMPLETE for where in places.values()),
-        template is not None and parse_quantity(template.size) == parse_quantity(goal.size),
-    )
-    yield "grown", done
-    if stable is not None:
-        yield "well", done, stable
+    """Yield the facts that describe how far the expansion is. A new fact counts as progress.
 
-    for claim in list_pvcs_in_resize_order(look.storage):
-        yield "claim", claim.name, places[claim.name], claim.resize_status, claim.capacity
+    :param is_stable: whether the cluster has been healthy for long enough; None if it is unhealthy.
+    """
+    template = find_data_pvc_template(state.storage)
+    completion = (
+        sum(status == RESIZE_COMPLETE for status in status_by_pvc.values()),
+        template is not None and parse_quantity(template.size) == parse_quantity(options.size),
+    )
+    yield "grown", completion
+    if is_stable is not None:
+        yield "well", completion, is_stable
+
+    for pvc in list_pvcs_in_resize_order(state.storage):
+        yield "claim", pvc.name, status_by_pvc[pvc.name], pvc.resize_status, pvc.capacity

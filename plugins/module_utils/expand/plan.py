@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Refusals, words and the note of a set that is made anew, for the growth of volumes. Pure.
+"""Preconditions, progress lines and the StatefulSet recreation ConfigMap for a volume expansion. Pure.
 
-A claim template can never be changed in place. The note is written before the set is deleted and removed
-once it is there again, so that a run which was killed between the two is finished by the next.
+A volumeClaimTemplate is immutable, so the StatefulSet has to be deleted and recreated. The ConfigMap is
+written before the deletion and removed after the recreation. If a run is killed in between, the next run
+finishes the recreation from the ConfigMap.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from ..cluster.history import drop_fields_with_values, get_revision_template
 from ..cluster.model import Pvc, VolumeUsage
 from ..cluster.names import build_selector_labels, recreate_config_map_name
 from ..cluster.pvc_findings import check_resize
-from ..errors import Refused
+from ..errors import Refused, end_sentence
 from ..k8s.namespace_limits import QuotaDemand, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
@@ -45,273 +46,320 @@ from .decide import (
 )
 
 
-def check_preconditions(look: ExpandState, goal: ExpandOptions, quotas: t.Sequence[Object]) -> list[Refused]:
-    """Every reason against it; none is a go."""
-    seen = look.storage
-    against = findings.evaluate_pvcs(seen, 0).reasons
-    if seen.sts is None or find_data_pvc_template(seen) is None:
-        return [Refused(f.code, f.message) for f in against if f.code in ("set_missing", "no_claim_template")]
+def check_preconditions(
+    state: ExpandState, options: ExpandOptions, quotas: t.Sequence[Object]
+) -> list[Refused]:
+    """Return every failed precondition; empty if the expansion can start."""
+    storage = state.storage
+    pvc_problems = findings.evaluate_pvcs(storage, 0).reasons
+    if storage.sts is None or find_data_pvc_template(storage) is None:
+        return [
+            Refused(finding.code, finding.message)
+            for finding in pvc_problems
+            if finding.code in ("set_missing", "no_claim_template")
+        ]
 
-    incurable = [f for f in against if not get_rule(f.code).fixed_by_expansion]
+    remaining_problems = [
+        finding for finding in pvc_problems if not get_rule(finding.code).fixed_by_expansion
+    ]
     return [
-        *_check_no_shrinking(seen, goal),
-        *(Refused(f.code, f.message) for f in incurable),
-        *_check_storage_classes(look, goal),
-        *_check_storage_quota(look, goal, quotas),
-        *_check_pvc_retention_policy(seen),
-        *_check_no_rolling_update(look),
-        *_check_cluster_health(look),
+        *_check_no_shrinking(storage, options),
+        *(Refused(finding.code, finding.message) for finding in remaining_problems),
+        *_check_storage_classes(state, options),
+        *_check_storage_quota(state, options, quotas),
+        *_check_pvc_retention_policy(storage),
+        *_check_no_rolling_update(state),
+        *_check_cluster_health(state),
     ]
 
 
-def build_resize_plan(look: ExpandState, goal: ExpandOptions) -> list[Object]:
-    """The claims in the order in which they grow, those that have the size already left out."""
-    mine = [(c, get_resize_status(c, look, goal)) for c in list_pvcs_in_resize_order(look.storage)]
+def build_resize_plan(state: ExpandState, options: ExpandOptions) -> list[Object]:
+    """Return one plan step for each PVC that does not have the new size yet, in resize order."""
+    pvc_statuses = [
+        (pvc, get_resize_status(pvc, state, options)) for pvc in list_pvcs_in_resize_order(state.storage)
+    ]
     return [
         {
-            "claim": c.name,
-            "ordinal": c.ordinal,
-            "from": c.capacity or c.requested_size,
-            "to": goal.size,
-            "now": p,
+            "claim": pvc.name,
+            "ordinal": pvc.ordinal,
+            "from": pvc.capacity or pvc.requested_size,
+            "to": options.size,
+            "now": status,
         }
-        for c, p in mine
-        if p != RESIZE_COMPLETE
+        for pvc, status in pvc_statuses
+        if status != RESIZE_COMPLETE
     ]
 
 
-def _check_no_shrinking(seen: StorageObservation, goal: ExpandOptions) -> t.Iterator[Refused]:
-    """A claim never gets smaller; only what was asked for in vain may be taken back, as far as what it
-    has.
+def _check_no_shrinking(storage: StorageObservation, options: ExpandOptions) -> t.Iterator[Refused]:
+    """Yield a refusal for each PVC or template that would shrink.
+
+    A failed resize request may be lowered, but only to a size above the PVC's actual capacity.
     """
     hint = (
-        f"claims never shrink: ask for more than they have, or restore a backup into a cluster of {goal.size}"
+        "PVCs cannot shrink. Request more than their current size, or restore a backup into a new cluster"
+        f" with {options.size} volumes."
     )
-    want = parse_quantity(goal.size)
-    template = find_data_pvc_template(seen)
-    if template is not None and parse_quantity(template.size) > want:
-        yield Refused("claim_shrink", f"the claim template has {template.size}, {goal.size} is smaller", hint)
+    target_bytes = parse_quantity(options.size)
+    template = find_data_pvc_template(storage)
+    if template is not None and parse_quantity(template.size) > target_bytes:
+        yield Refused(
+            "claim_shrink",
+            f"Cannot resize to {options.size}: the volumeClaimTemplate already requests {template.size}.",
+            hint,
+        )
 
-    for claim in list_pvcs_in_resize_order(seen):
-        failed = any(f.code == "resize_failed" for f in check_resize(claim))
-        has = claim.capacity if failed and claim.capacity else claim.requested_size
-        asked_in_vain = failed and parse_quantity(claim.requested_size) > want
-        nothing_gained = asked_in_vain and parse_quantity(has) == want
-        if parse_quantity(has) > want or nothing_gained:
-            yield Refused("claim_shrink", f"{claim.name} has {has}, {goal.size} is not more", hint)
+    for pvc in list_pvcs_in_resize_order(storage):
+        failed = any(finding.code == "resize_failed" for finding in check_resize(pvc))
+        current_size = pvc.capacity if failed and pvc.capacity else pvc.requested_size
+        lowers_failed_request = failed and parse_quantity(pvc.requested_size) > target_bytes
+        equals_capacity = lowers_failed_request and parse_quantity(current_size) == target_bytes
+        if parse_quantity(current_size) > target_bytes or equals_capacity:
+            yield Refused(
+                "claim_shrink",
+                f"Cannot expand PVC {pvc.name} to {options.size}: it already has {current_size}.",
+                hint,
+            )
 
 
-def _list_pvcs_to_resize(look: ExpandState, goal: ExpandOptions) -> list[Pvc]:
+def _list_pvcs_to_resize(state: ExpandState, options: ExpandOptions) -> list[Pvc]:
     return [
-        c
-        for c in list_pvcs_in_resize_order(look.storage)
-        if get_resize_status(c, look, goal) == RESIZE_NEEDED
+        pvc
+        for pvc in list_pvcs_in_resize_order(state.storage)
+        if get_resize_status(pvc, state, options) == RESIZE_NEEDED
     ]
 
 
-def _check_storage_classes(look: ExpandState, goal: ExpandOptions) -> t.Iterator[Refused]:
-    by_class = {claim.storage_class or "": claim for claim in _list_pvcs_to_resize(look, goal)}
-    for name, claim in sorted(by_class.items()):
-        expandable = model.can_expand(claim, look.storage)
+def _check_storage_classes(state: ExpandState, options: ExpandOptions) -> t.Iterator[Refused]:
+    pvc_by_class = {pvc.storage_class or "": pvc for pvc in _list_pvcs_to_resize(state, options)}
+    for class_name, pvc in sorted(pvc_by_class.items()):
+        expandable = model.can_expand(pvc, state.storage)
         if expandable is None:
-            continue  # why it is unknown is among the claims' own reasons
+            continue  # the PVC's own findings already explain why this is unknown
 
-        if name and look.storage.storage_classes.get(name) is None:
+        if class_name and state.storage.storage_classes.get(class_name) is None:
             yield Refused(
                 "class_missing",
-                f"StorageClass {name} does not exist: its claims cannot grow",
-                "make it again as it was, with allowVolumeExpansion",
+                f"Cannot expand the PVCs of StorageClass {class_name}: the StorageClass does not exist.",
+                "Recreate the StorageClass with its original settings and ``allowVolumeExpansion: true``.",
             )
         elif not expandable:
-            text = f"{claim.name} has no class, and so never grows"
-            if name:
-                text = f"StorageClass {name} does not allow its claims to grow"
-            hint = "set allowVolumeExpansion on the class, if its driver can grow volumes"
+            text = f"Cannot expand PVC {pvc.name}: it has no StorageClass."
+            if class_name:
+                text = f"StorageClass {class_name} does not allow volume expansion."
+            hint = "Set ``allowVolumeExpansion: true`` on the StorageClass, if its driver can expand volumes."
             yield Refused("not_expandable", text, hint)
 
 
 def _check_storage_quota(
-    look: ExpandState, goal: ExpandOptions, quotas: t.Sequence[Object]
+    state: ExpandState, options: ExpandOptions, quotas: t.Sequence[Object]
 ) -> t.Iterator[Refused]:
-    need: QuotaDemand = {}
-    for claim in _list_pvcs_to_resize(look, goal):
-        more = parse_quantity(goal.size) - parse_quantity(claim.requested_size)
-        if more <= 0:  # it was asked for before
+    demand: QuotaDemand = {}
+    for pvc in _list_pvcs_to_resize(state, options):
+        extra_bytes = parse_quantity(options.size) - parse_quantity(pvc.requested_size)
+        if extra_bytes <= 0:  # this size was already requested
             continue
-        of_class = f"{claim.storage_class}.storageclass.storage.k8s.io/requests.storage"
-        for resource in ("requests.storage", of_class):
-            need[resource] = need.get(resource, Fraction(0)) + more
+        class_resource = f"{pvc.storage_class}.storageclass.storage.k8s.io/requests.storage"
+        for resource in ("requests.storage", class_resource):
+            demand[resource] = demand.get(resource, Fraction(0)) + extra_bytes
 
-    for short, more in find_exceeded_quotas(quotas, need):
-        text = f"{short}, the growth needs {_format_storage_quantity(more)} more"
-        yield Refused("quota_exceeded", text, "raise the quota, or ask for less")
+    for quota_description, extra_bytes in find_exceeded_quotas(quotas, demand):
+        text = f"{quota_description}, but the expansion needs {_format_storage_quantity(extra_bytes)} more."
+        yield Refused("quota_exceeded", text, "Raise the ResourceQuota, or request a smaller size.")
 
 
-def _format_storage_quantity(number: Fraction) -> str:
-    whole = int(number)
+def _format_storage_quantity(quantity: Fraction) -> str:
+    size_bytes = int(quantity)
     for power, unit in ((3, "Gi"), (2, "Mi"), (1, "Ki")):
-        if whole % 1024**power == 0:
-            return f"{whole // 1024**power}{unit}"
-    return str(whole)
+        if size_bytes % 1024**power == 0:
+            return f"{size_bytes // 1024**power}{unit}"
+    return str(size_bytes)
 
 
-def _check_pvc_retention_policy(seen: StorageObservation) -> t.Iterator[Refused]:
-    if seen.sts is not None and "deleted" in seen.sts.deletes_pvcs_when:
+def _check_pvc_retention_policy(storage: StorageObservation) -> t.Iterator[Refused]:
+    if storage.sts is not None and "deleted" in storage.sts.deletes_pvcs_when:
         text = (
-            "the StatefulSet deletes its claims when it is deleted, and a larger claim template takes a new"
-            " StatefulSet"
+            "Cannot expand the volumes: the StatefulSet must be recreated with a larger volumeClaimTemplate,"
+            " but its retention policy deletes the PVCs when the StatefulSet is deleted."
         )
         yield Refused(
-            "retention_delete", text, "set persistentVolumeClaimRetentionPolicy.whenDeleted to Retain first"
+            "retention_delete",
+            text,
+            "First set the StatefulSet's ``persistentVolumeClaimRetentionPolicy.whenDeleted`` to ``Retain``.",
         )
 
 
-def _check_no_rolling_update(look: ExpandState) -> t.Iterator[Refused]:
-    """A set that is made again has forgotten where an update came from."""
-    sts = look.observation.sts
+def _check_no_rolling_update(state: ExpandState) -> t.Iterator[Refused]:
+    """Yield a refusal during a rolling update, because recreating the StatefulSet loses its old revision."""
+    sts = state.observation.sts
     if sts is None:
         return
-    old = [m.ordinal for m in look.observation.members if m.pod and m.pod.revision != sts.update_revision]
-    if old:
-        text = f"an update is under way: members {', '.join(map(str, old))} are not on the newest revision"
+    outdated = [
+        member.ordinal
+        for member in state.observation.members
+        if member.pod and member.pod.revision != sts.update_revision
+    ]
+    if outdated:
+        text = (
+            "Cannot expand the volumes during a rolling update. These members do not run the newest"
+            f" revision: {', '.join(map(str, outdated))}."
+        )
         yield Refused("revisions_differ", text)
 
 
-def _check_cluster_health(look: ExpandState) -> t.Iterator[Refused]:
-    for reason in find_expansion_blockers(look)[:1]:
+def _check_cluster_health(state: ExpandState) -> t.Iterator[Refused]:
+    for reason in find_expansion_blockers(state)[:1]:
         yield Refused(
             reason.code,
-            f"the cluster is not healthy: {reason.code}: {reason.message}",
-            "mend it first; status says what to do",
+            f"Cannot expand the volumes while the cluster is not healthy: {reason.code}:"
+            f" {end_sentence(reason.message)}",
+            "Repair the cluster first. Run the ``status`` playbook to see what to do.",
         )
 
 
-# Kubernetes' own words for how far it is.
+# Progress text for each resize status that Kubernetes reports on a PVC.
 RESIZE_STATUS_DESCRIPTIONS = {
-    "": "asked of the driver",
-    "ControllerResizeInProgress": "the driver grows the volume",
-    "NodeResizePending": "the volume has grown, the node is next",
-    "NodeResizeInProgress": "the node grows the file system",
+    "": "waiting for the CSI driver",
+    "ControllerResizeInProgress": "the CSI driver is resizing the volume",
+    "NodeResizePending": "volume resized, waiting for the node to resize the file system",
+    "NodeResizeInProgress": "the node is resizing the file system",
 }
 
 
 def build_progress_lines(
-    told: dict[str, str], look: ExpandState, goal: ExpandOptions, action: Action, asked: t.Mapping[str, float]
+    logged_phases: dict[str, str],
+    state: ExpandState,
+    options: ExpandOptions,
+    action: Action,
+    requested_at: t.Mapping[str, float],
 ) -> tuple[dict[str, str], list[str]]:
-    """The lines to say now, and what has been said after them: claim -> how far it is."""
-    now = dict(told)
+    """Return the current phase of each PVC, and a progress line for each phase that has changed.
+
+    :param logged_phases: the phases from the previous call. The key "" stores the last wait or stop line.
+    :param requested_at: the Unix time at which each PVC's resize was requested.
+    """
+    phases = dict(logged_phases)
     lines = []
-    for claim in list_pvcs_in_resize_order(look.storage):
-        name = claim.name
+    for pvc in list_pvcs_in_resize_order(state.storage):
+        name = pvc.name
         if isinstance(action, RequestResize) and action.pvc.name == name:
-            phase, text = "asked", "asked for"
+            phase, text = "asked", "requesting the resize"
         else:
-            phase, text = _describe_resize_phase(claim, look, goal)
-        now[name] = phase
+            phase, text = _describe_resize_phase(pvc, state, options)
+        phases[name] = phase
 
-        at_rest = name not in told and phase in (RESIZE_NEEDED, RESIZE_COMPLETE)
-        if at_rest or phase == told.get(name):
+        is_idle = name not in logged_phases and phase in (RESIZE_NEEDED, RESIZE_COMPLETE)
+        if is_idle or phase == logged_phases.get(name):
             continue
-        passed = int(look.storage.observed_at - asked[name]) if name in asked else 0
-        minutes, seconds = divmod(passed, 60)
-        lines.append(f"{name}  {_format_size_change(claim, goal)}  {text}, {minutes:02}:{seconds:02}")
+        elapsed_seconds = int(state.storage.observed_at - requested_at[name]) if name in requested_at else 0
+        minutes, seconds = divmod(elapsed_seconds, 60)
+        lines.append(f"{name}  {_format_size_change(pvc, options)}  {text}, {minutes:02}:{seconds:02}")
 
-    whole = _format_wait_or_stop_line(action)
-    if whole and whole != told.get(""):
-        lines.append(whole)
-    now[""] = whole
-    return now, lines
-
-
-def _format_size_change(claim: Pvc, goal: ExpandOptions) -> str:
-    if claim.capacity == goal.size:
-        return goal.size
-    return f"{claim.capacity or '?'} -> {goal.size}"
+    wait_or_stop_line = _format_wait_or_stop_line(action)
+    if wait_or_stop_line and wait_or_stop_line != logged_phases.get(""):
+        lines.append(wait_or_stop_line)
+    phases[""] = wait_or_stop_line
+    return phases, lines
 
 
-def _describe_resize_phase(claim: Pvc, look: ExpandState, goal: ExpandOptions) -> tuple[str, str]:
-    """A stable word for where a claim is, and the same for people."""
-    where = get_resize_status(claim, look, goal)
-    if where == RESIZE_NEEDED:
-        return where, "to be grown"
-    if where == RESIZE_FAILED:
-        said = "; ".join(f.message for f in check_resize(claim))
-        return where, f"fails: {said}"
+def _format_size_change(pvc: Pvc, options: ExpandOptions) -> str:
+    if pvc.capacity == options.size:
+        return options.size
+    return f"{pvc.capacity or '?'} -> {options.size}"
 
-    used = claim.usage
-    has = f"{used.capacity_bytes / 2**30:.2f}Gi" if isinstance(used, VolumeUsage) else "not measured"
-    if where == RESIZE_UNVERIFIED:
-        return where, f"grown; its file system: {has}, to be measured"
-    if where == RESIZE_COMPLETE:
-        return where, f"has the size; its file system: {has}" if goal.measure_filesystem else "has the size"
-    return f"{where} {claim.resize_status}", RESIZE_STATUS_DESCRIPTIONS.get(
-        claim.resize_status, claim.resize_status
+
+def _describe_resize_phase(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> tuple[str, str]:
+    """Return a stable key for the PVC's resize phase, and its description for the progress line."""
+    status = get_resize_status(pvc, state, options)
+    if status == RESIZE_NEEDED:
+        return status, "waiting to be resized"
+    if status == RESIZE_FAILED:
+        errors = " ".join(finding.message for finding in check_resize(pvc))
+        return status, f"resize is failing: {errors}"
+
+    usage = pvc.usage
+    filesystem_size = (
+        f"{usage.capacity_bytes / 2**30:.2f}Gi" if isinstance(usage, VolumeUsage) else "not measured"
+    )
+    if status == RESIZE_UNVERIFIED:
+        return status, f"volume resized, waiting to confirm the file system size (now: {filesystem_size})"
+    if status == RESIZE_COMPLETE:
+        return (
+            status,
+            f"resized (file system: {filesystem_size})" if options.measure_filesystem else "resized",
+        )
+    return f"{status} {pvc.resize_status}", RESIZE_STATUS_DESCRIPTIONS.get(
+        pvc.resize_status, pvc.resize_status
     )
 
 
 def _format_wait_or_stop_line(action: Action) -> str:
-    """Why nothing is done now, where no claim's own line says it."""
+    """Return why the expansion waits or has stopped; empty if it does neither or a PVC's line shows why."""
     if not isinstance(action, (Hold, Wait)):
         return ""
-    first = action.reasons[0]
-    text = f"{first.code}: {first.message}"
+    reason = action.reasons[0]
+    text = f"{reason.code}: {reason.message}"
     if isinstance(action, Hold):
-        return f"holds: {text}"
-    return "" if "expand" in get_rule(first.code).silent_in_operations else f"waits: {text}"
+        return f"stopped: {text}"
+    return "" if "expand" in get_rule(reason.code).silent_in_operations else f"waiting: {text}"
 
 
 INVALID_CONFIGMAP_HINT = (
-    "look at who may write ConfigMaps here; deploy and expand go on once the note is as it was, or gone"
+    "Check who can write ConfigMaps in this namespace. Restore the ConfigMap's original content or delete it;"
+    " the deploy and expand playbooks can then continue."
 )
-EMPTY_VALUES: tuple[t.Any, ...] = (None, {}, [])  # a template with these values is the same as without them
+EMPTY_VALUES: tuple[t.Any, ...] = (None, {}, [])  # in a pod template, these equal an omitted field
 PRESERVED_METADATA_KEYS = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences")
 
 
-def build_resized_statefulset(live: Object, template: str, size: str) -> Object:
-    """The set as it is to be made: all of it but what the API server keeps for itself, and one claim
-    template's size.
-    """
-    spec = copy.deepcopy(live["spec"])
-    for each in spec["volumeClaimTemplates"]:
-        each.pop("status", None)
-        each["metadata"].pop("creationTimestamp", None)
-        if each["metadata"]["name"] == template:
-            each["spec"]["resources"]["requests"]["storage"] = size
+def build_resized_statefulset(statefulset: Object, template_name: str, size: str) -> Object:
+    """Return the StatefulSet to recreate, with a new size in one volumeClaimTemplate.
 
-    meta = {
-        key: copy.deepcopy(value) for key, value in live["metadata"].items() if key in PRESERVED_METADATA_KEYS
+    Fields that the API server manages are left out.
+    """
+    spec = copy.deepcopy(statefulset["spec"])
+    for template in spec["volumeClaimTemplates"]:
+        template.pop("status", None)
+        template["metadata"].pop("creationTimestamp", None)
+        if template["metadata"]["name"] == template_name:
+            template["spec"]["resources"]["requests"]["storage"] = size
+
+    metadata = {
+        key: copy.deepcopy(value)
+        for key, value in statefulset["metadata"].items()
+        if key in PRESERVED_METADATA_KEYS
     }
     return {
         "apiVersion": "apps/v1",
         "kind": "StatefulSet",
-        "metadata": meta,
+        "metadata": metadata,
         "spec": spec,
     }
 
 
-def build_dry_run_statefulset(wanted: Object) -> Object:
-    """The same under a name that is free, for a rehearsal while the set is still there."""
+def build_dry_run_statefulset(desired: Object) -> Object:
+    """Return the StatefulSet under an unused name, for a dry run while the original still exists."""
     return {
-        **wanted,
-        "metadata": {**wanted["metadata"], "name": recreate_config_map_name(wanted["metadata"]["name"])},
+        **desired,
+        "metadata": {**desired["metadata"], "name": recreate_config_map_name(desired["metadata"]["name"])},
     }
 
 
-def build_recreation_configmap(live: Object, wanted: Object) -> Object:
-    """The ConfigMap."""
-    meta = live["metadata"]
+def build_recreation_configmap(statefulset: Object, desired: Object) -> Object:
+    """Return the ConfigMap that stores the old UID, the new StatefulSet and the old field managers."""
+    metadata = statefulset["metadata"]
     return {
         "apiVersion": "v1",
         "kind": "ConfigMap",
         "metadata": {
-            "name": recreate_config_map_name(meta["name"]),
-            "namespace": meta["namespace"],
-            "labels": build_selector_labels(meta["name"]),
+            "name": recreate_config_map_name(metadata["name"]),
+            "namespace": metadata["namespace"],
+            "labels": build_selector_labels(metadata["name"]),
         },
         "data": {
-            "uid": meta["uid"],
-            "set": json.dumps(wanted),
-            "managers": json.dumps(_list_field_managers(live)),
+            "uid": metadata["uid"],
+            "set": json.dumps(desired),
+            "managers": json.dumps(_list_field_managers(statefulset)),
         },
     }
 
@@ -324,81 +372,94 @@ _STATEFULSET_SPEC_DEFAULTS: Object = {
 _STATEFULSET_SPEC_TYPES = {key: type(value) for key, value in _STATEFULSET_SPEC_DEFAULTS.items()}
 
 
-def parse_recreation_configmap(found: Object) -> tuple[str, Object, list[Object]]:
-    """UID of the set that was to be deleted, the set to make, and who managed its fields.
+def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Object]]:
+    """Return the old StatefulSet's UID, the StatefulSet to create, and the old field managers.
 
-    :raises Refused: it is no such note; whoever may edit it makes nothing else by it.
+    :raises Refused: the ConfigMap is malformed or describes another object. This keeps a user who can edit
+        the ConfigMap from creating other objects through it.
     """
-    meta = found["metadata"]
+    metadata = configmap["metadata"]
     try:
-        data = found["data"]
+        data = configmap["data"]
         uid = data["uid"]
-        wanted = parse_json_object(data["set"])
+        desired = parse_json_object(data["set"])
         managers = parse_json(data["managers"])
-        spec = {**_STATEFULSET_SPEC_DEFAULTS, **wanted["spec"]}
-        whole = has_typed_keys(data, {"uid": str}) and has_typed_keys(
+        spec = {**_STATEFULSET_SPEC_DEFAULTS, **desired["spec"]}
+        has_valid_types = has_typed_keys(data, {"uid": str}) and has_typed_keys(
             spec, {"template": dict} | _STATEFULSET_SPEC_TYPES
         )
-        if not (whole and isinstance(spec["ordinals"].get("start", 0), int) and isinstance(managers, list)):
-            raise ValueError("a part has another type")
-        kind = (wanted["apiVersion"], wanted["kind"])
-        namespace = wanted["metadata"]["namespace"]
-        its_note = recreate_config_map_name(wanted["metadata"]["name"])
+        if not (
+            has_valid_types
+            and isinstance(spec["ordinals"].get("start", 0), int)
+            and isinstance(managers, list)
+        ):
+            raise ValueError("a field has the wrong type")
+        kind = (desired["apiVersion"], desired["kind"])
+        namespace = desired["metadata"]["namespace"]
+        expected_name = recreate_config_map_name(desired["metadata"]["name"])
     except (KeyError, TypeError, ValueError) as exc:
         raise Refused(
-            "recreate_pending", f"ConfigMap {meta['name']} cannot be read: {exc}", INVALID_CONFIGMAP_HINT
+            "recreate_pending", f"Cannot parse ConfigMap {metadata['name']}: {exc}", INVALID_CONFIGMAP_HINT
         ) from exc
 
-    if (kind, namespace, its_note) != (("apps/v1", "StatefulSet"), meta["namespace"], meta["name"]):
-        text = f"ConfigMap {meta['name']} is to make something else than its StatefulSet"
+    if (kind, namespace, expected_name) != (
+        ("apps/v1", "StatefulSet"),
+        metadata["namespace"],
+        metadata["name"],
+    ):
+        text = f"ConfigMap {metadata['name']} describes an object other than this cluster's StatefulSet."
         raise Refused("recreate_pending", text, INVALID_CONFIGMAP_HINT)
-    return uid, wanted, managers
+    return uid, desired, managers
 
 
 def describe_statefulset_mismatch(
-    wanted: Object, revisions: t.Iterable[Object], pods: t.Iterable[Object]
+    desired: Object, revisions: t.Iterable[Object], pods: t.Iterable[Object]
 ) -> str:
-    """Why a noted set is not the one that was deleted, in words; empty where nothing speaks against it.
+    """Return how a saved StatefulSet differs from the deleted one, as a clause; empty if it matches.
 
-    Whoever may edit a ConfigMap starts no pod and deletes no claim by it: the newest revision, and the pods
-    that ran on, tell what the set was.
+    The newest ControllerRevision and the running pods show what the deleted StatefulSet was. This check keeps
+    a user who can edit the ConfigMap from starting pods or deleting PVCs through it.
     """
-    name = wanted["metadata"]["name"]
-    spec = wanted["spec"]
-    own = re.compile(re.escape(name) + "-[a-z0-9]+")
-    mine = [each for each in revisions if own.fullmatch(each["metadata"]["name"])]
-    newest = max(mine, key=lambda each: int(each.get("revision", 0)), default=None)
+    name = desired["metadata"]["name"]
+    spec = desired["spec"]
+    revision_pattern = re.compile(re.escape(name) + "-[a-z0-9]+")
+    own_revisions = [
+        revision for revision in revisions if revision_pattern.fullmatch(revision["metadata"]["name"])
+    ]
+    newest = max(own_revisions, key=lambda revision: int(revision.get("revision", 0)), default=None)
     if newest is None or drop_fields_with_values(spec["template"], EMPTY_VALUES) != drop_fields_with_values(
         get_revision_template(newest), EMPTY_VALUES
     ):
-        return "its pod template is not the one that the members had"
+        return "its pod template differs from the members' newest revision"
 
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenDeleted") == "Delete":
-        return "it would delete its claims, which no set that is made again does"
+        return "its retention policy would delete the PVCs, which is not allowed for a recreated StatefulSet"
 
     for pod in pods:
-        meta = pod["metadata"]
-        member = re.fullmatch(re.escape(name) + r"-([0-9]{1,9})", meta["name"])
-        if member is None or "deletionTimestamp" in meta:
+        metadata = pod["metadata"]
+        name_match = re.fullmatch(re.escape(name) + r"-([0-9]{1,9})", metadata["name"])
+        if name_match is None or "deletionTimestamp" in metadata:
             continue
-        if int(member[1]) not in get_desired_ordinals(wanted):
-            return f"{meta['name']} would be none of its members"
+        if int(name_match[1]) not in get_desired_ordinals(desired):
+            return f"its ordinals do not include the existing pod {metadata['name']}"
     return ""
 
 
-def _list_field_managers(live: Object) -> list[Object]:
-    """Who has set which field; the status' fields are the controller's to set again."""
-    return [m for m in live["metadata"].get("managedFields", []) if not m.get("subresource")]
+def _list_field_managers(statefulset: Object) -> list[Object]:
+    """Return the managedFields entries, except those for the status, which the controller sets again."""
+    return [
+        entry for entry in statefulset["metadata"].get("managedFields", []) if not entry.get("subresource")
+    ]
 
 
-def is_newly_recreated(live: Object) -> bool:
-    """Was it just made by us, so that its fields have to be given back to those who had set them?"""
-    writers = {(m.get("manager"), m.get("operation")) for m in _list_field_managers(live)}
+def is_newly_recreated(statefulset: Object) -> bool:
+    """Return whether this collection just created the StatefulSet, so its field managers need restoring."""
+    writers = {(entry.get("manager"), entry.get("operation")) for entry in _list_field_managers(statefulset)}
     return writers <= {(FIELD_MANAGER, "Update")}
 
 
-def build_managed_fields_patch(live: Object, managers: list[Object]) -> Object:
-    """The patch that says again who has set which field: a later deployment takes away only what is its
-    own.
-    """
-    return {"metadata": {"resourceVersion": live["metadata"]["resourceVersion"], "managedFields": managers}}
+def build_managed_fields_patch(statefulset: Object, managers: list[Object]) -> Object:
+    """Return the patch that restores managedFields, so that a later deploy removes only its own fields."""
+    return {
+        "metadata": {"resourceVersion": statefulset["metadata"]["resourceVersion"], "managedFields": managers}
+    }

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The growth of volumes from its first look to its result."""
+"""Runs a volume expansion, from the first observation to the module's result."""
 
 from __future__ import annotations
 
@@ -42,89 +42,89 @@ from .decide import (
     list_pvcs_in_resize_order,
 )
 
-POD_ADOPTION_TIMEOUT_SECONDS = 60.0  # a set that was made again finds its pods within seconds
+POD_ADOPTION_TIMEOUT_SECONDS = 60.0  # a recreated StatefulSet normally adopts its pods within seconds
 
 
-def expand_volumes(job: ModuleContext) -> Object:
+def expand_volumes(ctx: ModuleContext) -> Object:
     """Grow the PVCs and return the result of ``pc_pvc_grow``.
 
     A member whose file system does not grow while it is mounted is restarted, and the expansion continues.
     """
-    params = job.params
-    goal = ExpandOptions(
+    params = ctx.params
+    options = ExpandOptions(
         option_validation.validate_size("size", params["size"]), params["measure"], **read_timing(params)
     )
     while True:
-        with report_changed_on_error(changed=bool(goal.restarted_ordinals)):
+        with report_changed_on_error(changed=bool(options.restarted_ordinals)):
             try:
-                result = run_procedure(_ExpandProcedure(job, goal))
-                return {**result, "changed": result["changed"] or bool(goal.restarted_ordinals)}
-            except Refused as stop:
-                if stop.reason != "resize_offline" or not params["restart"]:
+                result = run_procedure(_ExpandProcedure(ctx, options))
+                return {**result, "changed": result["changed"] or bool(options.restarted_ordinals)}
+            except Refused as error:
+                if error.reason != "resize_offline" or not params["restart"]:
                     raise
-                ordinal = stop.partial_result["reasons"][0]["member"]
+                ordinal = error.partial_result["reasons"][0]["member"]
 
         with report_changed_on_error(changed=True):
-            restart_one_member(job, ordinal)
-        goal = replace(goal, restarted_ordinals=goal.restarted_ordinals | {ordinal})
+            restart_one_member(ctx, ordinal)
+        options = replace(options, restarted_ordinals=options.restarted_ordinals | {ordinal})
 
 
 class _ExpandProcedure(Procedure[ExpandState]):
     """One run of the expansion loop."""
 
-    title = "the growth"
+    title = "the volume expansion"
     receipt_keys = ("plan", "claims", "template")
 
-    def __init__(self, job: ModuleContext, goal: ExpandOptions) -> None:
-        super().__init__(RunContext(job, "expand"))
-        self._ctx = job
-        self._options = goal
+    def __init__(self, ctx: ModuleContext, options: ExpandOptions) -> None:
+        super().__init__(RunContext(ctx, "expand"))
+        self._ctx = ctx
+        self._options = options
         self._refusals: list[Refused] = []
         self._template_name = ""
         self._needs_expansion = False
 
     @cached_property
     def _expansion(self) -> VolumeExpansion:
-        """Built only after a repair, because the profile is read from the StatefulSet."""
-        job, run = self._ctx, self.run
-        storage = StorageObserver(job.kube, job.namespace, job.name)
-        observer, limits = job.new_observer(), job.health_limits()
-        return VolumeExpansion(job.kube, storage, observer, limits, self._options, run.log, run.waiter)
+        """The operation. It is built after any recreation, because the profile comes from the StatefulSet."""
+        ctx, run = self._ctx, self.run
+        storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name)
+        observer, limits = ctx.new_observer(), ctx.health_limits()
+        return VolumeExpansion(ctx.kube, storage, observer, limits, self._options, run.log, run.waiter)
 
     def plan(self) -> Plan:
         """Recreate a StatefulSet that a killed run had deleted, then compare the PVCs with the size."""
-        goal = self._options
+        options = self._options
         repaired = self._finish_interrupted_recreation()
         for _attempt in poll_until_timeout(POD_ADOPTION_TIMEOUT_SECONDS if self.changed else 0.0, 1.0):
             state = self._expansion.observe_once(ExpandHistory(), False)
             quotas = self.run.kube.list_objects("ResourceQuota", self._ctx.namespace).items
-            self._refusals = plan.check_preconditions(state, goal, quotas)
+            self._refusals = plan.check_preconditions(state, options, quotas)
             if not self._refusals:
                 break
 
         template = find_data_pvc_template(state.storage)
-        steps = plan.build_resize_plan(state, goal)
+        steps = plan.build_resize_plan(state, options)
         self._template_name = template.name if template else ""
-        template_differs = template is None or parse_quantity(template.size) != parse_quantity(goal.size)
+        template_differs = template is None or parse_quantity(template.size) != parse_quantity(options.size)
         self._needs_expansion = template_differs or bool(steps) or not has_all_pvcs(state.storage)
         self.result |= {
             "plan": steps,
             "repaired": repaired,
-            "template": {"from": template.size if template else "", "to": goal.size},
+            "template": {"from": template.size if template else "", "to": options.size},
             "claims": _build_pvc_rows(state, {}),
         }
-        summary = f"every claim {'would have' if self._needs_expansion else 'has'} {goal.size}"
+        summary = f"Every PVC {'would have' if self._needs_expansion else 'has'} a size of {options.size}."
         return Plan(self._needs_expansion or repaired, {"summary": summary})
 
     def _finish_interrupted_recreation(self) -> bool:
         """Return whether the StatefulSet was recreated, or in check mode may have to be."""
-        job, run = self._ctx, self.run
-        if act.find_recreation_configmap(job.kube, job.namespace, job.name) is None:
+        ctx, run = self._ctx, self.run
+        if act.find_recreation_configmap(ctx.kube, ctx.namespace, ctx.name) is None:
             return False
-        if job.check_mode:
+        if ctx.check_mode:
             return True
         run.take_lease()
-        self.changed = act.finish_recreation(job.kube, job.namespace, job.name, run.log, run.waiter)
+        self.changed = act.finish_recreation(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter)
         return self.changed
 
     def check(self) -> None:
@@ -134,21 +134,21 @@ class _ExpandProcedure(Procedure[ExpandState]):
             raise_first(_check_recreation_by_dry_run(self._ctx, self._template_name, self._options))
 
     def start(self) -> VolumeExpansion:
-        """Return the expansion."""
+        """Return the expansion operation for the loop to run."""
         self._expansion.is_resumed = self.changed
         return self._expansion
 
-    def update_result(self, ended: LoopResult[ExpandState]) -> None:
+    def update_result(self, loop_result: LoopResult[ExpandState]) -> None:
         """Report each PVC's final size and how long it took to grow."""
-        self.result["claims"] = _build_pvc_rows(ended.state, self._expansion.resize_seconds_by_pvc)
+        self.result["claims"] = _build_pvc_rows(loop_result.state, self._expansion.resize_seconds_by_pvc)
 
-    def describe_end(self, ended: LoopResult[ExpandState]) -> Ending:
-        """Name the new size."""
-        return Ending("done", f"every claim has {self._options.size}")
+    def describe_end(self, loop_result: LoopResult[ExpandState]) -> Ending:
+        """Return a successful Ending that states the new size."""
+        return Ending("done", f"Every PVC has a size of {self._options.size}.")
 
-    def follow_up(self, ended: LoopResult[ExpandState]) -> None:
+    def follow_up(self, loop_result: LoopResult[ExpandState]) -> None:
         """Record which PVCs the members use. A failure to do so is only a warning."""
-        if ended.write_count:
+        if loop_result.write_count:
             observer = self._ctx.new_observer(content=COMPARE_IF_LOG_PURGED)
             recorded = call_or_describe_error(Reason, pvc_record_act.record_member_pvcs, observer, False)
             warnings = (
@@ -159,13 +159,15 @@ class _ExpandProcedure(Procedure[ExpandState]):
             self.result["concerns"] += warnings
 
 
-def _check_recreation_by_dry_run(job: ModuleContext, template: str, goal: ExpandOptions) -> list[Refused]:
-    """What the API server would say to the set's deletion and to the new one."""
-    live = job.kube.get("StatefulSet", job.name, job.namespace)
-    if live is None:
+def _check_recreation_by_dry_run(
+    ctx: ModuleContext, template_name: str, options: ExpandOptions
+) -> list[Refused]:
+    """Return a refusal if the API server would reject deleting or recreating the StatefulSet."""
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    if statefulset is None:
         return []
     try:
-        act.dry_run_recreation(job.kube, live, template, goal.size)
+        act.dry_run_recreation(ctx.kube, statefulset, template_name, options.size)
     except (Conflict, Unreachable):
         raise
     except PcError as exc:
@@ -173,16 +175,16 @@ def _check_recreation_by_dry_run(job: ModuleContext, template: str, goal: Expand
     return []
 
 
-def _build_pvc_rows(look: ExpandState, seconds: t.Mapping[str, float]) -> list[Object]:
+def _build_pvc_rows(state: ExpandState, resize_seconds_by_pvc: t.Mapping[str, float]) -> list[Object]:
     rows = []
-    for claim in list_pvcs_in_resize_order(look.storage):
-        measured = claim.usage.capacity_bytes if isinstance(claim.usage, VolumeUsage) else None
+    for pvc in list_pvcs_in_resize_order(state.storage):
+        filesystem_bytes = pvc.usage.capacity_bytes if isinstance(pvc.usage, VolumeUsage) else None
         row = {
-            "claim": claim.name,
-            "ordinal": claim.ordinal,
-            "size": claim.requested_size,
-            "capacity": claim.capacity,
-            "filesystem_bytes": measured,
+            "claim": pvc.name,
+            "ordinal": pvc.ordinal,
+            "size": pvc.requested_size,
+            "capacity": pvc.capacity,
+            "filesystem_bytes": filesystem_bytes,
         }
-        rows.append({**row, "seconds": seconds.get(claim.name)})
+        rows.append({**row, "seconds": resize_seconds_by_pvc.get(pvc.name)})
     return rows
