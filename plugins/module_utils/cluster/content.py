@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the members hold, where a server's snapshots do not carry it whole: raft does not say it. Pure.
+"""Checks whether the members have the same records, for servers with incomplete raft snapshots. Does no I/O.
 
-A member that was filled by such a snapshot has the leader's term, its applied index and lag 0 (measured on
-RobustMQ v0.4.11 and v0.1.28).
+Raft metrics cannot show this. A member that installed an incomplete snapshot has the leader's term, the
+leader's applied index and lag 0 (measured on RobustMQ v0.4.11 and v0.1.28).
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import json
 import re
 import typing as t
 
+from ..errors import end_sentence
 from ..server.content import RecordComparison
 from ..server.metrics import RaftGroupView
 from ..server.profiles import (
@@ -31,246 +32,291 @@ from .raft import compute_lag, get_leader_views, is_following_leader
 SNAPSHOT_INSTALLS_ANNOTATION = f"{KEY_PREFIX}snapshot-installs"
 _GROUP_NAME_PATTERN = re.compile(r"[a-z]{1,20}_[0-9]{1,5}")
 
-# What a snapshot does, and what then is wrong with whoever was filled by it.
+# Message fragments: the defect of a snapshot, and its effect on the member that installs the snapshot.
 SNAPSHOT_DEFECT_DESCRIPTIONS = {
-    SNAPSHOT_EMPTY: ("brings nothing", "lacks what was written meanwhile"),
-    SNAPSHOT_KEEPS_DELETED: ("deletes nothing", "still has what was deleted meanwhile"),
+    SNAPSHOT_EMPTY: ("contains no data", "lacks the records that were written while it was behind"),
+    SNAPSHOT_KEEPS_DELETED: ("omits deletions", "keeps the records that were deleted while it was behind"),
 }
 
 
 class ComparableMembers(t.NamedTuple):
-    """Members whose content can be compared now: they follow one leader closely."""
+    """The members whose records can be compared now, because they follow the same leader with little lag."""
 
     leader_id: int  # raft id
-    members: tuple[Member, ...]  # the leader among them
-    is_first_term: bool = False  # it has led from the beginning, so that no snapshot has ever filled it
+    members: tuple[Member, ...]  # including the leader
+    is_first_term: bool = False  # the leader has led from the start, so it never installed a snapshot
 
 
 def find_comparable_members(
     members: t.Sequence[Member], group: str, snapshots: RaftSnapshotBehavior, force: bool = False
 ) -> ComparableMembers | None:
-    """None where there is nobody to compare with, or no need.
+    """Return the members to compare with the leader, or None if a comparison is impossible or unnecessary.
 
-    Where every log reaches back to its beginning, nobody can have been filled by a snapshot.
+    It is unnecessary if no raft log has been purged, because then no member can have installed a snapshot.
 
-    :param group: whose leader the others are compared with. :param always: whether there is a need or not.
+    :param group: the raft group whose leader is the reference.
+    :param force: compare even if no raft log has been purged.
     """
     if not force and not has_purged_log(members):
         return None
-    views = {m.id: m.raft[group] for m in members if m.raft and group in m.raft}
-    leaders = [member for member, view in views.items() if view.state == "Leader"]
-    if len(leaders) != 1:
+    views = {member.id: member.raft[group] for member in members if member.raft and group in member.raft}
+    leader_ids = [raft_id for raft_id, view in views.items() if view.state == "Leader"]
+    if len(leader_ids) != 1:
         return None
 
-    leader = leaders[0]
-    head = views[leader]
-    near = []
-    for m in members:
-        view = views.get(m.id)
-        if view is None or m.pod is None or m.pod.terminating:
+    leader_id = leader_ids[0]
+    leader_view = views[leader_id]
+    comparable = []
+    for member in members:
+        view = views.get(member.id)
+        if view is None or member.pod is None or member.pod.terminating:
             continue
-        behind = compute_lag(view, head)
-        close = behind is not None and behind <= snapshots.lag_threshold_entries
-        if close and is_following_leader(m.id, view, leader, head):
-            near.append(m)
-    if len(near) < 2 or leader not in {m.id for m in near}:  # a terminating leader still answers
+        lag = compute_lag(view, leader_view)
+        has_small_lag = lag is not None and lag <= snapshots.lag_threshold_entries
+        if has_small_lag and is_following_leader(member.id, view, leader_id, leader_view):
+            comparable.append(member)
+    # A terminating leader still responds, but the loop has excluded it.
+    if len(comparable) < 2 or leader_id not in {member.id for member in comparable}:
         return None
-    return ComparableMembers(leader, tuple(near), head.term == 1)
+    return ComparableMembers(leader_id, tuple(comparable), leader_view.term == 1)
 
 
 def has_separate_clusters(members: t.Sequence[Member], group: str) -> bool:
-    """Has each member founded a cluster of its own? Who does not answer may be one of another's."""
-    there = [m for m in members if m.pod is not None or m.pvc is not None]
-    for m in there:
-        view = (m.raft or {}).get(group)
-        itself = frozenset({m.id})
-        if view is None or view.state != "Leader" or view.voters != (itself,):
+    """Return whether each member has bootstrapped its own single-member cluster.
+
+    Return False if a member does not respond, because it may belong to another member's cluster.
+    """
+    existing = [member for member in members if member.pod is not None or member.pvc is not None]
+    for member in existing:
+        view = (member.raft or {}).get(group)
+        only_self = frozenset({member.id})
+        if view is None or view.state != "Leader" or view.voters != (only_self,):
             return False
-    return len(there) > 1
+    return len(existing) > 1
 
 
-def has_only_empty_separate_clusters(seen: Observation) -> bool:
-    """Does each lead a cluster of its own, and hold nothing at all?"""
-    there = [m for m in seen.members if m.pod is not None or m.pvc is not None]
-    groups = {name for m in there for name in m.raft or {}}
-    if not any(has_separate_clusters(there, name) for name in groups):
+def has_only_empty_separate_clusters(observation: Observation) -> bool:
+    """Return whether each member leads its own single-member cluster and none of them has any records."""
+    existing = [member for member in observation.members if member.pod is not None or member.pvc is not None]
+    groups = {group for member in existing for group in member.raft or {}}
+    if not any(has_separate_clusters(existing, group) for group in groups):
         return False
 
-    found = seen.content_comparisons or {}
-    return all(found.get(m.ordinal) == RecordComparison() for m in there)
+    comparisons = observation.content_comparisons or {}
+    return all(comparisons.get(member.ordinal) == RecordComparison() for member in existing)
 
 
-def find_content_differences(seen: Observation) -> t.Iterator[Reason]:
-    """Members that do not hold what they should; no lag shows it."""
-    for m in seen.members:
-        found = (seen.content_comparisons or {}).get(m.ordinal)
-        if found is None or m.pod is None:
+def find_content_differences(observation: Observation) -> t.Iterator[Reason]:
+    """Yield a finding for each member with missing, extra or stale records. Raft lag does not show these."""
+    for member in observation.members:
+        comparison = (observation.content_comparisons or {}).get(member.ordinal)
+        if comparison is None or member.pod is None:
             continue
-        if found.missing:
+        location = _format_difference_location(comparison, observation)
+        if comparison.missing:
             text = (
-                f"{m.pod.name} lacks {found.missing} of the {found.record_count} records that the others hold"
+                f"Pod {member.pod.name} is missing {comparison.missing} of the {comparison.record_count}"
+                f" records that the other members have{location}."
             )
-            yield Reason("content_missing", text + _format_difference_location(found, seen), m.ordinal)
-        if found.surplus:
-            whose = "the others do" if _is_kv_group_leader(m, seen) else "its leader does"
-            text = f"{m.pod.name} holds {found.surplus} records that {whose} not hold"
-            yield Reason("content_surplus", text + _format_difference_location(found, seen), m.ordinal)
-        if found.stale:
-            text = f"{m.pod.name} has {found.stale} records in another version than the others hold"
-            yield Reason("content_stale", text + _format_difference_location(found, seen), m.ordinal)
+            yield Reason("content_missing", text, member.ordinal)
+        if comparison.surplus:
+            reference = (
+                "the other members do" if _is_kv_group_leader(member, observation) else "the leader does"
+            )
+            text = (
+                f"Pod {member.pod.name} has {comparison.surplus} records that {reference} not have{location}."
+            )
+            yield Reason("content_surplus", text, member.ordinal)
+        if comparison.stale:
+            text = (
+                f"Pod {member.pod.name} has {comparison.stale} records whose values differ from those on the"
+                f" other members{location}."
+            )
+            yield Reason("content_stale", text, member.ordinal)
 
 
-def _format_difference_location(found: RecordComparison, seen: Observation) -> str:
-    """As much as is known: a server lists values and no keys, and any group may keep its own records."""
-    places = [kind.replace("_", " ") for kind in found.differing_record_kinds]
-    profile = PROFILES.get(seen.profile)
-    if profile and found.differing_key_prefixes:
-        group = "" if INTERNAL_KEY_PREFIX in found.differing_key_prefixes else f"{profile.kv_raft_group}, "
-        ends = dict.fromkeys([found.differing_key_prefixes[0], found.differing_key_prefixes[-1]])
-        places.append(f"{group}keys that begin with {' to '.join(map(repr, ends))}")
-    return f" ({'; '.join(places)})" if places else ""
+def _format_difference_location(comparison: RecordComparison, observation: Observation) -> str:
+    """Return the kinds and key prefixes of the differing records in parentheses, or an empty string.
+
+    Exact keys are unknown, because the server lists only values. The raft group is omitted for the server's
+    internal records, which may be in any group.
+    """
+    locations = [kind.replace("_", " ") for kind in comparison.differing_record_kinds]
+    profile = PROFILES.get(observation.profile)
+    if profile and comparison.differing_key_prefixes:
+        group = (
+            "" if INTERNAL_KEY_PREFIX in comparison.differing_key_prefixes else f"{profile.kv_raft_group}, "
+        )
+        prefix_range = dict.fromkeys(
+            [comparison.differing_key_prefixes[0], comparison.differing_key_prefixes[-1]]
+        )
+        locations.append(f"{group}keys that begin with {' to '.join(map(repr, prefix_range))}")
+    return f" ({'; '.join(locations)})" if locations else ""
 
 
-def _is_kv_group_leader(m: Member, seen: Observation) -> bool:
-    """Is it the one that the others were compared with?"""
-    profile = PROFILES.get(seen.profile)
-    view = (m.raft or {}).get(profile.kv_raft_group) if profile else None
+def _is_kv_group_leader(member: Member, observation: Observation) -> bool:
+    """Return whether the member leads the key-value raft group, and so is the reference of a comparison."""
+    profile = PROFILES.get(observation.profile)
+    view = (member.raft or {}).get(profile.kv_raft_group) if profile else None
     return view is not None and view.state == "Leader"
 
 
-def find_unverified_content(seen: Observation) -> t.Iterator[Reason]:
-    """Why a member is not proven to hold everything; nothing where the server's snapshots are complete."""
-    for m in seen.members:
-        found = (seen.content_comparisons or {}).get(m.ordinal)
-        if found is not None and found.error:
-            text = f"what member {m.ordinal} holds could not be compared: {found.error}"
-            yield Reason("content_unknown", text, m.ordinal)
-
-        if filled := _list_groups_missing_records(m, seen):
-            does, then = SNAPSHOT_DEFECT_DESCRIPTIONS[SNAPSHOT_EMPTY]
-            text = (
-                f"member {m.ordinal} was filled by a snapshot in {', '.join(filled)}, and one {does}"
-                f" on this server: it {then}, which no list shows whole"
+def find_unverified_content(observation: Observation) -> t.Iterator[Reason]:
+    """Yield a finding for each member whose comparison failed or that installed an empty raft snapshot."""
+    for member in observation.members:
+        comparison = (observation.content_comparisons or {}).get(member.ordinal)
+        if comparison is not None and comparison.error:
+            text = end_sentence(
+                f"Could not compare the records of member {member.ordinal}: {comparison.error}"
             )
-            yield Reason("filled_by_snapshot", text, m.ordinal)
+            yield Reason("content_unknown", text, member.ordinal)
+
+        if groups := _list_groups_missing_records(member, observation):
+            defect, effect = SNAPSHOT_DEFECT_DESCRIPTIONS[SNAPSHOT_EMPTY]
+            text = (
+                f"Member {member.ordinal} caught up from a raft snapshot in {', '.join(groups)}. On this"
+                f" server version a snapshot {defect}, so the member {effect}. Comparing the members cannot"
+                " find all of those records."
+            )
+            yield Reason("filled_by_snapshot", text, member.ordinal)
 
 
-def has_all_records(m: Member, seen: Observation) -> bool | None:
-    """Has it got what it should have, as far as lists show it? None: it could not be compared.
+def has_all_records(member: Member, observation: Observation) -> bool | None:
+    """Return whether the member has the right records, as far as is known; None if its comparison failed.
 
-    Where snapshots bring nothing, one that only holds *more* than its leader is no damaged one: it may be the
-    one that still has it.
+    On a server with empty snapshots, extra records do not count as damage. The member may be the only one
+    that still has them.
     """
-    found = (seen.content_comparisons or {}).get(m.ordinal)
-    if found is not None and found.error:
+    comparison = (observation.content_comparisons or {}).get(member.ordinal)
+    if comparison is not None and comparison.error:
         return None
-    if found is not None and (
-        found.missing
-        or found.stale
-        or (found.surplus and seen.snapshot_behavior.completeness != SNAPSHOT_EMPTY)
+    if comparison is not None and (
+        comparison.missing
+        or comparison.stale
+        or (comparison.surplus and observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY)
     ):
         return False
-    return not _list_groups_missing_records(m, seen)
+    return not _list_groups_missing_records(member, observation)
 
 
-def find_ambiguous_surplus(seen: Observation) -> Reason | None:
-    """The member that only holds more than its leader, where snapshots bring nothing: one of both is wrong,
-    and nothing here tells which.
+def find_ambiguous_surplus(observation: Observation) -> Reason | None:
+    """Return the finding for a member that has extra records and lacks none, or None if there is none.
+
+    This only applies to a server with empty snapshots. There, either that member or the leader is wrong, and
+    the observation cannot show which.
     """
-    if seen.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
+    if observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return None
 
-    content = seen.content_comparisons or {}
-    more = {ordinal for ordinal, found in content.items() if found.surplus and not found.missing}
-    return next((r for r in find_content_differences(seen) if r.member in more), None)
-
-
-def check_content_identical(seen: Observation) -> tuple[Reason, ...]:
-    """Why the members are not known to hold the same; one that is alone has nobody to differ from."""
-    found = [*find_content_differences(seen), *find_unverified_content(seen)]
-    if found or len(seen.members) < 2:
-        return tuple(found)
-    if seen.content_comparisons is None and not has_purged_log(seen.members):
-        return ()  # all have it from one log, whole
-    compared = seen.content_comparisons or {}
-    return tuple(
-        Reason("content_unknown", f"member {m.ordinal} was not compared with the others", m.ordinal)
-        for m in seen.members
-        if m.ordinal not in compared
+    comparisons = observation.content_comparisons or {}
+    ordinals = {
+        ordinal
+        for ordinal, comparison in comparisons.items()
+        if comparison.surplus and not comparison.missing
+    }
+    return next(
+        (reason for reason in find_content_differences(observation) if reason.member in ordinals), None
     )
 
 
-def warn_if_content_not_compared(seen: Observation) -> t.Iterator[Reason]:
-    """One line, which no hint follows, where nothing was compared: it is a fact about the server and stays
-    for as long as that runs.
+def check_content_identical(observation: Observation) -> tuple[Reason, ...]:
+    """Return why the members are not known to have the same records; empty if they are.
+
+    A cluster with a single member needs no comparison.
     """
-    fault = SNAPSHOT_DEFECT_DESCRIPTIONS.get(seen.snapshot_behavior.completeness)
+    reasons = [*find_content_differences(observation), *find_unverified_content(observation)]
+    if reasons or len(observation.members) < 2:
+        return tuple(reasons)
+    if observation.content_comparisons is None and not has_purged_log(observation.members):
+        return ()  # every member got its records from the same complete log
+    comparisons = observation.content_comparisons or {}
+    return tuple(
+        Reason(
+            "content_unknown",
+            f"The records of member {member.ordinal} were not compared with those of the other members.",
+            member.ordinal,
+        )
+        for member in observation.members
+        if member.ordinal not in comparisons
+    )
+
+
+def warn_if_content_not_compared(observation: Observation) -> t.Iterator[Reason]:
+    """Yield one warning if an incomplete snapshot may have been installed and no records were compared.
+
+    The warning describes the server version, so it applies for as long as the cluster runs that version.
+    """
+    description = SNAPSHOT_DEFECT_DESCRIPTIONS.get(observation.snapshot_behavior.completeness)
     if (
-        fault is None
-        or seen.content_comparisons is not None
-        or len(seen.members) < 2
-        or not has_purged_log(seen.members)
+        description is None
+        or observation.content_comparisons is not None
+        or len(observation.members) < 2
+        or not has_purged_log(observation.members)
     ):
         return
-    does, then = fault
+    defect, effect = description
     text = (
-        f"what the members hold is not compared: from {seen.snapshot_behavior.lag_threshold_entries} entries behind on, this server"
-        f" fills a member by a snapshot that {does}; with lag 0 it then {then}"
+        "The members' records were not compared. On this server version, a member that falls"
+        f" {observation.snapshot_behavior.lag_threshold_entries} or more log entries behind gets a raft"
+        f" snapshot that {defect}. The member then shows lag 0 but {effect}."
     )
     yield Reason("content_unknown", text)
 
 
 def has_installed_leader_snapshot(view: RaftGroupView, snapshots: RaftSnapshotBehavior) -> bool:
-    """Did this member take its newest snapshot, or one shortly before it, from its leader?
+    """Return whether the member's latest snapshot, or one shortly before it, came from the leader.
 
-    Whoever makes its own keeps the entries of the window before it; whoever is given one has none of them.
+    A member that builds its own snapshot keeps the preceding ``lag_threshold_entries`` log entries. A member
+    that installs the leader's snapshot has none of them.
     """
     if view.purged is None or view.snapshot is None:
         return False
     return view.snapshot - view.purged < snapshots.lag_threshold_entries
 
 
-def needs_leader_snapshot(view: RaftGroupView, head: RaftGroupView) -> bool:
-    """Is it to a snapshot of its leader that a member owes its next entry? Then it stands where one ends, or
-    lacks entries that the leader's log no longer has.
+def needs_leader_snapshot(view: RaftGroupView, leader_view: RaftGroupView) -> bool:
+    """Return whether the member depends on a snapshot from the leader to catch up.
+
+    That is the case if its applied index is at the end of a snapshot, or if it lacks entries that the leader
+    has purged.
     """
-    return view.applied == view.snapshot or (view.last_log or 0) < (head.purged or 0)
+    return view.applied == view.snapshot or (view.last_log or 0) < (leader_view.purged or 0)
 
 
-def build_content_cache_key(m: Member, snapshots: RaftSnapshotBehavior) -> tuple[object, ...]:
-    """What a member's content hangs on: while this stays the same, it holds what it held before, and what its
-    log has brought since.
+def build_content_cache_key(member: Member, snapshots: RaftSnapshotBehavior) -> tuple[object, ...]:
+    """Return a key that changes when the member restarts or installs a snapshot.
+
+    While the key stays the same, the member's records change only through its raft log.
     """
-    if m.pod is None:
+    if member.pod is None:
         return ()
     return (
-        m.pod.uid,
-        m.pod.restart_count,
-        m.pod.started_at,
-        *_list_groups_with_installed_snapshot(m, snapshots),
+        member.pod.uid,
+        member.pod.restart_count,
+        member.pod.started_at,
+        *_list_groups_with_installed_snapshot(member, snapshots),
     )
 
 
-def _list_groups_with_installed_snapshot(m: Member, snapshots: RaftSnapshotBehavior) -> list[str]:
-    """The groups in which a snapshot of the leader filled it."""
+def _list_groups_with_installed_snapshot(member: Member, snapshots: RaftSnapshotBehavior) -> list[str]:
     return sorted(
-        name for name, view in (m.raft or {}).items() if has_installed_leader_snapshot(view, snapshots)
+        group for group, view in (member.raft or {}).items() if has_installed_leader_snapshot(view, snapshots)
     )
 
 
-def _list_groups_missing_records(m: Member, seen: Observation) -> list[str]:
+def _list_groups_missing_records(member: Member, observation: Observation) -> list[str]:
     """Return the raft groups in which the member installed an empty snapshot, now or as recorded earlier."""
-    if seen.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
+    if observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return []
-    recorded = _read_recorded_snapshot_installs(seen).get(m.pvc.uid, []) if m.pvc else []
-    return sorted({*_list_groups_with_installed_snapshot(m, seen.snapshot_behavior), *recorded})
+    recorded = _read_recorded_snapshot_installs(observation).get(member.pvc.uid, []) if member.pvc else []
+    return sorted({*_list_groups_with_installed_snapshot(member, observation.snapshot_behavior), *recorded})
 
 
-def _read_recorded_snapshot_installs(seen: Observation) -> dict[str, list[str]]:
-    """Return the raft groups by the UID of the PVC. Invalid parts of the annotation are ignored."""
+def _read_recorded_snapshot_installs(observation: Observation) -> dict[str, list[str]]:
+    """Return the raft groups with a recorded snapshot install, by PVC UID. Invalid entries are ignored."""
     try:
         recorded = parse_json_object(
-            seen.sts.annotations.get(SNAPSHOT_INSTALLS_ANNOTATION) if seen.sts else None
+            observation.sts.annotations.get(SNAPSHOT_INSTALLS_ANNOTATION) if observation.sts else None
         )
     except ValueError:
         return {}
@@ -281,153 +327,159 @@ def _read_recorded_snapshot_installs(seen: Observation) -> dict[str, list[str]]:
     }
 
 
-def build_snapshot_installs_annotation(seen: Observation) -> str | None:
-    """Return the new value of ``SNAPSHOT_INSTALLS``, or None if there is no new snapshot install to record.
+def build_snapshot_installs_annotation(observation: Observation) -> str | None:
+    """Return the new value of the snapshot installs annotation, or None if there is no new install to record.
 
-    Raft's metrics show an install only for the next ``Snapshots.window`` entries, but the records stay
+    Raft's metrics show an install only for the next ``lag_threshold_entries`` entries, but the records stay
     missing. The annotation names the PVC by its UID, so a repair, which creates a new PVC, ends the finding.
     """
-    if seen.sts is None or seen.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
+    if observation.sts is None or observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return None
-    recorded = _read_recorded_snapshot_installs(seen)
+    recorded = _read_recorded_snapshot_installs(observation)
     current = {}
-    for m in seen.members:
-        if m.pvc is None or m.pvc.terminating:
+    for member in observation.members:
+        if member.pvc is None or member.pvc.terminating:
             continue
         # A log that is purged beyond the snapshot only means that the snapshot metric is outdated.
         installed = {
-            name
-            for name, view in (m.raft or {}).items()
-            if has_installed_leader_snapshot(view, seen.snapshot_behavior)
+            group
+            for group, view in (member.raft or {}).items()
+            if has_installed_leader_snapshot(view, observation.snapshot_behavior)
             and (view.snapshot or 0) >= (view.purged or 0)
         }
-        if groups := installed.union(recorded.get(m.pvc.uid, ())):
-            current[m.pvc.uid] = sorted(groups)
+        if groups := installed.union(recorded.get(member.pvc.uid, ())):
+            current[member.pvc.uid] = sorted(groups)
     is_new = any(set(groups) - set(recorded.get(uid, ())) for uid, groups in current.items())
     return json.dumps(current, sort_keys=True) if is_new else None
 
 
 def has_purged_log(members: t.Iterable[Member]) -> bool:
-    """Has anybody's log lost its beginning, so that a snapshot may have filled whoever lacked it?"""
-    return any(view.purged is not None for m in members for view in (m.raft or {}).values())
+    """Return whether any member has purged old raft log entries, so that a snapshot may have been sent."""
+    return any(view.purged is not None for member in members for view in (member.raft or {}).values())
 
 
-def format_log_window_warning(snapshots: RaftSnapshotBehavior, away_ms: int) -> list[str]:
-    """A plan's line about it: how fast may be written before whoever is away for so long falls out of the
-    log.
+def format_log_window_warning(snapshots: RaftSnapshotBehavior, downtime_ms: int) -> list[str]:
+    """Return a plan line with the write rate at which a restarted member would need an incomplete snapshot.
+
+    The list is empty if the server's snapshots are complete.
     """
-    fault = SNAPSHOT_DEFECT_DESCRIPTIONS.get(snapshots.completeness)
-    if fault is None:
+    description = SNAPSHOT_DEFECT_DESCRIPTIONS.get(snapshots.completeness)
+    if description is None:
         return []
-    _does, then = fault
-    rate = round(1000 * snapshots.lag_threshold_entries / max(1, away_ms))
+    _defect, effect = description
+    entries_per_second = round(1000 * snapshots.lag_threshold_entries / max(1, downtime_ms))
     return [
         (
-            f"a member for whose absence {snapshots.lag_threshold_entries} entries or more are written (here from some"
-            f" {rate} a second on) {then}, at lag 0"
+            f"if {snapshots.lag_threshold_entries} or more log entries are written while a member is down"
+            f" (about {entries_per_second} per second), the member then shows lag 0 but {effect}"
         )
     ]
 
 
-# How fast is written, and who would not find its next entry in the log any more
+# The write rate, and whether the leader would purge log entries that a stopped member still needs
 
-MIN_RATE_SAMPLE_SECONDS = 2.0  # a shorter time says little
-MAX_RATE_SAMPLES = 20  # that are kept: writers who paused for a restart write on as fast as before it
-SUSTAINED_RATE_SAMPLES = 5  # measurements that tell how it is now
-MEMBER_START_SECONDS = 8.0  # from the release of a member until it follows
-DOWNTIME_SAFETY_FACTOR = 1.5  # writers are not steady, nor is an absence
+MIN_RATE_SAMPLE_SECONDS = 2.0  # shorter samples are too noisy
+MAX_RATE_SAMPLES = 20  # old samples matter: clients that paused for a restart resume at their earlier rate
+SUSTAINED_RATE_SAMPLES = 5  # the latest samples, which show the current rate
+MEMBER_START_SECONDS = 8.0  # from allowing a member to start until it follows the leader
+DOWNTIME_SAFETY_FACTOR = 1.5  # both the write rate and a member's downtime vary
 
 
 class WriteRate(t.NamedTuple):
-    """How fast the groups' logs grow, of the fastest, as last measured."""
+    """Recent samples of the write rate. Each sample is the growth of the fastest-growing raft log."""
 
     measured_at: float = 0.0  # Unix seconds
-    last_log_indexes: t.Mapping[str, int] = {}  # group -> where its log ended then
-    entries_per_second: tuple[float, ...] = ()  # entries a second, the newest last
+    last_log_indexes: t.Mapping[str, int] = {}  # raft group -> its last log index at that time
+    entries_per_second: tuple[float, ...] = ()  # oldest sample first
 
 
-def get_leader_log_indexes(seen: Observation, verdict: Health) -> dict[str, int]:
-    """Where the log of every group's leader ends."""
-    leaders = get_leader_views(seen, verdict)
-    return {name: head.last_log for name, head in leaders.items() if head.last_log is not None}
+def get_leader_log_indexes(observation: Observation, health: Health) -> dict[str, int]:
+    """Return the last log index of each raft group's leader, by group."""
+    leader_views = get_leader_views(observation, health)
+    return {group: view.last_log for group, view in leader_views.items() if view.last_log is not None}
 
 
-def measure_write_rate(before: WriteRate, seen: Observation, verdict: Health) -> WriteRate:
-    """The pace after this look."""
-    passed = seen.timestamp - before.measured_at
-    if before.last_log_indexes and passed < MIN_RATE_SAMPLE_SECONDS:
-        return before
+def measure_write_rate(previous: WriteRate, observation: Observation, health: Health) -> WriteRate:
+    """Return the write rate with a new sample from this observation, if enough time has passed."""
+    elapsed_seconds = observation.timestamp - previous.measured_at
+    if previous.last_log_indexes and elapsed_seconds < MIN_RATE_SAMPLE_SECONDS:
+        return previous
 
-    ends = get_leader_log_indexes(seen, verdict)
-    grown = [
-        end - before.last_log_indexes[group]
-        for group, end in ends.items()
-        if group in before.last_log_indexes
+    indexes = get_leader_log_indexes(observation, health)
+    new_entry_counts = [
+        index - previous.last_log_indexes[group]
+        for group, index in indexes.items()
+        if group in previous.last_log_indexes
     ]
-    if not grown:
-        return WriteRate(seen.timestamp, ends, before.entries_per_second)
+    if not new_entry_counts:
+        return WriteRate(observation.timestamp, indexes, previous.entries_per_second)
 
-    rate = max(0.0, *grown) / passed
-    rates = (*before.entries_per_second, rate)
-    return WriteRate(seen.timestamp, ends, rates[-MAX_RATE_SAMPLES:])
+    rate = max(0.0, *new_entry_counts) / elapsed_seconds
+    samples = (*previous.entries_per_second, rate)
+    return WriteRate(observation.timestamp, indexes, samples[-MAX_RATE_SAMPLES:])
 
 
 def has_incomplete_snapshots(snapshots: RaftSnapshotBehavior) -> bool:
-    """Does whoever falls out of the log lack something for good?"""
+    """Return whether a member that catches up from a raft snapshot is left with wrong records."""
     return snapshots.completeness != SNAPSHOT_COMPLETE
 
 
 def check_write_rate(
-    pace: WriteRate, snapshots: RaftSnapshotBehavior, ordinal: int, downtime_seconds: float
+    write_rate: WriteRate, snapshots: RaftSnapshotBehavior, ordinal: int, downtime_seconds: float
 ) -> Reason | None:
-    """Why a member may not be away for so long now: at the highest of the last rates it would fall out of the
-    log.
+    """Return a finding if the member would miss more entries than the raft log keeps, otherwise None.
 
-    :param seconds: that it is expected to be away, all told.
+    The estimate uses the highest recent write rate. It only applies to servers with incomplete snapshots.
+
+    :param downtime_seconds: the total time for which the member is expected to be down.
     """
-    if not has_incomplete_snapshots(snapshots) or not pace.entries_per_second:
+    if not has_incomplete_snapshots(snapshots) or not write_rate.entries_per_second:
         return None
-    rate = max(pace.entries_per_second)
+    rate = max(write_rate.entries_per_second)
     if rate * downtime_seconds < snapshots.lag_threshold_entries:
         return None
 
     text = (
-        f"{rate:.0f} entries a second are written: member {ordinal} would miss some {rate * downtime_seconds:.0f} in"
-        f" {downtime_seconds:.0f} s, and the log keeps {snapshots.lag_threshold_entries}"
+        f"The write rate is too high: at {rate:.0f} log entries per second, member {ordinal} would miss about"
+        f" {rate * downtime_seconds:.0f} entries in {downtime_seconds:.0f} s of downtime, but the raft log"
+        f" keeps only {snapshots.lag_threshold_entries}."
     )
     return Reason("log_window", text, ordinal)
 
 
-def is_write_rate_persistently_high(pace: WriteRate, snapshots: RaftSnapshotBehavior, seconds: float) -> bool:
-    """Was it so at every one of the last measurements?"""
-    newest = pace.entries_per_second[-SUSTAINED_RATE_SAMPLES:]
-    if len(newest) < SUSTAINED_RATE_SAMPLES:
+def is_write_rate_persistently_high(
+    write_rate: WriteRate, snapshots: RaftSnapshotBehavior, downtime_seconds: float
+) -> bool:
+    """Return whether each of the latest write rate samples is too high for a member to be down this long."""
+    latest = write_rate.entries_per_second[-SUSTAINED_RATE_SAMPLES:]
+    if len(latest) < SUSTAINED_RATE_SAMPLES:
         return False
-    missed = min(newest) * seconds
-    return missed >= snapshots.lag_threshold_entries
+    missed_entries = min(latest) * downtime_seconds
+    return missed_entries >= snapshots.lag_threshold_entries
 
 
 def would_miss_log_window(
-    seen: Observation,
-    verdict: Health,
-    pace: WriteRate,
-    marks: t.Mapping[str, int],
-    seconds: float = MEMBER_START_SECONDS,
+    observation: Observation,
+    health: Health,
+    write_rate: WriteRate,
+    member_log_indexes: t.Mapping[str, int],
+    start_seconds: float = MEMBER_START_SECONDS,
 ) -> bool:
-    """Would a member that follows in so many seconds not find its next entry in its leader's log?
+    """Return whether a leader would purge the next entry that a member needs before the member has started.
 
-    :param marks: group -> where its own log ends.
+    :param member_log_indexes: the member's last log index, by raft group.
+    :param start_seconds: how long it takes until the member follows the leader.
     """
-    if not has_incomplete_snapshots(seen.snapshot_behavior):
+    if not has_incomplete_snapshots(observation.snapshot_behavior):
         return False
 
-    coming = max(pace.entries_per_second, default=0.0) * seconds
-    for name, head in get_leader_views(seen, verdict).items():
-        end = marks.get(name)
-        if end is None or head.last_log is None:
+    expected_entries = max(write_rate.entries_per_second, default=0.0) * start_seconds
+    for group, leader_view in get_leader_views(observation, health).items():
+        last_index = member_log_indexes.get(group)
+        if last_index is None or leader_view.last_log is None:
             continue
-        if (
-            head.purged or 0
-        ) > end or head.last_log - end + coming >= seen.snapshot_behavior.lag_threshold_entries:
+        is_already_purged = (leader_view.purged or 0) > last_index
+        expected_lag = leader_view.last_log - last_index + expected_entries
+        if is_already_purged or expected_lag >= observation.snapshot_behavior.lag_threshold_entries:
             return True
     return False

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The user's own checks: JMESPath expressions over a result. The only file that imports jmespath, and only if
-there are checks.
+"""User-defined health checks: JMESPath expressions that are evaluated against a module result.
+
+This is the only file that imports jmespath, and it does so only if there are checks.
 """
 
 from __future__ import annotations
@@ -9,47 +10,55 @@ from __future__ import annotations
 import typing as t
 
 from .. import compat
-from ..errors import BadInput
+from ..errors import BadInput, end_sentence
 from .model import Reason
 
 
 class CustomChecks:
-    """Expressions, compiled before anything is read."""
+    """The user's check expressions. They are compiled before the cluster is read, so a typo fails early."""
 
-    def __init__(self, wanted: t.Sequence[t.Mapping[str, str]]) -> None:
-        """:param wanted: each ``that`` (the expression) and ``says``.
+    def __init__(self, checks: t.Sequence[t.Mapping[str, str]]) -> None:
+        """Compile the checks.
 
+        :param checks: each has the keys ``that`` (the expression) and ``says`` (the failure message).
         :raises BadInput: an expression cannot be parsed.
-        :raises MissingLibrary: there are expressions, and no jmespath.
+        :raises MissingLibrary: there are checks, but jmespath is not installed.
         """
         self._compiled_checks = [
-            (_compile_expression(check["that"]), check["that"], check["says"]) for check in wanted
+            (_compile_expression(check["that"]), check["that"], check["says"]) for check in checks
         ]
 
     def find_failures(self, result: dict[str, t.Any]) -> list[Reason]:
-        """One reason for each expression that is not true of the result (JMESPath: false, null or empty)."""
-        return [r for r in (self._evaluate_check(*check, result) for check in self._compiled_checks) if r]
+        """Return a finding for each expression that evaluates to false, null or an empty value."""
+        return [
+            reason
+            for reason in (self._evaluate_check(*check, result) for check in self._compiled_checks)
+            if reason
+        ]
 
     def _evaluate_check(
-        self, expression: t.Any, text: str, message: str, result: dict[str, t.Any]
+        self, expression: t.Any, source: str, message: str, result: dict[str, t.Any]
     ) -> Reason | None:
         try:
-            said = expression.search(result)
-        except ValueError as exc:  # a function that does not fit a type, or is unknown
-            return Reason("check_failed", f"{message}: {text} cannot be evaluated: {exc}")
-        passed = said or (said == 0 and said is not False)
-        return None if passed else Reason("check_failed", f"{message}: {text} is {said!r}")
+            value = expression.search(result)
+        except ValueError as exc:  # an unknown function, or an argument of the wrong type
+            return Reason(
+                "check_failed", end_sentence(f"{message}: the expression {source} cannot be evaluated: {exc}")
+            )
+        passed = value or (value == 0 and value is not False)
+        return None if passed else Reason("check_failed", f"{message}: the expression {source} is {value!r}.")
 
 
-def _compile_expression(text: str) -> t.Any:
+def _compile_expression(source: str) -> t.Any:
     try:
         import jmespath
     except ImportError as exc:
-        raise compat.build_missing_library_error("checks are JMESPath expressions", exc) from exc
+        raise compat.build_missing_library_error("Cannot evaluate the JMESPath checks", exc) from exc
     try:
-        return jmespath.compile(text)
+        return jmespath.compile(source)
     except ValueError as exc:
-        hint = "see https://jmespath.org; literals stand in backquotes, strings in single quotes"
-        raise BadInput(
-            "checks", text, f"is no JMESPath expression: {str(exc).splitlines()[0]}", hint
-        ) from exc
+        hint = "Put literals in backquotes and strings in single quotes. See https://jmespath.org for more."
+        problem = end_sentence(
+            f"it is not a valid JMESPath expression: {str(exc).splitlines()[0].rstrip(':')}"
+        )
+        raise BadInput("checks", source, problem, hint) from exc

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Applies the object defaults of one cluster: the options first, then what its StatefulSet has."""
+"""Applies a cluster's object defaults to new objects. Module options override inherited values."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class DefaultsInjector:
 
     @cached_property
     def _statefulset(self) -> Object | None:
-        """Read when the first object is created, and never again."""
+        """The cluster's StatefulSet. It is read once, when the first object is created."""
         return self._kube.get("StatefulSet", self._name, self._namespace)
 
     def inherit_from(self, statefulset: Object | None) -> None:
@@ -35,7 +35,7 @@ class DefaultsInjector:
     def inject(self, obj: Object) -> Object:
         """Return a copy of the object with the defaults."""
         defaults = self._defaults
-        # Without a StatefulSet, a pod is only created as a dry run that shows what a member is allowed.
+        # Without a StatefulSet, a pod is only created as a dry run that tests admission for a member.
         is_helper_pod = self._statefulset is not None and obj["kind"] in object_defaults.HELPER_WORKLOAD_KINDS
         return object_defaults.apply_defaults(
             obj, defaults, self._namespace, self._limit_ranges if is_helper_pod else ()
@@ -54,7 +54,10 @@ class DefaultsInjector:
 
     @cached_property
     def _limit_ranges(self) -> list[Object]:
-        """Empty for an account that may not list them. It then learns of them when a pod is rejected."""
+        """The namespace's LimitRanges, or an empty list if the account may not list them.
+
+        In that case a LimitRange only becomes visible when the API server rejects a pod.
+        """
         with contextlib.suppress(Forbidden):
             return self._kube.list_objects("LimitRange", self._namespace).items
         return []

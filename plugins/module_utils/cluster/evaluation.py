@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Healthy, caught up, may restart: an Observation in, a Verdict out. Unknown is never healthy."""
+"""Evaluates an Observation: whether the cluster is healthy, and which members can be restarted safely.
+
+Anything that could not be read counts as unhealthy.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +27,7 @@ from .raft import (
     HealthLimits,
     compute_lag,
     evaluate_group_health,
+    format_member,
     get_leader_views,
     has_quorum,
     is_caught_up,
@@ -31,245 +35,291 @@ from .raft import (
 )
 
 
-def evaluate_health(seen: Observation, limits: HealthLimits) -> Health:
-    """The whole answer of one pass; healthy means that there is nothing to say."""
-    if seen.sts is None:
-        text = "the StatefulSet does not exist"
-        if seen.foreign_pods:
-            text += f"; its pods run on without it: {', '.join(seen.foreign_pods)}"
+def evaluate_health(observation: Observation, limits: HealthLimits) -> Health:
+    """Run all health checks on an observation. The cluster is healthy if none of them finds a problem."""
+    if observation.sts is None:
+        text = "The StatefulSet does not exist."
+        if observation.foreign_pods:
+            text += f" Its pods are still running without it: {', '.join(observation.foreign_pods)}."
         return Health(False, (Reason("set_missing", text),), (), ())
 
-    ordinals = {m.id: m.ordinal for m in seen.members}
+    ordinals = {member.id: member.ordinal for member in observation.members}
     groups = tuple(
-        evaluate_group_health(name, _get_group_views(seen, name), set(ordinals), limits)
-        for name in _list_group_names(seen)
+        evaluate_group_health(name, _get_group_views(observation, name), set(ordinals), limits, ordinals)
+        for name in _list_group_names(observation)
     )
 
-    reasons = list(find_health_problems(seen, seen.sts, limits.min_free_percent))
+    reasons = list(find_health_problems(observation, observation.sts, limits.min_free_percent))
     for group in groups:
         for reason in group.reasons:
             ordinal = ordinals.get(reason.member or 0)
             reasons.append(replace(reason, member=ordinal))
-    reasons += _check_group_consistency(seen, groups)
-    reasons += find_content_differences(seen)
-    reasons += _check_unfinished_snapshots(seen, groups, limits)
+    reasons += _check_group_consistency(observation, groups)
+    reasons += find_content_differences(observation)
+    reasons += _check_unfinished_snapshots(observation, groups, limits)
 
-    beside = [
-        *find_health_warnings(seen),
-        *_warn_about_different_leaders(seen, groups),
-        *warn_if_content_not_compared(seen),
+    warnings = [
+        *find_health_warnings(observation),
+        *_warn_about_different_leaders(observation, groups),
+        *warn_if_content_not_compared(observation),
     ]
-    unproven = find_unverified_content(seen)
+    unverified = find_unverified_content(observation)
     if limits.require_verified_content:
-        reasons += unproven
+        reasons += unverified
     else:
-        beside += unproven
+        warnings += unverified
 
-    if has_only_empty_separate_clusters(seen):
-        text = "each member has founded a cluster of its own, and nothing was ever written to any"
-        others = [r for r in reasons if r.code != "split_brain"]
-        reasons = [Reason("founded_apart", text), *others]
+    if has_only_empty_separate_clusters(observation):
+        text = "Each member has bootstrapped a separate cluster. No data has been written to any of them."
+        other_reasons = [reason for reason in reasons if reason.code != "split_brain"]
+        reasons = [Reason("founded_apart", text), *other_reasons]
 
-    reasons.sort(key=lambda r: get_rule(r.code).sort_rank)
-    doubtful = _find_unreliable_ordinals(seen, reasons)
-    restarts = tuple(_evaluate_restart_safety(m, seen, groups, limits, doubtful) for m in seen.members)
-    return Health(not reasons, tuple(reasons), groups, restarts, tuple(beside))
+    reasons.sort(key=lambda reason: get_rule(reason.code).sort_rank)
+    unreliable = _find_unreliable_ordinals(observation, reasons)
+    restart_safety = tuple(
+        _evaluate_restart_safety(member, observation, groups, limits, unreliable)
+        for member in observation.members
+    )
+    return Health(not reasons, tuple(reasons), groups, restart_safety, tuple(warnings))
 
 
-def _list_group_names(seen: Observation) -> list[str]:
-    """The groups that anybody tells of, and those that there must be beside them: one of which nobody tells
-    has no leader.
+def _list_group_names(observation: Observation) -> list[str]:
+    """Return the raft groups that any member reports, plus those that the profile requires.
+
+    A required group that no member reports is then found to have no leader.
     """
-    told = {name for m in seen.members for name in m.raft or {}}
-    profile = PROFILES.get(seen.profile)
-    if told and profile:
-        told |= set(profile.raft_groups)
-    return sorted(told)
+    names = {name for member in observation.members for name in member.raft or {}}
+    profile = PROFILES.get(observation.profile)
+    if names and profile:
+        names |= set(profile.raft_groups)
+    return sorted(names)
 
 
-def _find_unreliable_ordinals(seen: Observation, reasons: list[Reason]) -> set[int | None]:
-    """Ordinals that do not count while another member restarts."""
-    without_room = {r.member for r in reasons if get_rule(r.code).unsafe_for_writes}
-    without_claim = {m.ordinal for m in seen.members if m.pvc is None}
-    return without_room | without_claim
+def _find_unreliable_ordinals(observation: Observation, reasons: list[Reason]) -> set[int | None]:
+    """Return the ordinals that must not count toward the quorum while another member restarts."""
+    unsafe_for_writes = {reason.member for reason in reasons if get_rule(reason.code).unsafe_for_writes}
+    without_pvc = {member.ordinal for member in observation.members if member.pvc is None}
+    return unsafe_for_writes | without_pvc
 
 
-def with_reasons(verdict: Health, more: t.Sequence[Reason]) -> Health:
-    """The verdict with further reasons against health."""
-    return replace(verdict, healthy=verdict.healthy and not more, reasons=verdict.reasons + tuple(more))
+def with_reasons(health: Health, reasons: t.Sequence[Reason]) -> Health:
+    """Return a copy of the health result with these problems added."""
+    return replace(health, healthy=health.healthy and not reasons, reasons=health.reasons + tuple(reasons))
 
 
-def without_reasons(verdict: Health, codes: t.Container[str]) -> Health:
-    """The verdict as an operation needs it that is itself the cause of these."""
-    left = tuple(r for r in verdict.reasons if r.code not in codes)
-    return replace(verdict, reasons=left, healthy=not left)
+def without_reasons(health: Health, codes: t.Container[str]) -> Health:
+    """Return a copy of the health result without these problems, for an operation that causes them itself."""
+    remaining = tuple(reason for reason in health.reasons if reason.code not in codes)
+    return replace(health, reasons=remaining, healthy=not remaining)
 
 
-def with_concern(verdict: Health, more: Reason) -> Health:
-    """The verdict with something else worth knowing."""
-    return replace(verdict, concerns=(*verdict.concerns, more))
+def with_concern(health: Health, warning: Reason) -> Health:
+    """Return a copy of the health result with this warning added."""
+    return replace(health, concerns=(*health.concerns, warning))
 
 
-def without_concern(verdict: Health, code: str) -> Health:
-    """The verdict without what is known to have passed."""
-    return replace(verdict, concerns=tuple(r for r in verdict.concerns if r.code != code))
+def without_concern(health: Health, code: str) -> Health:
+    """Return a copy of the health result without the warnings that have this code."""
+    return replace(health, concerns=tuple(warning for warning in health.concerns if warning.code != code))
 
 
-def find_stuck_reason_code(verdict: Health) -> str:
-    """The code of a state that seldom mends by itself, or an empty string. A pod without its volume has no
-    node either: the claim says why.
+def find_stuck_reason_code(health: Health) -> str:
+    """Return the code of a problem that rarely resolves on its own, or an empty string if there is none.
+
+    A provisioning failure comes first, because it also explains why the PVC's pod is unschedulable.
     """
-    hopeless = [r for r in verdict.reasons if is_permanent_provisioning_failure(r)]
-    hopeless += [r for r in verdict.reasons if get_rule(r.code).is_stuck]
-    return next((r.code for r in hopeless), "")
+    stuck = [reason for reason in health.reasons if is_permanent_provisioning_failure(reason)]
+    stuck += [reason for reason in health.reasons if get_rule(reason.code).is_stuck]
+    return next((reason.code for reason in stuck), "")
 
 
-def is_only_waiting_for_volume_stats(seen: Observation, verdict: Health) -> bool:
-    """Does nothing speak against health but that kubelets, which may be asked, have not measured volumes
-    yet?
-    """
-    if not verdict.reasons:
+def is_only_waiting_for_volume_stats(observation: Observation, health: Health) -> bool:
+    """Return whether the only problem is that the kubelets have not measured some volumes yet."""
+    if not health.reasons:
         return False
-    silent = {m.ordinal for m in seen.members if m.pvc is not None and m.pvc.usage is None}
-    return all(r.code == "free_space_unknown" and r.member in silent for r in verdict.reasons)
+    unmeasured = {
+        member.ordinal
+        for member in observation.members
+        if member.pvc is not None and member.pvc.usage is None
+    }
+    return all(
+        reason.code == "free_space_unknown" and reason.member in unmeasured for reason in health.reasons
+    )
 
 
-def compute_max_lag(m: Member, seen: Observation, verdict: Health) -> int | None:
-    """The most entries that a member is behind in any group, as far as it is known; None where nothing is."""
-    views = m.raft or {}
-    known = []
-    for group, head in get_leader_views(seen, verdict).items():
-        entries = compute_lag(views.get(group), head)
-        if entries is not None:
-            known.append(entries)
-    return max(known, default=None)
+def compute_max_lag(member: Member, observation: Observation, health: Health) -> int | None:
+    """Return the member's highest lag in any raft group, in log entries, or None if no lag is known."""
+    views = member.raft or {}
+    lags = []
+    for group, leader_view in get_leader_views(observation, health).items():
+        lag = compute_lag(views.get(group), leader_view)
+        if lag is not None:
+            lags.append(lag)
+    return max(lags, default=None)
 
 
 def _evaluate_restart_safety(
     target: Member,
-    seen: Observation,
-    verdicts: tuple[GroupHealth, ...],
+    observation: Observation,
+    groups: tuple[GroupHealth, ...],
     limits: HealthLimits,
-    doubtful: set[int | None],
+    unreliable_ordinals: set[int | None],
 ) -> RestartSafety:
-    """The counterfactual: every group keeps a majority of caught-up voters that can write while ``target`` is
-    away, and it can come back.
+    """Return whether ``target`` can be restarted safely, with the reason.
+
+    Every raft group must keep a majority of caught-up voters that can write while ``target`` is down, and its
+    pod must be schedulable afterwards.
     """
-    if not verdicts:
-        return RestartSafety(target.ordinal, False, "no raft group could be read")
+    if not groups:
+        return RestartSafety(target.ordinal, False, "Could not read the status of any raft group.")
 
-    others = [
-        m for m in seen.members if m.id != target.id and m.ordinal not in doubtful and _is_ready_and_alive(m)
+    remaining = [
+        member
+        for member in observation.members
+        if member.id != target.id
+        and member.ordinal not in unreliable_ordinals
+        and _is_ready_and_alive(member)
     ]
-    for verdict in verdicts:
-        against = _explain_quorum_loss(verdict, _get_group_views(seen, verdict.name), others, limits)
-        if against:
-            return RestartSafety(target.ordinal, False, against)
+    for group in groups:
+        problem = _explain_quorum_loss(group, _get_group_views(observation, group.name), remaining, limits)
+        if problem:
+            return RestartSafety(target.ordinal, False, problem)
 
-    if target.ordinal in seen.unschedulable_reasons:
+    if target.ordinal in observation.unschedulable_reasons:
         return RestartSafety(
-            target.ordinal, False, seen.unschedulable_reasons[target.ordinal], "nowhere_to_go"
+            target.ordinal, False, observation.unschedulable_reasons[target.ordinal], "nowhere_to_go"
         )
-    return RestartSafety(target.ordinal, True, "every group keeps a majority of caught-up voters")
+    return RestartSafety(target.ordinal, True, "Every raft group keeps a majority of caught-up voters.")
 
 
 def _explain_quorum_loss(
-    verdict: GroupHealth,
+    group: GroupHealth,
     views: t.Mapping[int, RaftGroupView],
-    others: t.Iterable[Member],
+    remaining: t.Iterable[Member],
     limits: HealthLimits,
 ) -> str:
-    """Why one group could not write with the ``others`` alone; empty where it could."""
-    name = verdict.name
-    head = views.get(verdict.leader) if verdict.leader is not None else None
-    split = any(r.code == "split_brain" for r in verdict.reasons)
-    if head is None or split:
-        return f"{name} has no single leader"
-    if not verdict.writes_possible:
-        return f"{name}: no majority follows its leader now"
+    """Return why the group could not commit writes with only the remaining members; empty if it could."""
+    name = group.name
+    leader_view = views.get(group.leader) if group.leader is not None else None
+    has_split_brain = any(reason.code == "split_brain" for reason in group.reasons)
+    if leader_view is None or has_split_brain:
+        return f"Raft group {name} does not have exactly one leader."
+    if not group.writes_possible:
+        return f"The leader of raft group {name} is not currently followed by a majority."
 
-    fit = {m.id for m in others if is_caught_up(m.id, views.get(m.id), verdict.leader, head, limits)}
-    if not has_quorum(head.voters, fit):
-        return f"{name}: without it only {sorted(fit)} of voters {list(verdict.voters)} are caught up"
+    caught_up = {
+        member.id
+        for member in remaining
+        if is_caught_up(member.id, views.get(member.id), group.leader, leader_view, limits)
+    }
+    if not has_quorum(leader_view.voters, caught_up):
+        return (
+            f"Raft group {name} would lose its quorum. Its voters are raft ids {list(group.voters)}, and the"
+            f" healthy, caught-up members that would remain are {sorted(caught_up)}."
+        )
     return ""
 
 
-def _is_ready_and_alive(m: Member) -> bool:
-    """Ready to Kubernetes, which notices late, and to itself."""
-    if m.pod is None or not m.pod.ready or m.pod.terminating:
+def _is_ready_and_alive(member: Member) -> bool:
+    """Return whether the pod is Ready and the server's own health endpoints agree.
+
+    The pod's Ready condition is not enough, because Kubernetes notices a failure late.
+    """
+    if member.pod is None or not member.pod.ready or member.pod.terminating:
         return False
-    return m.ready.ok is not False and m.alive.ok is not False
+    return member.ready.ok is not False and member.alive.ok is not False
 
 
-def _get_group_views(seen: Observation, group: str) -> dict[int, RaftGroupView]:
-    return {m.id: m.raft[group] for m in seen.members if m.raft and group in m.raft}
+def _get_group_views(observation: Observation, group: str) -> dict[int, RaftGroupView]:
+    return {
+        member.id: member.raft[group]
+        for member in observation.members
+        if member.raft and group in member.raft
+    }
 
 
-def _check_group_consistency(seen: Observation, verdicts: tuple[GroupHealth, ...]) -> t.Iterator[Reason]:
-    for m in seen.members:
-        if m.raft is None:
+def _check_group_consistency(observation: Observation, groups: tuple[GroupHealth, ...]) -> t.Iterator[Reason]:
+    for member in observation.members:
+        if member.raft is None:
             continue
-        for verdict in verdicts:
-            if verdict.name not in m.raft:
-                text = f"member {m.id} does not run {verdict.name}"
-                yield Reason("group_missing", text, m.ordinal, verdict.name)
+        for group in groups:
+            if group.name not in member.raft:
+                text = f"Member {member.ordinal} (raft id {member.id}) does not run raft group {group.name}."
+                yield Reason("group_missing", text, member.ordinal, group.name)
 
-    led = [v for v in verdicts if v.leader is not None]
-    if len({v.voters for v in led}) > 1:
-        said = "; ".join(f"{v.name} {list(v.voters)}" for v in led)
-        yield Reason("membership_differs", f"voters differ between groups: {said}")
+    groups_with_leader = [group for group in groups if group.leader is not None]
+    if len({group.voters for group in groups_with_leader}) > 1:
+        details = "; ".join(f"{group.name} has raft ids {list(group.voters)}" for group in groups_with_leader)
+        yield Reason("membership_differs", f"The raft groups have different voters: {details}.")
 
-    leaders = {v.leader for v in verdicts}
-    if len(leaders) > 1 and _has_absent_member(seen, verdicts):
-        said = "; ".join(f"{v.name} by {v.leader}" for v in verdicts)
-        text = f"joining needs one leader for all groups, but they are led apart: {said}"
+    leaders = {group.leader for group in groups}
+    if len(leaders) > 1 and _has_absent_member(observation, groups):
+        ordinals = {member.id: member.ordinal for member in observation.members}
+        details = "; ".join(
+            f"{group.name} has no leader"
+            if group.leader is None
+            else f"{group.name} is led by {format_member(group.leader, ordinals)}"
+            for group in groups
+        )
+        text = f"A member can only join while all raft groups have the same leader, but {details}."
         yield Reason("join_blocked", text)
 
 
 def _check_unfinished_snapshots(
-    seen: Observation, verdicts: tuple[GroupHealth, ...], limits: HealthLimits
+    observation: Observation, groups: tuple[GroupHealth, ...], limits: HealthLimits
 ) -> t.Iterator[Reason]:
-    """Members that only a snapshot brings on, where a large one never ends (measured on RobustMQ v0.1.28)."""
-    if seen.snapshot_behavior.completeness != SNAPSHOT_KEEPS_DELETED:
+    """Report members that need a raft snapshot, on a server that never finishes sending a large one.
+
+    This behavior was measured on RobustMQ v0.1.28.
+    """
+    if observation.snapshot_behavior.completeness != SNAPSHOT_KEEPS_DELETED:
         return
-    for verdict in verdicts:
-        views = _get_group_views(seen, verdict.name)
-        head = views.get(verdict.leader or 0)
-        if head is None:
+    for group in groups:
+        views = _get_group_views(observation, group.name)
+        leader_view = views.get(group.leader or 0)
+        if leader_view is None:
             continue
-        for m in seen.members:
-            view = views.get(m.id)
-            behind = compute_lag(view, head)
-            if view is None or behind is None or behind <= limits.max_lag:
+        for member in observation.members:
+            view = views.get(member.id)
+            lag = compute_lag(view, leader_view)
+            if view is None or lag is None or lag <= limits.max_lag:
                 continue
-            if is_following_leader(m.id, view, verdict.leader, head) and needs_leader_snapshot(view, head):
+            if is_following_leader(member.id, view, group.leader, leader_view) and needs_leader_snapshot(
+                view, leader_view
+            ):
                 text = (
-                    f"{verdict.name}: member {m.ordinal} is {behind} entries behind and waits for a snapshot"
-                    " of its leader; a large one never ends on this server"
+                    f"In raft group {group.name}, member {member.ordinal} is {lag} log entries behind and is"
+                    " waiting for a raft snapshot from the leader. This server version never finishes"
+                    " sending a large snapshot."
                 )
-                yield Reason("snapshot_unfinished", text, m.ordinal, verdict.name)
+                yield Reason("snapshot_unfinished", text, member.ordinal, group.name)
 
 
-def _warn_about_different_leaders(seen: Observation, verdicts: tuple[GroupHealth, ...]) -> t.Iterator[Reason]:
-    """Nobody misses anything while all serve; what it would forbid is told before it is needed."""
-    ordinals = {m.id: m.ordinal for m in seen.members}
-    led: dict[int, list[str]] = {}
-    for verdict in verdicts:
-        if verdict.leader is not None:
-            leader = ordinals.get(verdict.leader, verdict.leader)
-            led.setdefault(leader, []).append(verdict.name)
+def _warn_about_different_leaders(
+    observation: Observation, groups: tuple[GroupHealth, ...]
+) -> t.Iterator[Reason]:
+    """Warn if the raft groups have different leaders, which is harmless until a member must join or leave."""
+    ordinals = {member.id: member.ordinal for member in observation.members}
+    groups_by_leader: dict[int, list[str]] = {}
+    for group in groups:
+        if group.leader is not None:
+            leader = ordinals.get(group.leader, group.leader)
+            groups_by_leader.setdefault(leader, []).append(group.name)
 
-    if len(led) < 2 or _has_absent_member(seen, verdicts):
-        return  # the latter is join_blocked, which stands in the way already
-    said = "; ".join(f"{', '.join(names)} by {ordinal}" for ordinal, names in sorted(led.items()))
+    if len(groups_by_leader) < 2 or _has_absent_member(observation, groups):
+        return  # with an absent member, join_blocked already reports this as a problem
+    details = "; ".join(
+        f"member {ordinal} leads {', '.join(names)}" for ordinal, names in sorted(groups_by_leader.items())
+    )
     yield Reason(
         "leaders_apart",
-        f"different members lead the raft groups ({said}): while they do, no member can join or leave",
+        f"The raft groups have different leaders ({details}). No member can join or leave until one member"
+        " leads all groups.",
     )
 
 
-def _has_absent_member(seen: Observation, verdicts: tuple[GroupHealth, ...]) -> bool:
-    """Is there a member that would have to join, or may have to?"""
-    return any(r.code == "voter_missing" for v in verdicts for r in v.reasons) or any(
-        m.raft is None for m in seen.members
+def _has_absent_member(observation: Observation, groups: tuple[GroupHealth, ...]) -> bool:
+    """Return whether a member may have to join, because it is not a voter or does not respond."""
+    return any(reason.code == "voter_missing" for group in groups for reason in group.reasons) or any(
+        member.raft is None for member in observation.members
     )

@@ -1,12 +1,16 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What speaks against health outside raft: the set, its pods, their answers, nodes, traffic and volumes."""
+"""Health checks other than raft: the StatefulSet, pods, health endpoints, nodes, Services and volumes.
+
+Operations embed these messages in their own errors, so each message names the object that it is about.
+"""
 
 from __future__ import annotations
 
 import typing as t
 from dataclasses import replace
 
+from ..errors import end_sentence
 from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
 from ..server.profiles import PROFILES, Profile
 from ..server.versions import parse_image_tag
@@ -17,224 +21,281 @@ from .views import RECENT_EVENT_SECONDS, parse_timestamp
 
 
 def find_health_problems(
-    seen: Observation, sts: StatefulSetView, min_free_percent: int
+    observation: Observation, sts: StatefulSetView, min_free_percent: int
 ) -> t.Iterator[Reason]:
-    """Every reason; ``min_free_percent`` 0 asks nothing of the volumes' free space."""
-    yield from _check_statefulset(seen, sts)
-    yield from seen.read_errors
-    if not seen.read_errors and (seen.ready_endpoints is None or seen.pdbs is None):
-        yield Reason("unknown_fact", "services or disruption budgets could not be read")
-    for member in seen.members:
-        yield from _check_pod(member, seen.events)
-        yield from _check_member_responses(member, seen)
-        yield from _check_node(member, seen)
-        yield from _check_member_in_services(member, seen, sts.name)
-        yield from _check_pvc(member, seen, sts, min_free_percent)
+    """Yield every problem outside raft that makes the cluster unhealthy.
+
+    :param min_free_percent: the free space that each volume needs; 0 disables that check.
+    """
+    yield from _check_statefulset(observation, sts)
+    yield from observation.read_errors
+    if not observation.read_errors and (observation.ready_endpoints is None or observation.pdbs is None):
+        yield Reason("unknown_fact", "Could not read the cluster's Services or PodDisruptionBudgets.")
+    for member in observation.members:
+        yield from _check_pod(member, observation.events)
+        yield from _check_member_responses(member, observation)
+        yield from _check_node(member, observation)
+        yield from _check_member_in_services(member, observation, sts.name)
+        yield from _check_pvc(member, observation, sts, min_free_percent)
 
 
-def tolerate_missing_volume_stats(seen: Observation) -> Observation:
-    """A look by which nobody has to grant node statistics, since no free space was demanded."""
+def tolerate_missing_volume_stats(observation: Observation) -> Observation:
+    """Return a copy of the observation in which unavailable volume statistics only cause a warning.
 
-    def forgone(m: Member) -> Member:
-        return replace(m, pvc=pvc_findings.mark_usage_unavailable(m.pvc, seen.timestamp)) if m.pvc else m
+    Use it when the user set no minimum free space, so that the account needs no access to node statistics.
+    """
 
-    return replace(seen, members=tuple(map(forgone, seen.members)))
+    def mark_member_pvc(member: Member) -> Member:
+        return (
+            replace(member, pvc=pvc_findings.mark_usage_unavailable(member.pvc, observation.timestamp))
+            if member.pvc
+            else member
+        )
+
+    return replace(observation, members=tuple(map(mark_member_pvc, observation.members)))
 
 
-def find_health_warnings(seen: Observation) -> t.Iterator[Reason]:
-    """Worth knowing, and no reason against health."""
-    if seen.sts is not None:
-        yield from pvc_findings.check_retention_policy(seen.sts.pvc_deletion_triggers)
-    for name in seen.missing_config_maps:
+def find_health_warnings(observation: Observation) -> t.Iterator[Reason]:
+    """Yield the findings that the user should know about but that do not make the cluster unhealthy."""
+    if observation.sts is not None:
+        yield from pvc_findings.check_retention_policy(observation.sts.pvc_deletion_triggers)
+    for name in observation.missing_config_maps:
         text = (
-            f"ConfigMap {name} does not exist: members that run do not notice, none of them can start again"
+            f"ConfigMap {name} does not exist. Running members are not affected, but no member can restart."
         )
         yield Reason("named_missing", text)
-    if seen.pdbs == ():
+    if observation.pdbs == ():
         yield Reason(
-            "budget_missing", "no disruption budget covers the members: a node drain may take several at once"
+            "budget_missing",
+            "No PodDisruptionBudget covers the members, so a node drain may evict several of them at once.",
         )
 
-    yield from _check_pdbs(seen)
-    yield from _check_members_reschedulable(seen)
-    yield from _check_revisions(seen)
-    yield from _check_foreign_endpoints(seen)
-    for m in seen.members:
-        yield from _check_recent_restart(m, seen.timestamp)
-        yield from _check_image_matches_template(m, seen.sts)
-        if m.pvc is not None:
-            yield from pvc_findings.check_space_measurable(m.pvc)
+    yield from _check_pdbs(observation)
+    yield from _check_members_reschedulable(observation)
+    yield from _check_revisions(observation)
+    yield from _check_foreign_endpoints(observation)
+    for member in observation.members:
+        yield from _check_recent_restart(member, observation.timestamp)
+        yield from _check_image_matches_template(member, observation.sts)
+        if member.pvc is not None:
+            yield from pvc_findings.check_space_measurable(member.pvc)
 
-    annotations = seen.sts.annotations if seen.sts else {}
+    annotations = observation.sts.annotations if observation.sts else {}
     yield from pvc_findings.check_pvc_record_readable(annotations)
-    for m in seen.members:
-        if m.pvc is not None:
-            yield from pvc_findings.check_pvc_not_recreated(m.pvc, annotations)
+    for member in observation.members:
+        if member.pvc is not None:
+            yield from pvc_findings.check_pvc_not_recreated(member.pvc, annotations)
 
 
-def _check_members_reschedulable(seen: Observation) -> t.Iterator[Reason]:
-    """Members that could not start again; a node that is not Ready has its own reason and advice."""
-    for m in seen.members:
-        node = seen.nodes.get(m.pod.node) if m.pod else None
-        why = seen.unschedulable_reasons.get(m.ordinal)
-        if why and (node is None or node.ready):
-            yield Reason("nowhere_to_go", f"member {m.ordinal} could not start again: {why}", m.ordinal)
+def _check_members_reschedulable(observation: Observation) -> t.Iterator[Reason]:
+    """Warn about members whose pod could not be scheduled again.
+
+    Members on a node that is not Ready are skipped, because ``node_not_ready`` has its own advice.
+    """
+    for member in observation.members:
+        node = observation.nodes.get(member.pod.node) if member.pod else None
+        obstacle = observation.unschedulable_reasons.get(member.ordinal)
+        if obstacle and (node is None or node.ready):
+            text = f"Member {member.ordinal} could not start again if its pod were deleted: {obstacle}"
+            yield Reason("nowhere_to_go", text, member.ordinal)
 
 
-def _check_revisions(seen: Observation) -> t.Iterator[Reason]:
-    """Members run different templates, or all of them another than the set has."""
-    running = sorted({m.pod.revision for m in seen.members if m.pod})
-    newest = seen.sts.update_revision if seen.sts and seen.sts.generation_observed else ""
+def _check_revisions(observation: Observation) -> t.Iterator[Reason]:
+    """Warn if the members run different revisions, or if none runs the StatefulSet's update revision."""
+    sts = observation.sts
+    running = sorted({member.pod.revision for member in observation.members if member.pod})
+    latest = sts.update_revision if sts and sts.generation_observed else ""
     if len(running) > 1:
-        yield Reason("revisions_differ", f"members run different revisions: {', '.join(running)}")
-    elif running and seen.sts and newest not in ("", *running):
-        text = f"no member runs the set's template yet: {newest}, with {parse_image_tag(seen.sts.image)}"
+        yield Reason("revisions_differ", f"The members run different revisions: {', '.join(running)}.")
+    elif running and sts and latest not in ("", *running):
+        text = (
+            f"No member runs the latest pod template of StatefulSet {sts.name} yet (revision {latest},"
+            f" version {parse_image_tag(sts.image)})."
+        )
         yield Reason("revisions_differ", text)
 
 
-def _check_foreign_endpoints(seen: Observation) -> t.Iterator[Reason]:
-    """Pods with the members' labels, as of a manifest that was copied: some clients get to them."""
-    if seen.sts is None or not seen.ready_endpoints:
+def _check_foreign_endpoints(observation: Observation) -> t.Iterator[Reason]:
+    """Warn if the client Service also routes to other pods, such as pods from a copied manifest."""
+    if observation.sts is None or not observation.ready_endpoints:
         return
-    members = {m.pod.uid for m in seen.members if m.pod}
-    reached = seen.ready_endpoints.get(seen.sts.name, frozenset()) - {""}
-    others = reached - members
-    if others and others != reached:  # else it is no member's at all, which speaks against health
-        text = f"service {seen.sts.name} leads to {len(reached)} pods, of which {len(others)} are no members"
+    member_uids = {member.pod.uid for member in observation.members if member.pod}
+    endpoint_uids = observation.ready_endpoints.get(observation.sts.name, frozenset()) - {""}
+    foreign_uids = endpoint_uids - member_uids
+    # A Service that routes to no member at all is a health problem, which _check_services reports.
+    if foreign_uids and foreign_uids != endpoint_uids:
+        text = (
+            f"Service {observation.sts.name} routes to pods that are not members of the cluster"
+            f" ({len(foreign_uids)} of its {len(endpoint_uids)} pods)."
+        )
         yield Reason("not_in_service", text)
 
 
-def _check_pdbs(seen: Observation) -> t.Iterator[Reason]:
-    running = [m.pod for m in seen.members if m.pod]
-    all_ready = len(running) == len(seen.members) and all(pod.ready for pod in running)
-    budgets = seen.pdbs or ()
-    if len(budgets) > 1:
-        names = " and ".join(sorted(budget.name for budget in budgets))
+def _check_pdbs(observation: Observation) -> t.Iterator[Reason]:
+    pods = [member.pod for member in observation.members if member.pod]
+    all_ready = len(pods) == len(observation.members) and all(pod.ready for pod in pods)
+    pdbs = observation.pdbs or ()
+    if len(pdbs) > 1:
+        pdb_names = " and ".join(sorted(pdb.name for pdb in pdbs))
         yield Reason(
             "budget_exhausted",
-            f"budgets {names} cover the same members: Kubernetes evicts no pod that has more than one, and"
-            " node drains will hang",
+            f"PodDisruptionBudgets {pdb_names} cover the same members. Kubernetes does not evict a pod that"
+            " has more than one PodDisruptionBudget, so node drains will hang.",
         )
-    for budget in budgets:
-        if budget.evictions_blocked:
+    for pdb in pdbs:
+        if pdb.evictions_blocked:
             yield Reason(
                 "budget_closed",
-                f"budget {budget.name} is closed: an operation is under way, or was killed",
+                f"PodDisruptionBudget {pdb.name} blocks all evictions, because an operation is in progress"
+                " or was killed.",
             )
-        elif budget.disruptions_allowed == 0 and all_ready:
+        elif pdb.disruptions_allowed == 0 and all_ready:
             yield Reason(
                 "budget_exhausted",
-                f"budget {budget.name} grants no disruption although all members are Ready: node drains will"
-                " hang",
+                f"PodDisruptionBudget {pdb.name} allows no disruptions although all members are Ready, so"
+                " node drains will hang.",
             )
 
 
-def _check_recent_restart(m: Member, now: float) -> t.Iterator[Reason]:
-    if m.pod is None or not m.pod.restart_count:
+def _check_recent_restart(member: Member, now: float) -> t.Iterator[Reason]:
+    if member.pod is None or not member.pod.restart_count:
         return
 
-    since = parse_timestamp(m.pod.started_at)
-    if since is None or now - since > RECENT_EVENT_SECONDS:
+    started_at = parse_timestamp(member.pod.started_at)
+    if started_at is None or now - started_at > RECENT_EVENT_SECONDS:
         return
 
-    ended = f", after {m.pod.last_exit}" if m.pod.last_exit else ""
-    text = f"{m.pod.name} restarted {int(now - since)} s ago{ended}"
-    yield Reason("restarted", text, m.ordinal)
+    last_exit = f", after {member.pod.last_exit}" if member.pod.last_exit else ""
+    text = f"Pod {member.pod.name} restarted {int(now - started_at)} s ago{last_exit}."
+    yield Reason("restarted", text, member.ordinal)
 
 
-def _check_image_matches_template(m: Member, sts: StatefulSetView | None) -> t.Iterator[Reason]:
-    """A pod's image can be changed in the pod alone, whose revision stays."""
-    if m.pod is None or sts is None or not sts.generation_observed:
+def _check_image_matches_template(member: Member, sts: StatefulSetView | None) -> t.Iterator[Reason]:
+    """Warn if the image was edited directly in the pod, which does not change the pod's revision."""
+    if member.pod is None or sts is None or not sts.generation_observed:
         return
-    if m.pod.revision != sts.update_revision:
+    if member.pod.revision != sts.update_revision:
         return
 
-    runs = parse_image_tag(m.pod.image)
-    wanted = parse_image_tag(sts.image)
-    resolved = runs.startswith("sha256:") and not wanted.startswith("sha256:")  # by an admission
-    if runs != wanted and not resolved:
-        text = f"{m.pod.name} runs {runs}, and its template has {wanted}, which its next start brings"
-        yield Reason("revisions_differ", text, m.ordinal)
+    pod_tag = parse_image_tag(member.pod.image)
+    template_tag = parse_image_tag(sts.image)
+    # An admission webhook may replace the tag with a digest.
+    is_resolved_digest = pod_tag.startswith("sha256:") and not template_tag.startswith("sha256:")
+    if pod_tag != template_tag and not is_resolved_digest:
+        text = (
+            f"Pod {member.pod.name} runs version {pod_tag}, but the pod template has {template_tag}. The pod"
+            " will get the template's version when it is recreated."
+        )
+        yield Reason("revisions_differ", text, member.ordinal)
 
 
-def _check_statefulset(seen: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
+def _check_statefulset(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
     if sts.terminating:
-        yield Reason("set_missing", "the StatefulSet is being deleted: no pod of it is made again")
+        yield Reason(
+            "set_missing", f"StatefulSet {sts.name} is being deleted, so its pods will not be recreated."
+        )
     if not sts.generation_observed:
         yield Reason(
-            "set_not_observed", "the StatefulSet controller has not yet seen the newest specification"
+            "set_not_observed",
+            f"The controller has not yet observed the latest spec of StatefulSet {sts.name}.",
         )
     if not sts.has_pvc_template:
         yield pvc_findings.NO_PVC_TEMPLATE
-    yield from _check_services(seen, sts)
+    yield from _check_services(observation, sts)
     yield from check_unfinished_operations(sts.annotations)
-    if not seen.members and names.HIBERNATION_ANNOTATION not in sts.annotations:
-        yield Reason("no_members", "the StatefulSet is scaled to zero: nothing serves")
-    for name in seen.foreign_pods:
-        yield Reason("foreign_pod", f"pod {name} belongs to the set but is none of its ordinals")
-    for pod, ordinal in seen.foreign_pvc_writers:
-        yield pvc_findings.build_shared_pvc_reason(sts.pvc_name(ordinal), ordinal, pod)
-    note = names.read_unfinished_replacement(sts.annotations)
-    if note:
-        yield pvc_findings.build_unfinished_replacement_reason(note)
-        yield from _check_seed_source_stopped(seen, note)
+    if not observation.members and names.HIBERNATION_ANNOTATION not in sts.annotations:
+        yield Reason("no_members", f"StatefulSet {sts.name} is scaled to zero, so no member is serving.")
+    for name in observation.foreign_pods:
+        yield Reason(
+            "foreign_pod",
+            f"Pod {name} belongs to StatefulSet {sts.name} but is outside its range of ordinals.",
+        )
+    for pod_name, ordinal in observation.foreign_pvc_writers:
+        yield pvc_findings.build_shared_pvc_reason(sts.pvc_name(ordinal), ordinal, pod_name)
+    replacement = names.read_unfinished_replacement(sts.annotations)
+    if replacement:
+        yield pvc_findings.build_unfinished_replacement_reason(replacement)
+        yield from _check_seed_source_stopped(observation, replacement)
     if sts.pod_create_error:
-        yield Reason("pod_cannot_be_created", sts.pod_create_error)
+        yield Reason(
+            "pod_cannot_be_created",
+            end_sentence(f"StatefulSet {sts.name} cannot create a pod: {sts.pod_create_error}"),
+        )
 
 
-def _check_seed_source_stopped(seen: Observation, note: names.ReplacementRecord) -> t.Iterator[Reason]:
-    for m in seen.members:
-        if m.ordinal == note.source and (m.pod is None or not m.pod.node):
-            text = f"member {m.ordinal} is stopped to be copied for member {note.ordinal}: writes stand still"
-            yield Reason("member_held", text, m.ordinal)
+def _check_seed_source_stopped(
+    observation: Observation, replacement: names.ReplacementRecord
+) -> t.Iterator[Reason]:
+    for member in observation.members:
+        if member.ordinal == replacement.source and (member.pod is None or not member.pod.node):
+            text = (
+                f"Member {member.ordinal} is stopped so that its volume can be cloned for member"
+                f" {replacement.ordinal}. The cluster accepts no writes until it starts again."
+            )
+            yield Reason("member_held", text, member.ordinal)
 
 
-def _check_services(seen: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
-    """Those without which nobody finds anybody, as soon as connections are made anew."""
-    if seen.ready_endpoints is None:
+def _check_services(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
+    """Check the client Service and the headless Service, without which new connections fail."""
+    if observation.ready_endpoints is None:
         return
-    views = [view for m in seen.members for view in (m.raft or {}).values()]
-    by_name = any(f".{sts.service_name}" in address for view in views for address in view.nodes.values())
-    ours = names.PROFILE_ANNOTATION in sts.annotations  # which a deployment gives both
-    ready = {m.pod.uid for m in seen.members if m.pod and m.pod.ready and not m.pod.terminating}
+    views = [view for member in observation.members for view in (member.raft or {}).values()]
+    uses_dns_names = any(
+        f".{sts.service_name}" in address for view in views for address in view.nodes.values()
+    )
+    is_managed = names.PROFILE_ANNOTATION in sts.annotations  # ``deploy`` creates both Services
+    ready_uids = {
+        member.pod.uid
+        for member in observation.members
+        if member.pod and member.pod.ready and not member.pod.terminating
+    }
 
-    wanted = [(sts.name, ours, "clients find no member by it")]
-    if sts.service_name and (by_name or ours):
-        wanted.append((sts.service_name, True, "members have no names"))
-    for service, is_needed, harm in wanted:
-        if service in seen.ready_endpoints:
-            if ready and not ready & seen.ready_endpoints[service]:  # its selector was changed, or theirs
-                yield Reason("not_in_service", f"service {service} leads to no member: {harm}")
-        elif is_needed:
-            yield Reason("service_missing", f"service {service} does not exist: {harm}")
+    services = [(sts.name, is_managed, "clients cannot reach the cluster through it")]
+    if sts.service_name and (uses_dns_names or is_managed):
+        services.append((sts.service_name, True, "the members have no DNS names"))
+    for service, is_required, consequence in services:
+        if service in observation.ready_endpoints:
+            # This happens if the Service's selector or the pods' labels were changed.
+            if ready_uids and not ready_uids & observation.ready_endpoints[service]:
+                yield Reason("not_in_service", f"Service {service} routes to no member, so {consequence}.")
+        elif is_required:
+            yield Reason("service_missing", f"Service {service} does not exist, so {consequence}.")
 
 
-def _check_pod(m: Member, events: t.Iterable[Event]) -> t.Iterator[Reason]:
-    pod = m.pod
+def _check_pod(member: Member, events: t.Iterable[Event]) -> t.Iterator[Reason]:
+    pod = member.pod
     if pod is None:
-        yield Reason("pod_missing", f"ordinal {m.ordinal} has no pod", m.ordinal)
+        yield Reason("pod_missing", f"Member {member.ordinal} has no pod.", member.ordinal)
         return
 
     if pod.terminating:
-        words = _find_pod_event_message(pod, events, TERMINATION_EVENT_REASONS)
-        yield Reason("pod_terminating", f"{pod.name} is being deleted{words and f': {words}'}", m.ordinal)
+        event_message = _find_pod_event_message(pod, events, TERMINATION_EVENT_REASONS)
+        text = _append_details(f"Pod {pod.name} is being deleted", event_message)
+        yield Reason("pod_terminating", text, member.ordinal)
     if pod.problem_code:
-        bare = "Back-off" in pod.message and "ErrImagePull" not in pod.message  # an older kubelet's words
-        words = (
+        # An older kubelet reports the back-off without the pull error. Only an event has the error.
+        lacks_pull_error = "Back-off" in pod.message and "ErrImagePull" not in pod.message
+        event_message = (
             _find_pod_event_message(pod, events, IMAGE_PULL_EVENT_REASONS)
-            if bare and pod.problem_code == "pod_image"
+            if lacks_pull_error and pod.problem_code == "pod_image"
             else ""
         )
-        yield Reason(pod.problem_code, f"{pod.name}: {pod.message}{words and f': {words}'}", m.ordinal)
+        text = _append_details(f"Pod {pod.name} cannot run", pod.message, event_message)
+        yield Reason(pod.problem_code, text, member.ordinal)
     elif not pod.ready:
-        kept_by = _find_pod_event_message(
+        event_message = _find_pod_event_message(
             pod, events, PROBE_EVENT_REASONS if pod.container_running else POD_SETUP_EVENT_REASONS
         )
-        said = "".join(f": {words}" for words in (pod.message, kept_by) if words)
-        yield Reason("pod_not_ready", f"{pod.name} is {pod.phase} but not Ready{said}", m.ordinal)
+        text = _append_details(f"Pod {pod.name} is {pod.phase} but not Ready", pod.message, event_message)
+        yield Reason("pod_not_ready", text, member.ordinal)
 
 
-# Why a pod that has its node has no container yet: nothing in the pod itself says it.
+def _append_details(statement: str, *details: str) -> str:
+    """Return the statement as a sentence, with each non-empty detail appended after a colon."""
+    return end_sentence(": ".join(filter(None, (statement, *details))))
+
+
+# Events that explain why a scheduled pod has no container yet. The pod's status does not show the cause.
 POD_SETUP_EVENT_REASONS = (
     "FailedMount",
     "FailedAttachVolume",
@@ -242,7 +303,7 @@ POD_SETUP_EVENT_REASONS = (
     "FailedCreatePodSandBox",
     "NetworkNotReady",
 )
-# What its probes were told, why it does not end, and why its image does not come.
+# Events that explain a failed probe, a pod that does not terminate, and a failed image pull.
 PROBE_EVENT_REASONS, TERMINATION_EVENT_REASONS, IMAGE_PULL_EVENT_REASONS = (
     ("Unhealthy",),
     ("FailedKillPod",),
@@ -251,156 +312,175 @@ PROBE_EVENT_REASONS, TERMINATION_EVENT_REASONS, IMAGE_PULL_EVENT_REASONS = (
 
 
 def _find_pod_event_message(pod: Pod, events: t.Iterable[Event], reasons: t.Container[str]) -> str:
-    """Its newest words about a pod, of these reasons."""
+    """Return the message of the pod's latest event with one of these reasons, or an empty string."""
     return _find_latest_event_message(f"Pod/{pod.name}", pod.created_at, events, reasons)
 
 
 def _find_latest_event_message(
-    about: str, since: str, events: t.Iterable[Event], reasons: t.Container[str]
+    involved_object: str, since: str, events: t.Iterable[Event], reasons: t.Container[str]
 ) -> str:
-    """The newest words about an object since then, of these reasons; those that only name a state are left
-    out.
+    """Return the message of the object's latest event with one of these reasons, or an empty string.
+
+    Events before ``since`` are ignored, and so are generic kubelet errors that only name a state.
     """
-    told = [
-        e
-        for e in events
-        if e.involved_object == about
-        and e.reason in reasons
-        and not e.message.startswith(GENERIC_KUBELET_ERROR_PREFIX)
+    matching = [
+        event
+        for event in events
+        if event.involved_object == involved_object
+        and event.reason in reasons
+        and not event.message.startswith(GENERIC_KUBELET_ERROR_PREFIX)
     ]
-    said = [e.message for e in told if e.timestamp >= since]
-    return said[-1] if said else ""
+    messages = [event.message for event in matching if event.timestamp >= since]
+    return messages[-1] if messages else ""
 
 
-def _collect_failed_queries(m: Member) -> dict[str, str]:
-    """Code -> words, of each question that was answered badly or not at all."""
-    unread = m.raft_error if m.raft is None else None
-    wrong = {}
-    for answer in (unread, m.alive, m.ready):
-        if answer is not None and answer.ok is False:
-            wrong[answer.reason] = answer.detail
-    return wrong
+def _collect_failed_queries(member: Member) -> dict[str, str]:
+    """Return the error text of the member's failed raft, liveness and readiness queries, by reason code."""
+    raft_error = member.raft_error if member.raft is None else None
+    failures = {}
+    for result in (raft_error, member.alive, member.ready):
+        if result is not None and result.ok is False:
+            failures[result.reason] = result.detail
+    return failures
 
 
-def _check_member_responses(m: Member, seen: Observation) -> t.Iterator[Reason]:
-    if m.pod is None:
+def _check_member_responses(member: Member, observation: Observation) -> t.Iterator[Reason]:
+    pod = member.pod
+    if pod is None:
         return
-    # Mostly said by the pod's own reason; a pod that nobody asked is not well because it is Ready.
-    if not m.pod.container_running:
-        if m.pod.ready and not m.pod.problem_code and not m.pod.terminating:
+    # _check_pod usually reports this case. A Ready pod that was never queried must not count as healthy.
+    if not pod.container_running:
+        if pod.ready and not pod.problem_code and not pod.terminating:
             yield Reason(
                 "no_answer",
-                f"{m.pod.name} is Ready, but none of its containers is seen to run as the member: nobody was"
-                " asked",
-                m.ordinal,
+                f"Pod {pod.name} is Ready, but no running server container was found in it, so its health"
+                " was not queried.",
+                member.ordinal,
             )
         return
 
-    wrong = _collect_failed_queries(m)
-    age = _get_elapsed_startup_seconds(m.pod, seen.timestamp)
-    if "port_closed" in wrong and age is not None:
-        wrong.pop("port_closed")
-        text = f"{m.pod.name} runs for {age} s and does not listen yet; its probes give it {m.pod.startup_grace_seconds} s"
-        yield Reason("starting", text, m.ordinal)
-    for code, detail in wrong.items():
-        yield Reason(code, f"{m.pod.name}: {detail}", m.ordinal)
-    if wrong or age is not None:
+    failures = _collect_failed_queries(member)
+    startup_seconds = _get_elapsed_startup_seconds(pod, observation.timestamp)
+    if "port_closed" in failures and startup_seconds is not None:
+        failures.pop("port_closed")
+        text = (
+            f"Pod {pod.name} started {startup_seconds} s ago and is not listening yet. Its probes allow"
+            f" {pod.startup_grace_seconds} s for startup."
+        )
+        yield Reason("starting", text, member.ordinal)
+    for code, detail in failures.items():
+        yield Reason(
+            code, _append_details(f"The health check of pod {pod.name} failed", detail), member.ordinal
+        )
+    if failures or startup_seconds is not None:
         return
-    if not m.raft:
-        yield Reason("no_answer", f"{m.pod.name}: its raft metrics could not be read", m.ordinal)
-    elif _has_unqueried_endpoint(m, PROFILES.get(seen.profile)):
-        yield Reason("no_answer", f"{m.pod.name}: it was not asked for its own health", m.ordinal)
+    if not member.raft:
+        yield Reason("no_answer", f"Could not read the raft metrics of pod {pod.name}.", member.ordinal)
+    elif _has_unqueried_endpoint(member, PROFILES.get(observation.profile)):
+        yield Reason("no_answer", f"A health endpoint of pod {pod.name} was not queried.", member.ordinal)
 
 
-def _has_unqueried_endpoint(m: Member, profile: Profile | None) -> bool:
-    """Is there a question that its server answers, and nobody has put?"""
+def _has_unqueried_endpoint(member: Member, profile: Profile | None) -> bool:
+    """Return whether the server has a readiness or liveness endpoint that was not queried."""
     if profile is None:
         return False
-    questions = ((profile.ready_path, m.ready), (profile.alive_path, m.alive))
-    return any(path and answer.ok is None for path, answer in questions)
+    endpoints = ((profile.ready_path, member.ready), (profile.alive_path, member.alive))
+    return any(path and result.ok is None for path, result in endpoints)
 
 
 def _get_elapsed_startup_seconds(pod: Pod, now: float) -> int | None:
-    """Seconds since its container started, while Kubernetes itself would still wait; None after that, or
-    where it is Ready.
-    """
-    since = parse_timestamp(pod.started_at)
-    if pod.ready or since is None or now - since > pod.startup_grace_seconds:
+    """Return the seconds since the container started; None if it is Ready or its grace period is over."""
+    started_at = parse_timestamp(pod.started_at)
+    if pod.ready or started_at is None or now - started_at > pod.startup_grace_seconds:
         return None
-    return max(0, int(now - since))
+    return max(0, int(now - started_at))
 
 
-def _check_node(m: Member, seen: Observation) -> t.Iterator[Reason]:
-    if m.pod is None or not m.pod.node:
+def _check_node(member: Member, observation: Observation) -> t.Iterator[Reason]:
+    pod = member.pod
+    if pod is None or not pod.node:
         return
-    node = seen.nodes.get(m.pod.node)
+    node = observation.nodes.get(pod.node)
     if node is None:
-        if not seen.read_errors:
-            yield Reason("unknown_fact", f"node {m.pod.node} of {m.pod.name} could not be read", m.ordinal)
+        if not observation.read_errors:
+            text = f"Could not read node {pod.node}, which runs pod {pod.name}."
+            yield Reason("unknown_fact", text, member.ordinal)
         return
     if not node.ready:
-        text = f"{m.pod.name} stands on node {node.name}, which is not Ready"
-        if m.raft_error.reason == "no_answer":
-            step = f"replace_member -e pc_ordinal={m.ordinal} -e pc_node_off={node.name}"
-            text += f"; if it is off for sure: {step}"
-        yield Reason("node_not_ready", text, m.ordinal)
+        text = f"Pod {pod.name} is on node {node.name}, which is not Ready."
+        if member.raft_error.reason == "no_answer":
+            command = f"replace_member -e pc_ordinal={member.ordinal} -e pc_node_off={node.name}"
+            text += f" Run the playbook {command} only if you are certain that the node is powered off."
+        yield Reason("node_not_ready", text, member.ordinal)
     for pressure in node.pressure_conditions:
         yield Reason(
             "node_pressure",
-            f"{m.pod.name} stands on node {node.name}, which has {pressure}: it may be evicted",
-            m.ordinal,
+            f"Pod {pod.name} may be evicted, because its node {node.name} has {pressure}.",
+            member.ordinal,
         )
 
 
-def _check_member_in_services(m: Member, seen: Observation, own: str) -> t.Iterator[Reason]:
-    """:param own: the clients' service. Another may be for some members alone, as for a leader or a zone."""
-    if m.pod is None or not m.pod.ready or m.pod.terminating or seen.ready_endpoints is None:
+def _check_member_in_services(
+    member: Member, observation: Observation, client_service: str
+) -> t.Iterator[Reason]:
+    """Check that a Ready member receives traffic from the Services that should route to it.
+
+    The client Service must route to every member. Other Services may select only some members, such as the
+    leader or the members in one zone.
+    """
+    pod = member.pod
+    if pod is None or not pod.ready or pod.terminating or observation.ready_endpoints is None:
         return
 
-    members = {o.pod.uid for o in seen.members if o.pod}
-    serving = []
-    missing = []
-    for service, uids in sorted(seen.ready_endpoints.items()):
-        selected = service == own or m.pod.uid in seen.unready_endpoints.get(service, ())
-        if m.pod.uid in uids:
-            serving.append(service)
-        elif selected and uids & members:
-            missing.append(service)
+    member_uids = {other.pod.uid for other in observation.members if other.pod}
+    present_in = []
+    missing_from = []
+    for service, uids in sorted(observation.ready_endpoints.items()):
+        is_selected = service == client_service or pod.uid in observation.unready_endpoints.get(service, ())
+        if pod.uid in uids:
+            present_in.append(service)
+        elif is_selected and uids & member_uids:
+            missing_from.append(service)
 
-    if missing:
-        said = f"by {', '.join(missing)}"
-    elif not serving:
-        said = "by any service"
+    if missing_from:
+        services = f"Service {', '.join(missing_from)}"
+    elif not present_in:
+        services = "any Service"
     else:
         return
-    yield Reason("not_in_service", f"{m.pod.name} is Ready but is not served {said}", m.ordinal)
+    text = f"Pod {pod.name} is Ready but receives no traffic from {services}."
+    yield Reason("not_in_service", text, member.ordinal)
 
 
-def _check_pvc(m: Member, seen: Observation, sts: StatefulSetView, least: int) -> t.Iterator[Reason]:
-    claim = m.pvc
-    if claim is None:
-        if not sts.has_pvc_template:  # which is said of the set
+def _check_pvc(
+    member: Member, observation: Observation, sts: StatefulSetView, min_free_percent: int
+) -> t.Iterator[Reason]:
+    pvc = member.pvc
+    if pvc is None:
+        if not sts.has_pvc_template:  # _check_statefulset reports this
             return
-        if seen.pvcs_readable:
-            yield pvc_findings.build_missing_pvc_reason(sts.pvc_name(m.ordinal), m.ordinal)
-        elif not seen.read_errors:
-            yield Reason("unknown_fact", f"the claim of ordinal {m.ordinal} could not be read", m.ordinal)
+        if observation.pvcs_readable:
+            yield pvc_findings.build_missing_pvc_reason(sts.pvc_name(member.ordinal), member.ordinal)
+        elif not observation.read_errors:
+            yield Reason(
+                "unknown_fact", f"Could not read the PVC of member {member.ordinal}.", member.ordinal
+            )
         return
 
-    note = names.read_unfinished_replacement(sts.annotations)
-    yield from pvc_findings.check_not_terminating(claim, note)
-    # One of that name may have been there before its pod.
-    since = m.pod.created_at if m.pod else ""
-    why = _find_latest_event_message(
-        f"PersistentVolumeClaim/{claim.name}", since, seen.events, (pvc_findings.PROVISIONING_FAILED,)
+    replacement = names.read_unfinished_replacement(sts.annotations)
+    yield from pvc_findings.check_not_terminating(pvc, replacement)
+    # Events that are older than the pod may be about an earlier PVC with the same name.
+    since = member.pod.created_at if member.pod else ""
+    error = _find_latest_event_message(
+        f"PersistentVolumeClaim/{pvc.name}", since, observation.events, (pvc_findings.PROVISIONING_FAILED,)
     )
     yield from pvc_findings.check_bound(
-        claim, f"{pvc_findings.PROVISIONING_FAILED}: {why}" if why else "not bound to a volume"
+        pvc, f"{pvc_findings.PROVISIONING_FAILED}: {error}" if error else "it is not bound to a volume"
     )
-    yield from pvc_findings.check_volume_matches_record(claim, sts.annotations)
-    for grows in pvc_findings.check_resize(
-        claim
-    ):  # one word here; ``pc_pvc_check`` says whether it has failed
-        yield pvc_findings.build_pvc_reason(claim, "claim_resizing", grows.message)
-    if m.pod is not None and m.pod.container_running:  # else nobody measures it, and other reasons say so
-        yield from pvc_findings.check_free_space(claim, seen.timestamp, least)
+    yield from pvc_findings.check_volume_matches_record(pvc, sts.annotations)
+    # Pending and failed resizes share one code here. ``pc_pvc_check`` tells them apart.
+    for resize in pvc_findings.check_resize(pvc):
+        yield pvc_findings.build_pvc_reason(pvc, "claim_resizing", resize.message)
+    # The kubelet only measures mounted volumes, and other findings report a container that is not running.
+    if member.pod is not None and member.pod.container_running:
+        yield from pvc_findings.check_free_space(pvc, observation.timestamp, min_free_percent)

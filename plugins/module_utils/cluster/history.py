@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The revisions of a StatefulSet: what each changed, which members run it, and which one came before."""
+"""Lists the revisions of a StatefulSet with their changes and members, and chooses a rollback target."""
 
 from __future__ import annotations
 
@@ -14,38 +14,39 @@ from ..server.versions import parse_image_tag
 from . import report, views
 from .names import FINISHED_ANNOTATION, STAGED_ANNOTATION, get_annotation
 
-MAX_SHOWN_VALUE_CHARS = 60  # a value longer than this is not told, only that it differs
+MAX_SHOWN_VALUE_CHARS = 60  # a diff shows longer values as "..."
 
 
-def has_unfinished_rollout(set_object: Object) -> bool:
-    """Is there an update, or a way back, that has not come to its end? A pause or a hold of a later run
-    leaves a finished one finished.
+def has_unfinished_rollout(statefulset: Object) -> bool:
+    """Return whether an upgrade or a rollback was staged and has not finished.
+
+    A finished rollout stays finished even if a later run pauses or stops.
     """
-    annotations = views.read_statefulset_annotations(set_object)
+    annotations = views.read_statefulset_annotations(statefulset)
     staged = annotations.get(STAGED_ANNOTATION)
     return (
         bool(staged)
         and annotations.get(FINISHED_ANNOTATION) != staged
-        and get_annotation(set_object, "state") != "done"
+        and get_annotation(statefulset, "state") != "done"
     )
 
 
-def get_partition(set_object: Object) -> int:
-    """How many members, counted from the first, keep their revision."""
-    strategy = set_object["spec"].get("updateStrategy") or {}
-    rolling = strategy.get("rollingUpdate") or {}
-    return int(rolling.get("partition") or 0)
+def get_partition(statefulset: Object) -> int:
+    """Return the rolling update's partition: how many members, from the lowest ordinal, are not updated."""
+    strategy = statefulset["spec"].get("updateStrategy") or {}
+    rolling_update = strategy.get("rollingUpdate") or {}
+    return int(rolling_update.get("partition") or 0)
 
 
-def list_owned_revisions(revisions: t.Iterable[Object], set_object: Object) -> list[Object]:
-    """The set's own ControllerRevisions, known by its UID, the newest first."""
-    uid = set_object["metadata"]["uid"]
-    mine = [revision for revision in revisions if uid in get_owner_uids(revision)]
-    return sorted(mine, key=lambda r: int(r.get("revision", 0)), reverse=True)
+def list_owned_revisions(revisions: t.Iterable[Object], statefulset: Object) -> list[Object]:
+    """Return the ControllerRevisions that the StatefulSet owns, newest first."""
+    uid = statefulset["metadata"]["uid"]
+    owned = [revision for revision in revisions if uid in get_owner_uids(revision)]
+    return sorted(owned, key=lambda revision: int(revision.get("revision", 0)), reverse=True)
 
 
 def get_revision_template(controller_revision: Object) -> Object:
-    """The pod template that a revision stands for."""
+    """Return the pod template that is stored in a ControllerRevision."""
     return {
         key: value
         for key, value in controller_revision["data"]["spec"]["template"].items()
@@ -53,87 +54,101 @@ def get_revision_template(controller_revision: Object) -> Object:
     }
 
 
-def drop_fields_with_values(tree: t.Any, nothing: t.Container[t.Any]) -> t.Any:
-    """A template, or a part of one, without fields of these values: who writes it down may leave them out."""
+def drop_fields_with_values(tree: t.Any, empty_values: t.Container[t.Any]) -> t.Any:
+    """Return a copy of nested data without the fields that have one of these values.
+
+    This makes pod templates comparable, because a serializer may omit empty fields.
+    """
     if isinstance(tree, list):
-        return [drop_fields_with_values(each, nothing) for each in tree]
+        return [drop_fields_with_values(item, empty_values) for item in tree]
     if not isinstance(tree, dict):
         return tree
-    found = {key: drop_fields_with_values(value, nothing) for key, value in tree.items()}
-    return {key: value for key, value in found.items() if value not in nothing}
+    cleaned = {key: drop_fields_with_values(value, empty_values) for key, value in tree.items()}
+    return {key: value for key, value in cleaned.items() if value not in empty_values}
 
 
-def find_previous_revision(revisions: t.Iterable[Object], set_object: Object) -> Object | None:
-    """The revision to go back to: the one noted when the update was staged, else the set's current one, else
-    the newest of the others.
+def find_previous_revision(revisions: t.Iterable[Object], statefulset: Object) -> Object | None:
+    """Return the default revision for a rollback, or None if there is no other revision.
 
-    Never the one that the set's own template says.
+    In order of preference, that is the revision recorded when the update was staged, the StatefulSet's
+    current revision, or the newest other one. It is never the StatefulSet's update revision.
     """
-    others = {r["metadata"]["name"]: r for r in list_owned_revisions(revisions, set_object)}
-    others.pop(_get_status_field(set_object, "updateRevision"), None)
+    candidates = {
+        revision["metadata"]["name"]: revision for revision in list_owned_revisions(revisions, statefulset)
+    }
+    candidates.pop(_get_status_field(statefulset, "updateRevision"), None)
 
-    # What an update has noted says nothing of a template that somebody has put there since.
-    ours = not get_annotation(set_object, "staged") or views.is_template_staged(set_object)
-    noted = get_annotation(set_object, "previous") if ours or has_unfinished_rollout(set_object) else ""
-    current = _get_status_field(set_object, "currentRevision")
-    for name in (noted, current, *others):
-        if name in others:
-            return others[name]
+    # The revision that an upgrade recorded is outdated if someone else has changed the template since.
+    is_record_current = not get_annotation(statefulset, "staged") or views.is_template_staged(statefulset)
+    recorded = (
+        get_annotation(statefulset, "previous")
+        if is_record_current or has_unfinished_rollout(statefulset)
+        else ""
+    )
+    current = _get_status_field(statefulset, "currentRevision")
+    for name in (recorded, current, *candidates):
+        if name in candidates:
+            return candidates[name]
     return None
 
 
-def choose_rollback_revision(revisions: t.Iterable[Object], set_object: Object, wanted: str | None) -> Object:
-    """The revision by name; else the one that an unfinished way back is already on; else the one before.
+def choose_rollback_revision(
+    revisions: t.Iterable[Object], statefulset: Object, requested: str | None
+) -> Object:
+    """Return the requested revision, else the target of an unfinished rollback, else the previous revision.
 
-    :param revisions: the set's own. :raises BadInput: there is none of that name. :raises Refused: there is
-        none to go back to.
+    :param revisions: the ControllerRevisions that the StatefulSet owns.
+    :raises BadInput: no revision has the requested name.
+    :raises Refused: there is no revision to roll back to.
     """
-    names = {r["metadata"]["name"]: r for r in revisions}
-    if wanted and wanted not in names:
-        hint = f"there are: {', '.join(names)} (``pc_revision``)"
-        raise BadInput("revision", wanted, "is no revision of this set", hint, "revision_missing")
-    found = names.get(wanted or get_annotation(set_object, "returning")) or find_previous_revision(
-        names.values(), set_object
+    by_name = {revision["metadata"]["name"]: revision for revision in revisions}
+    if requested and requested not in by_name:
+        hint = f"Set ``pc_revision`` to one of these revisions: {', '.join(by_name)}."
+        raise BadInput(
+            "revision", requested, "the StatefulSet has no such revision.", hint, "revision_missing"
+        )
+    target = by_name.get(requested or get_annotation(statefulset, "returning")) or find_previous_revision(
+        by_name.values(), statefulset
     )
-    if found is None:
-        text = "there is no earlier revision to go back to"
-        raise Refused("revision_missing", text, "``history`` lists what there is")
-    return found
+    if target is None:
+        text = f"Cannot roll back StatefulSet {statefulset['metadata']['name']}: it has no earlier revision."
+        raise Refused("revision_missing", text, "Run the ``history`` playbook to list the revisions.")
+    return target
 
 
 def build_history_result(
-    set_object: Object, pods: list[Object], revisions: list[Object], profile: Profile, now: float
+    statefulset: Object, pods: list[Object], revisions: list[Object], profile: Profile, now: float
 ) -> Object:
-    """The return value of ``pc_history``."""
-    mine = list_owned_revisions(revisions, set_object)
-    members = _build_member_rows(set_object, pods, profile, now)
-    before = find_previous_revision(mine, set_object)
+    """Return the result of the ``pc_history`` module."""
+    owned = list_owned_revisions(revisions, statefulset)
+    members = _build_member_rows(statefulset, pods, profile, now)
+    previous = find_previous_revision(owned, statefulset)
 
     rows = []
-    for revision, older in zip(mine, [*mine[1:], None]):
-        rows.append(_build_revision_row(revision, older, set_object, members, profile, now))
-    facts: Object = {
+    for revision, predecessor in zip(owned, [*owned[1:], None]):
+        rows.append(_build_revision_row(revision, predecessor, statefulset, members, profile, now))
+    result: Object = {
         "revisions": rows,
         "members": members,
-        "partition": get_partition(set_object),
-        "state": get_annotation(set_object, "state"),
-        "reason": get_annotation(set_object, "reason"),
-        "paused": get_annotation(set_object, "paused") == "true",
-        "previous": before["metadata"]["name"] if before else "",
+        "partition": get_partition(statefulset),
+        "state": get_annotation(statefulset, "state"),
+        "reason": get_annotation(statefulset, "reason"),
+        "paused": get_annotation(statefulset, "paused") == "true",
+        "previous": previous["metadata"]["name"] if previous else "",
     }
-    standing = _format_operation_state(facts) or ["no operation is under way or held"]
-    return {**facts, "table": format_history_table(facts), "summary": standing[-1]}
+    state_lines = _format_operation_state(result) or ["No operation is in progress or stopped."]
+    return {**result, "table": format_history_table(result), "summary": state_lines[-1]}
 
 
-def _build_member_rows(set_object: Object, pods: list[Object], profile: Profile, now: float) -> list[Object]:
-    found = views.find_owned_pods(pods, set_object)
+def _build_member_rows(statefulset: Object, pods: list[Object], profile: Profile, now: float) -> list[Object]:
+    owned_pods = views.find_owned_pods(pods, statefulset)
     rows = []
-    for ordinal in views.list_desired_ordinals(views.parse_statefulset(set_object, profile)):
-        pod = views.parse_pod(found[ordinal], profile.container_name) if ordinal in found else None
+    for ordinal in views.list_desired_ordinals(views.parse_statefulset(statefulset, profile)):
+        pod = views.parse_pod(owned_pods[ordinal], profile.container_name) if ordinal in owned_pods else None
         rows.append(
             {
                 "ordinal": ordinal,
-                "name": f"{set_object['metadata']['name']}-{ordinal}",
+                "name": f"{statefulset['metadata']['name']}-{ordinal}",
                 "ready": bool(pod and pod.ready),
                 "age": report.format_age(pod.created_at, now) if pod else "",
                 "version": parse_image_tag(pod.image) if pod else "",
@@ -146,54 +161,55 @@ def _build_member_rows(set_object: Object, pods: list[Object], profile: Profile,
 
 def _build_revision_row(
     revision: Object,
-    older: Object | None,
-    set_object: Object,
+    predecessor: Object | None,
+    statefulset: Object,
     members: list[Object],
     profile: Profile,
     now: float,
 ) -> Object:
     name = revision["metadata"]["name"]
-    created = str(revision["metadata"].get("creationTimestamp", ""))
+    created_at = str(revision["metadata"].get("creationTimestamp", ""))
     template = get_revision_template(revision)
     image = _get_member_container(template, profile)["image"]
-    current = _get_status_field(set_object, "currentRevision") == name
-    target = _get_status_field(set_object, "updateRevision") == name
+    is_current = _get_status_field(statefulset, "currentRevision") == name
+    is_target = _get_status_field(statefulset, "updateRevision") == name
     return {
         "name": name,
         "number": int(revision.get("revision", 0)),
         "image": image,
         "version": parse_image_tag(image),
         "config_map": _find_config_map_name(template, profile),
-        "created": created,
-        "age": report.format_age(created, now),
-        "change": diff_pod_templates(get_revision_template(older), template, profile) if older else [],
-        "current": current,
-        "target": target,
-        "staged": target and not current and get_partition(set_object) > 0,
-        "members": [m["ordinal"] for m in members if m["revision"] == name],
+        "created": created_at,
+        "age": report.format_age(created_at, now),
+        "change": diff_pod_templates(get_revision_template(predecessor), template, profile)
+        if predecessor
+        else [],
+        "current": is_current,
+        "target": is_target,
+        "staged": is_target and not is_current and get_partition(statefulset) > 0,
+        "members": [member["ordinal"] for member in members if member["revision"] == name],
     }
 
 
 def diff_pod_templates(old: Object, new: Object, profile: Profile) -> list[str]:
-    """Where two pod templates differ, a short line a field; values of environment variables are never
-    told.
-    """
-    was, now = _flatten_fields(old, ""), _flatten_fields(new, "")
-    server = f"containers.{profile.container_name}."
+    """Return one line per field that differs between two pod templates. Environment values are hidden."""
+    old_fields, new_fields = _flatten_fields(old, ""), _flatten_fields(new, "")
+    container_prefix = f"containers.{profile.container_name}."
     lines = []
-    for path in sorted(was.keys() | now.keys()):
-        before, after = was.get(path), now.get(path)
+    for path in sorted(old_fields.keys() | new_fields.keys()):
+        before, after = old_fields.get(path), new_fields.get(path)
         if before == after:
             continue
-        short = path.removeprefix("spec.").replace(server, "", 1)
-        lines.append(f"{short}: {_format_field_value(path, before)} -> {_format_field_value(path, after)}")
+        label = path.removeprefix("spec.").replace(container_prefix, "", 1)
+        lines.append(f"{label}: {_format_field_value(path, before)} -> {_format_field_value(path, after)}")
 
     return lines
 
 
 def _flatten_fields(value: t.Any, path: str) -> dict[str, t.Any]:
-    """Every field by its path; lists of named things by their names, so that an insertion is one
-    difference.
+    """Return every leaf value by its dotted path.
+
+    List items that have a name are keyed by that name, so that inserting an item is a single difference.
     """
     if isinstance(value, list):
         value = _index_by_name(value)
@@ -203,29 +219,29 @@ def _flatten_fields(value: t.Any, path: str) -> dict[str, t.Any]:
         return {f"{path}.{name}": variable for name, variable in value.items()}
 
     leaves: dict[str, t.Any] = {}
-    for key, inner in value.items():
-        leaves |= _flatten_fields(inner, f"{path}.{key}".lstrip("."))
+    for key, child in value.items():
+        leaves |= _flatten_fields(child, f"{path}.{key}".lstrip("."))
     return leaves
 
 
 def _index_by_name(items: list[t.Any]) -> list[t.Any] | dict[str, t.Any]:
-    """Each item without its name, under its name; the list itself where names are missing or not unique."""
-    named: dict[str, t.Any] = {}
+    """Return the items keyed by their ``name``, or the unchanged list if names are missing or not unique."""
+    by_name: dict[str, t.Any] = {}
     for item in items:
         if not isinstance(item, dict) or "name" not in item:
             return items
-        rest = {key: value for key, value in item.items() if key != "name"}
-        named[item["name"]] = rest or True
+        other_fields = {key: value for key, value in item.items() if key != "name"}
+        by_name[item["name"]] = other_fields or True
 
-    unique = len(named) == len(items)
-    return named if items and unique else items
+    has_unique_names = len(by_name) == len(items)
+    return by_name if items and has_unique_names else items
 
 
 def _format_field_value(path: str, value: t.Any) -> str:
     if value is None:
         return "none"
-    variable = ".env." in path
-    if variable or isinstance(value, dict) or len(str(value)) > MAX_SHOWN_VALUE_CHARS:
+    is_env_var = ".env." in path
+    if is_env_var or isinstance(value, dict) or len(str(value)) > MAX_SHOWN_VALUE_CHARS:
         return "..."
     return str(value)
 
@@ -235,70 +251,70 @@ def _get_member_container(template: Object, profile: Profile) -> Object:
 
 
 def _find_config_map_name(template: Object, profile: Profile) -> str:
-    """The ConfigMap that is mounted where the server reads its configuration."""
+    """Return the name of the ConfigMap mounted at the server's config directory, or an empty string."""
     mounts = _get_member_container(template, profile).get("volumeMounts", [])
-    names = {mount["name"] for mount in mounts if mount.get("mountPath") == profile.config_dir}
+    volume_names = {mount["name"] for mount in mounts if mount.get("mountPath") == profile.config_dir}
     for volume in template["spec"].get("volumes", []):
-        if volume["name"] in names and "configMap" in volume:
+        if volume["name"] in volume_names and "configMap" in volume:
             return str(volume["configMap"].get("name", ""))
     return ""
 
 
-def _get_status_field(set_object: Object, field: str) -> str:
-    return str(set_object.get("status", {}).get(field, ""))
+def _get_status_field(statefulset: Object, field: str) -> str:
+    return str(statefulset.get("status", {}).get(field, ""))
 
 
-def format_history_table(facts: Object) -> list[str]:
-    """Members, then revisions, then where an operation stands; rows that line up."""
-    members = [("NAME", "READY", "AGE", "VERSION", "REVISION", "PHASE")]
-    members += [
+def format_history_table(result: Object) -> list[str]:
+    """Return a table of members, a table of revisions, and the state of the last operation, as lines."""
+    member_rows = [("NAME", "READY", "AGE", "VERSION", "REVISION", "PHASE")]
+    member_rows += [
         (
-            m["name"],
-            "yes" if m["ready"] else "no",
-            m["age"] or "-",
-            m["version"] or "-",
-            m["revision"] or "-",
-            m["phase"],
+            member["name"],
+            "yes" if member["ready"] else "no",
+            member["age"] or "-",
+            member["version"] or "-",
+            member["revision"] or "-",
+            member["phase"],
         )
-        for m in facts["members"]
+        for member in result["members"]
     ]
-    revisions = [("REVISION", "NAME", "AGE", "VERSION", "CONFIG", "MEMBERS", "STATE", "CHANGE")]
-    revisions += [
+    revision_rows = [("REVISION", "NAME", "AGE", "VERSION", "CONFIG", "MEMBERS", "STATE", "CHANGE")]
+    revision_rows += [
         (
-            str(r["number"]),
-            r["name"],
-            r["age"],
-            r["version"] or "-",
-            r["config_map"] or "-",
-            ",".join(map(str, r["members"])) or "-",
-            _format_revision_state(r, facts["previous"]),
-            "; ".join(r["change"]) or "-",
+            str(revision["number"]),
+            revision["name"],
+            revision["age"],
+            revision["version"] or "-",
+            revision["config_map"] or "-",
+            ",".join(map(str, revision["members"])) or "-",
+            _format_revision_state(revision, result["previous"]),
+            "; ".join(revision["change"]) or "-",
         )
-        for r in facts["revisions"]
+        for revision in result["revisions"]
     ]
     return [
-        *report.align_columns(members),
+        *report.align_columns(member_rows),
         "",
-        *report.align_columns(revisions),
-        *_format_operation_state(facts),
+        *report.align_columns(revision_rows),
+        *_format_operation_state(result),
     ]
 
 
-def _format_revision_state(row: Object, before: str) -> str:
-    said = [word for word in ("current", "target", "staged") if row[word]]
-    if row["name"] == before:
-        said.append("previous")
-    return "+".join(said) or "-"
+def _format_revision_state(row: Object, previous_name: str) -> str:
+    states = [state for state in ("current", "target", "staged") if row[state]]
+    if row["name"] == previous_name:
+        states.append("previous")
+    return "+".join(states) or "-"
 
 
-def _format_operation_state(facts: Object) -> list[str]:
-    said = []
-    if facts["state"]:
-        said.append(f"state {facts['state']}")
-    if facts["reason"]:
-        said.append(f"reason {facts['reason']}")
-    if facts["paused"]:
-        said.append("paused")
-    if facts["partition"]:
-        said.append(f"partition {facts['partition']}")
-    return ["", ", ".join(said)] if said else []
+def _format_operation_state(result: Object) -> list[str]:
+    parts = []
+    if result["state"]:
+        parts.append(f"state {result['state']}")
+    if result["reason"]:
+        parts.append(f"reason {result['reason']}")
+    if result["paused"]:
+        parts.append("paused")
+    if result["partition"]:
+        parts.append(f"partition {result['partition']}")
+    return ["", ", ".join(parts)] if parts else []

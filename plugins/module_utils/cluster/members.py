@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member and its set: has the partition let it go, does it serve, is it on its way. Pure."""
+"""Answers questions about one member: whether it is serving, up to date or about to restart. Does no I/O."""
 
 from __future__ import annotations
 
@@ -13,145 +13,175 @@ from .model import Member, Observation, Pod, Reason, StatefulSetView
 from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
 
 
-def get_partition_index(m: Member, sts: StatefulSetView) -> int:
-    """What the partition is compared with."""
-    return m.ordinal - sts.first_ordinal
+def get_partition_index(member: Member, sts: StatefulSetView) -> int:
+    """Return the member's zero-based position, which Kubernetes compares with the update partition."""
+    return member.ordinal - sts.first_ordinal
 
 
-def is_serving(m: Member) -> bool:
-    return m.pod is not None and m.pod.ready and not m.pod.terminating
+def is_serving(member: Member) -> bool:
+    """Return whether the member's pod is Ready and not terminating."""
+    return member.pod is not None and member.pod.ready and not member.pod.terminating
 
 
-def describe_pod_stage(m: Member) -> str:
-    """How far a pod is, in words that are few."""
-    if m.pod is None:
+def describe_pod_stage(member: Member) -> str:
+    """Return a one-word key for the lifecycle stage of the member's pod. A new key counts as progress."""
+    if member.pod is None:
         return "gone"
-    if m.pod.terminating:
+    if member.pod.terminating:
         return "stops"
-    if m.pod.ready:
+    if member.pod.ready:
         return "ready"
-    return "answers" if m.raft else "runs" if m.pod.container_running else "waits"
+    return "answers" if member.raft else "runs" if member.pod.container_running else "waits"
 
 
 def targets_current_revision(sts: StatefulSetView) -> bool:
-    """The wanted revision is the one that the update began from: pods that are made anew come back on it
-    whatever the partition.
+    """Return whether the update revision equals the current revision, as it does during a rollback.
+
+    Recreated pods then get that revision regardless of the partition.
     """
     return bool(sts.update_revision) and sts.current_revision == sts.update_revision
 
 
 def can_update_in_any_order(sts: StatefulSetView) -> bool:
-    """A deleted pod comes back on the wanted revision whatever its ordinal, so any order can be had by
-    deleting.
-    """
+    """Return whether a deleted pod is recreated on the update revision regardless of its ordinal."""
     return sts.strategy != "RollingUpdate" or targets_current_revision(sts)
 
 
-def is_up_to_date(m: Member, sts: StatefulSetView) -> bool:
-    """Its pod has the wanted revision, and is none that is to be made anew as it is."""
-    return _has_update_revision(m, sts) and m.pod is not None and m.pod.uid not in sts.restart_pod_uids
+def is_up_to_date(member: Member, sts: StatefulSetView) -> bool:
+    """Return whether the member's pod has the update revision and is not waiting to be restarted."""
+    return (
+        _has_update_revision(member, sts)
+        and member.pod is not None
+        and member.pod.uid not in sts.restart_pod_uids
+    )
 
 
-def _has_update_revision(m: Member, sts: StatefulSetView) -> bool:
-    return m.pod is not None and m.pod.revision == sts.update_revision
+def _has_update_revision(member: Member, sts: StatefulSetView) -> bool:
+    return member.pod is not None and member.pod.revision == sts.update_revision
 
 
-def list_outdated_members(seen: Observation, sts: StatefulSetView) -> list[Member]:
-    """Members whose pod is to go, in the order of their ordinals."""
-    return [m for m in seen.members if m.pod is not None and not is_up_to_date(m, sts)]
+def list_outdated_members(observation: Observation, sts: StatefulSetView) -> list[Member]:
+    """Return the members whose pod still has to be recreated, sorted by ordinal."""
+    return [
+        member for member in observation.members if member.pod is not None and not is_up_to_date(member, sts)
+    ]
 
 
-def is_released_for_update(m: Member, sts: StatefulSetView) -> bool:
-    """The partition lets the controller take it, which it does for another revision alone."""
-    return not _has_update_revision(m, sts) and is_at_or_above_partition(m.ordinal, sts)
+def is_released_for_update(member: Member, sts: StatefulSetView) -> bool:
+    """Return whether the member has an old revision and the partition lets the controller update it."""
+    return not _has_update_revision(member, sts) and is_at_or_above_partition(member.ordinal, sts)
 
 
 def is_at_or_above_partition(ordinal: int, sts: StatefulSetView) -> bool:
-    """The partition leaves this ordinal to the wanted revision."""
+    """Return whether the rolling update's partition assigns the update revision to this ordinal."""
     return sts.strategy == "RollingUpdate" and ordinal - sts.first_ordinal >= sts.partition
 
 
 def predict_pod_revision(ordinal: int, sts: StatefulSetView) -> str:
-    """The revision of the pod that the controller would make for this ordinal now."""
-    wanted = can_update_in_any_order(sts) or is_at_or_above_partition(ordinal, sts)
-    return sts.update_revision if wanted else sts.current_revision
+    """Return the revision that the controller would give a new pod with this ordinal now."""
+    gets_update = can_update_in_any_order(sts) or is_at_or_above_partition(ordinal, sts)
+    return sts.update_revision if gets_update else sts.current_revision
 
 
 def is_about_to_terminate(ordinal: int, pod: Pod, sts: StatefulSetView) -> bool:
-    """Its pod is on the way out, or may be at any moment."""
+    """Return whether the pod is terminating, or the controller may delete it at any moment."""
     return pod.terminating or (pod.revision != sts.update_revision and is_at_or_above_partition(ordinal, sts))
 
 
 def find_orphaned_pods(pods: t.Iterable[Object], name: str) -> dict[int, Object]:
-    """The pods that a set of this name has left behind when it was deleted without them, by ordinal: they
-    have a member's name, mount that member's claim, and belong to nobody.
+    """Return the pods that were left running when StatefulSet ``name`` was deleted, by ordinal.
+
+    Such a pod has a member's name, mounts that member's PVC, and has no controller.
     """
-    member_name = re.compile(re.escape(name) + "-(0|[1-9][0-9]*)")
-    found = {}
+    pod_name_pattern = re.compile(re.escape(name) + "-(0|[1-9][0-9]*)")
+    orphans = {}
     for pod in pods:
-        meta = pod["metadata"]
-        match = member_name.fullmatch(meta["name"])
-        owned = any(owner.get("controller") for owner in meta.get("ownerReferences", []))
-        if not match or owned:
+        metadata = pod["metadata"]
+        match = pod_name_pattern.fullmatch(metadata["name"])
+        has_controller = any(owner.get("controller") for owner in metadata.get("ownerReferences", []))
+        if not match or has_controller:
             continue
 
         volumes = pod["spec"].get("volumes", [])
-        claims = [v.get("persistentVolumeClaim", {}).get("claimName", "") for v in volumes]
-        if any(claim.endswith(f"-{meta['name']}") for claim in claims):
-            found[int(match[1])] = pod
-    return found
+        pvc_names = [volume.get("persistentVolumeClaim", {}).get("claimName", "") for volume in volumes]
+        if any(pvc_name.endswith(f"-{metadata['name']}") for pvc_name in pvc_names):
+            orphans[int(match[1])] = pod
+    return orphans
 
 
-def find_member(seen: Observation, ordinal: int) -> Member | None:
-    """The member of this ordinal."""
-    return next((m for m in seen.members if m.ordinal == ordinal), None)
+def find_member(observation: Observation, ordinal: int) -> Member | None:
+    """Return the member with this ordinal, or None if there is none."""
+    return next((member for member in observation.members if member.ordinal == ordinal), None)
 
 
-def is_ordinal_serving(seen: Observation, ordinal: int) -> bool:
-    """Is its pod Ready and meant to stay?"""
-    m = find_member(seen, ordinal)
-    return m is not None and is_serving(m)
+def is_ordinal_serving(observation: Observation, ordinal: int) -> bool:
+    """Return whether the pod with this ordinal is Ready and not terminating."""
+    member = find_member(observation, ordinal)
+    return member is not None and is_serving(member)
 
 
-def is_ordinal_running(seen: Observation, ordinal: int) -> bool:
-    """Does a container of its own run, so that it may be asked?"""
-    m = find_member(seen, ordinal)
-    return m is not None and m.pod is not None and m.pod.container_running and not m.pod.terminating
+def is_ordinal_running(observation: Observation, ordinal: int) -> bool:
+    """Return whether the pod with this ordinal has a running server container and is not terminating."""
+    member = find_member(observation, ordinal)
+    return (
+        member is not None
+        and member.pod is not None
+        and member.pod.container_running
+        and not member.pod.terminating
+    )
 
 
 def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Why the set has other members than usual by our own doing; nothing else changes it meanwhile."""
+    """Yield a finding for each unfinished operation that has changed which members run.
+
+    No other operation may change the StatefulSet until that operation has finished.
+    """
     if BOOTSTRAP_ANNOTATION in annotations:
-        yield Reason("bootstrap_unfinished", "the first deployment has not started all members yet")
+        yield Reason("bootstrap_unfinished", "The first deployment has not started all members yet.")
     if HIBERNATION_ANNOTATION in annotations:
-        yield Reason("asleep", "the cluster hibernates, or has not ended to wake")
+        yield Reason("asleep", "The cluster is hibernating or has not finished waking up.")
     if SCALING_ANNOTATION in annotations:
-        yield Reason("scale_unfinished", "a change of the number of members was begun and has not ended")
+        yield Reason("scale_unfinished", "A scaling operation was started and has not finished.")
     if FENCED_ANNOTATION in annotations:
-        yield Reason("member_fenced", "a member is kept from starting: the others cannot lose one more")
+        yield Reason(
+            "member_fenced",
+            "A member is fenced (kept from starting), so the cluster cannot afford to lose another one.",
+        )
 
 
-def find_restart_obstacle(m: Member, seen: Observation) -> str:
-    """Why a member that is stopped would not come back as it is; empty where it would."""
-    if m.pod is None or seen.sts is None:
-        return f"member {m.ordinal} has no pod"
-    if m.pvc is None or m.pvc.terminating:
-        return f"the claim of member {m.ordinal} is being deleted"
-    if seen.missing_config_maps:
-        return f"member {m.ordinal} would wait for ConfigMap {seen.missing_config_maps[0]}"
-    if m.ordinal in seen.unschedulable_reasons:
-        return seen.unschedulable_reasons[m.ordinal]
-    if not seen.sts.generation_observed or m.pod.revision != predict_pod_revision(m.ordinal, seen.sts):
-        return f"member {m.ordinal} would come back on another revision"
+def find_restart_obstacle(member: Member, observation: Observation) -> str:
+    """Return why the member would not restart unchanged after a stop, or an empty string if it would."""
+    if member.pod is None or observation.sts is None:
+        return f"Member {member.ordinal} has no pod."
+    if member.pvc is None or member.pvc.terminating:
+        return f"The PVC of member {member.ordinal} is missing or is being deleted."
+    if observation.missing_config_maps:
+        return (
+            f"Member {member.ordinal} could not start again, because ConfigMap"
+            f" {observation.missing_config_maps[0]} does not exist."
+        )
+    if member.ordinal in observation.unschedulable_reasons:
+        return observation.unschedulable_reasons[member.ordinal]
+    if not observation.sts.generation_observed or member.pod.revision != predict_pod_revision(
+        member.ordinal, observation.sts
+    ):
+        return f"Member {member.ordinal} would restart on a different revision of the pod template."
     return ""
 
 
-def check_no_update_in_progress(seen: Observation) -> t.Iterator[Refused]:
-    """A pod that is made anew now may come back on another revision than it had."""
-    sts = seen.sts
+def check_no_update_in_progress(observation: Observation) -> t.Iterator[Refused]:
+    """Yield a failed precondition during a rolling update, when a recreated pod may change its revision."""
+    sts = observation.sts
     if sts is None:
         return
-    old = [str(m.ordinal) for m in seen.members if m.pod and m.pod.revision != sts.update_revision]
-    if old:
-        text = f"an update is under way; not on the newest revision yet: {', '.join(old)}"
+    outdated = [
+        str(member.ordinal)
+        for member in observation.members
+        if member.pod and member.pod.revision != sts.update_revision
+    ]
+    if outdated:
+        text = (
+            f"An update of StatefulSet {sts.name} is in progress. These members do not run the latest"
+            f" revision yet: {', '.join(outdated)}."
+        )
         yield Refused("revisions_differ", text)

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Frozen data: what one pass over a cluster has seen. No method here asks or decides.
+"""Immutable records that describe a cluster at one moment. No method here calls an API or makes a decision.
 
-Small records are named tuples: a dataclass takes ten times as long to define, which every look would pay for.
+Small records are named tuples. A dataclass takes ten times as long to define, which slows every module run.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from .names import DEFAULT_PVC_TEMPLATE, format_pvc_name
 
 @dataclass(frozen=True)
 class Pod:
-    """A member's pod as Kubernetes tells it."""
+    """A member's pod, as Kubernetes reports it."""
 
     name: str
     uid: str
@@ -31,22 +31,20 @@ class Pod:
     node: str
     ip: str
     created_at: str  # RFC 3339
-    container_running: bool  # the container runs
-    problem_code: str = ""  # stable code of what keeps it from running
-    message: str = ""  # Kubernetes' own words for it
-    started_at: str = ""  # RFC 3339, of the container that runs now
-    last_exit: str = ""  # how the container ended before
-    startup_grace_seconds: int = 0  # seconds that its probes give it to start
-    sandbox_setup_seconds: int | None = (
-        None  # seconds from its place on a node until its volumes and network were there
-    )
-    seconds_to_ready: int | None = (
-        None  # seconds from its container's start; None where probes look too seldom
-    )
+    container_running: bool
+    problem_code: str = ""  # reason code for what keeps the pod from running
+    message: str = ""  # Kubernetes' description of that problem
+    started_at: str = ""  # RFC 3339; when the running container started
+    last_exit: str = ""  # how the previous container terminated
+    startup_grace_seconds: int = 0  # how long the probes allow the container to start
+    # Time from scheduling until the pod's volumes and network were ready.
+    sandbox_setup_seconds: int | None = None
+    # Time from container start until Ready. None if the probes run too rarely to measure it.
+    seconds_to_ready: int | None = None
 
 
 class VolumeUsage(t.NamedTuple):
-    """What a mounted volume's file system has, as the kubelet measured it; bytes, and numbers of inodes."""
+    """Capacity and free space of a mounted volume's file system, as measured by the kubelet."""
 
     capacity_bytes: int
     free_bytes: int
@@ -56,55 +54,54 @@ class VolumeUsage(t.NamedTuple):
 
     @property
     def free_percent(self) -> float:
-        """Share that is free, of bytes or of inodes: the smaller."""
-        shares = [
-            100 * free / whole
-            for free, whole in ((self.free_bytes, self.capacity_bytes), (self.inodes_free, self.inodes))
-            if whole
+        """The percentage of free bytes or of free inodes, whichever is lower."""
+        percentages = [
+            100 * free / total
+            for free, total in ((self.free_bytes, self.capacity_bytes), (self.inodes_free, self.inodes))
+            if total
         ]
-        return min(shares, default=0.0)
+        return min(percentages, default=0.0)
 
 
 class PvcMount(t.NamedTuple):
-    """A pod that mounts a claim; ``ordinal`` is None where the pod is not one of the set."""
+    """A pod that mounts a PVC. ``ordinal`` is None if the pod does not belong to the StatefulSet."""
 
     pod: str
     node: str
     ordinal: int | None
-    pod_started_at: str = ""  # RFC 3339, when its node took the pod
-    read_only: bool = False  # and can write nothing
+    pod_started_at: str = ""  # RFC 3339; when the kubelet accepted the pod
+    read_only: bool = False  # no container of the pod can write to the volume
 
 
 @dataclass(frozen=True)
 class Pvc:
-    """A claim, under a name that gives an ordinal."""
+    """A PersistentVolumeClaim whose name assigns it to a StatefulSet ordinal."""
 
     name: str
     ordinal: int
     uid: str
     phase: str
-    requested_size: str  # asked for
-    capacity: str  # that it has; empty where that is not known
+    requested_size: str
+    capacity: str  # the actual size; empty if unknown
     volume: str
     storage_class: str | None = None
-    modes: frozenset[str] = frozenset()  # access modes, and the volume mode
+    modes: frozenset[str] = frozenset()  # the access modes and the volume mode
     labels: t.Mapping[str, str] = field(default_factory=dict)
-    owners: t.Mapping[str, str] = field(default_factory=dict)  # uid -> kind and name
-    resource_version: str = ""  # resourceVersion: the precondition of a write
+    owners: t.Mapping[str, str] = field(default_factory=dict)  # UID -> kind and name
+    resource_version: str = ""  # used as the precondition of a write
     terminating: bool = False
-    finalizers: tuple[str, ...] = ()  # what keeps it while it is being deleted
-    conditions: t.Mapping[str, str] = field(default_factory=dict)  # type -> message, of those that are true
-    resize_status: str = ""  # how far a growth is, in Kubernetes' word
+    finalizers: tuple[str, ...] = ()
+    conditions: t.Mapping[str, str] = field(default_factory=dict)  # type -> message, for true conditions
+    resize_status: str = ""  # from status.allocatedResourceStatuses
     mounts: tuple[PvcMount, ...] = ()
-    usage: VolumeUsage | Reason | None = (
-        None  # None: not measured yet; a Reason says why it could not be learned
-    )
-    event_message: str = ""  # of the newest event about it, where it was asked for
-    event_timestamp: float | None = None  # when that was said, in Unix seconds
+    # None if the volume has not been measured yet. A Reason explains why the usage could not be read.
+    usage: VolumeUsage | Reason | None = None
+    event_message: str = ""  # message of the latest event about the PVC, if events were read
+    event_timestamp: float | None = None  # time of that event, in Unix seconds
 
 
 class Node(t.NamedTuple):
-    """What speaks against a node: ``ready`` is None where it could not be learned."""
+    """The health conditions of a node. ``ready`` is None if it could not be read."""
 
     name: str
     ready: bool | None
@@ -115,13 +112,13 @@ class DisruptionBudget(t.NamedTuple):
     """A PodDisruptionBudget that covers the members."""
 
     name: str
-    disruptions_allowed: int  # disruptions that would be granted now
-    evictions_blocked: bool = False  # by an operation of ours
+    disruptions_allowed: int
+    evictions_blocked: bool = False  # an operation of this collection has blocked evictions
 
 
 @dataclass(frozen=True)
 class Event:
-    """One warning of the last minutes about the set, its pods or its claims."""
+    """A recent Kubernetes warning event about the StatefulSet, its pods or its PVCs."""
 
     involved_object: str  # kind/name
     reason: str
@@ -132,7 +129,7 @@ class Event:
 
 @dataclass(frozen=True)
 class Member:
-    """One ordinal of the StatefulSet: its pod, its claim, its own answers."""
+    """One ordinal of the StatefulSet, with its pod, its PVC and the server's responses to health queries."""
 
     ordinal: int
     id: int
@@ -140,45 +137,46 @@ class Member:
     pvc: Pvc | None
     ready: ProbeResult
     alive: ProbeResult
-    raft: t.Mapping[str, RaftGroupView] | None  # None: could not learn
+    raft: t.Mapping[str, RaftGroupView] | None  # by raft group; None if the raft status could not be read
     raft_error: ProbeResult
 
 
 @dataclass(frozen=True)
 class StatefulSetView:
-    """The StatefulSet itself."""
+    """The fields of a StatefulSet that health checks and operations use."""
 
     name: str
     uid: str
     replicas: int
     first_ordinal: int
-    generation_observed: bool  # the controller has seen the newest generation
+    generation_observed: bool  # the controller has observed the latest generation
     partition: int
     current_revision: str
     update_revision: str
     image: str
     strategy: str = "RollingUpdate"  # or OnDelete
-    template_hash: str = ""  # digest of the pod template
+    template_hash: str = ""  # hash of the pod template
     annotations: t.Mapping[str, str] = field(default_factory=dict)
-    resource_version: str = ""  # resourceVersion: the precondition of a write
-    pod_create_error: str = ""  # the controller's words when its last attempt to create a pod failed
-    config_map: str = ""  # the one that the template mounts
-    pvc_template: str = DEFAULT_PVC_TEMPLATE  # the one that holds the data
-    has_pvc_template: bool = True  # it has a claim template at all
-    pvc_deletion_triggers: tuple[str, ...] = ()  # when it deletes claims by itself
+    resource_version: str = ""  # used as the precondition of a write
+    pod_create_error: str = ""  # the controller's error, if its last attempt to create a pod failed
+    config_map: str = ""  # the ConfigMap that the pod template mounts
+    pvc_template: str = DEFAULT_PVC_TEMPLATE  # name of the volumeClaimTemplate for the data
+    has_pvc_template: bool = True  # False if there are no volumeClaimTemplates
+    pvc_deletion_triggers: tuple[str, ...] = ()  # when the retention policy deletes PVCs
     terminating: bool = False
-    service_name: str = ""  # the one by which members have names
-    restart_pod_uids: frozenset[str] = frozenset()  # UIDs of pods that are to be made anew as they are
+    service_name: str = ""  # the headless Service that gives the members their DNS names
+    restart_pod_uids: frozenset[str] = frozenset()  # pods to recreate although their template is unchanged
 
     def pvc_name(self, ordinal: int) -> str:
-        """The name of the claim that a member has its data on."""
+        """Return the name of the PVC that stores a member's data."""
         return format_pvc_name(self.name, ordinal, self.pvc_template)
 
 
 @dataclass(frozen=True)
 class Reason:
-    """One finding, or why a fact could not be learned. ``code`` is stable; ``member`` an ordinal; ``group`` a
-    raft group; ``claim`` the name of one.
+    """A health finding, or the reason why something could not be read.
+
+    ``code`` is a stable reason code. ``member`` is an ordinal, ``group`` a raft group and ``pvc`` a PVC name.
     """
 
     code: str
@@ -188,54 +186,52 @@ class Reason:
     pvc: str | None = None
 
     def to_dict(self, *fields: str) -> dict[str, t.Any]:
-        """It as results have it: these fields in this order, or those that all of them share."""
+        """Return the given fields for a module result; by default code, member, group and message."""
         return {name: getattr(self, name) for name in fields or ("code", "member", "group", "message")}
 
 
 @dataclass(frozen=True)
 class Observation:
-    """One pass, read concurrently; ``at`` is Unix seconds, ``took_ms`` the whole pass."""
+    """The state of a cluster, read in one round of concurrent requests."""
 
-    timestamp: float
-    duration_ms: int
+    timestamp: float  # Unix seconds
+    duration_ms: int  # of the whole round
     request_count: int
     sts: StatefulSetView | None
     members: tuple[Member, ...]
-    pods_resource_version: str = ""  # of the pods' list; a watch goes on from here
-    profile: str = ""  # by which it was looked at
-    # the set's, but none of its ordinals; where it is gone, those it has left
+    pods_resource_version: str = ""  # resourceVersion of the pod list; a watch continues from it
+    profile: str = ""  # name of the server profile used for the observation
+    # The StatefulSet's pods outside its range of ordinals. If the StatefulSet is gone, its orphaned pods.
     foreign_pods: tuple[str, ...] = ()
-    missing_config_maps: tuple[str, ...] = ()  # ConfigMaps that the pod template needs, and that do not exist
-    # a pod that mounts a member's claim without being it, and whose
+    missing_config_maps: tuple[str, ...] = ()  # ConfigMaps that the pod template needs but that do not exist
+    # (pod name, ordinal) for each other pod that can write to the PVC of the member with that ordinal
     foreign_pvc_writers: tuple[tuple[str, int], ...] = ()
-    nodes: t.Mapping[str, Node] = field(default_factory=dict)  # those that run members
-    # ordinal -> why no node takes its pod again
+    nodes: t.Mapping[str, Node] = field(default_factory=dict)  # the nodes that run members
+    # ordinal -> a sentence that says why the member's pod could not be scheduled again
     unschedulable_reasons: t.Mapping[int, str] = field(default_factory=dict)
-    pdbs: tuple[DisruptionBudget, ...] | None = None  # None: could not learn
-    # service -> UIDs of pods that it sends traffic to (None: could not learn), and of others that it selects
+    pdbs: tuple[DisruptionBudget, ...] | None = None  # None if they could not be read
+    # Service -> UIDs of the pods that receive its traffic. None if the EndpointSlices could not be read.
     ready_endpoints: t.Mapping[str, frozenset[str]] | None = None
+    # Service -> UIDs of the pods that it selects but sends no traffic to
     unready_endpoints: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
     events: tuple[Event, ...] = ()
     pvcs_readable: bool = True
-    read_errors: tuple[Reason, ...] = ()  # what was asked of Kubernetes and could not be learned
-    snapshot_behavior: RaftSnapshotBehavior = (
-        DEFAULT_SNAPSHOT_BEHAVIOR  # of the server that runs there, as far as its profile knows
-    )
-    content_comparisons: t.Mapping[int, RecordComparison] | None = (
-        None  # ordinal -> what it holds; None: nobody was asked
-    )
+    read_errors: tuple[Reason, ...] = ()  # failed requests to the Kubernetes API
+    snapshot_behavior: RaftSnapshotBehavior = DEFAULT_SNAPSHOT_BEHAVIOR  # from the server's profile
+    # ordinal -> how the member's records compare with the others'. None if no comparison was made.
+    content_comparisons: t.Mapping[int, RecordComparison] | None = None
 
     @property
     def evictions_blocked(self) -> bool:
-        """An operation has closed the disruption budget: it is at work, or was killed."""
-        return any(budget.evictions_blocked for budget in self.pdbs or ())
+        """Whether an operation has blocked evictions. That operation is still running or was killed."""
+        return any(pdb.evictions_blocked for pdb in self.pdbs or ())
 
 
 class GroupHealth(t.NamedTuple):
-    """One raft group judged over all its members."""
+    """The health of one raft group, evaluated across all its members."""
 
     name: str
-    leader: int | None  # the id of the one member that leads and is followed
+    leader: int | None  # raft id of the leader; None unless there is exactly one
     term: int | None
     voters: tuple[int, ...]
     writes_possible: bool
@@ -243,23 +239,27 @@ class GroupHealth(t.NamedTuple):
 
 
 class RestartSafety(t.NamedTuple):
-    """Would every group keep a majority of caught-up voters without this ordinal, and would it come back?"""
+    """Whether a member can be restarted safely.
+
+    A restart is safe if every raft group keeps a majority of caught-up voters without the member, and the
+    member's pod can be scheduled again.
+    """
 
     ordinal: int
     is_safe: bool
     reason: str
-    code: str = "would_break_quorum"  # of that, where it may not go
+    code: str = "would_break_quorum"  # reason code; only meaningful if the restart is not safe
 
 
 @dataclass(frozen=True)
 class Health:
-    """The answer of one pass."""
+    """The result of evaluating the health of one observation."""
 
     healthy: bool
     reasons: tuple[Reason, ...]
     groups: tuple[GroupHealth, ...]
     restart_safety: tuple[RestartSafety, ...]
-    concerns: tuple[Reason, ...] = ()  # worth knowing; does not speak against health
+    concerns: tuple[Reason, ...] = ()  # warnings; they do not make the cluster unhealthy
 
 
 class EvaluatedState(t.Protocol):

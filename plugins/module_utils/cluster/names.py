@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What we write on objects: names, annotations, finalizers, and the notes of what is under way. Pure."""
+"""Object names, labels, annotations and finalizers that this collection writes, and helpers to read them.
+
+Nothing here does I/O.
+"""
 
 from __future__ import annotations
 
@@ -23,295 +26,301 @@ KEY_PREFIX = "placement-center.robustmq.io/"
     REASON_ANNOTATION,
     PAUSED_ANNOTATION,
     ROLLBACK_ANNOTATION,
-) = (KEY_PREFIX + word for word in ("staged", "previous", "state", "reason", "paused", "returning"))
-FINISHED_ANNOTATION = (
-    f"{KEY_PREFIX}finished"  # the staged template that all have proven; STATE may be a later hold's
-)
-RESTARTING_ANNOTATION = (
-    f"{KEY_PREFIX}restarting"  # what is being restarted, and the UIDs of the pods that it had
-)
+) = (KEY_PREFIX + suffix for suffix in ("staged", "previous", "state", "reason", "paused", "returning"))
+# Hash of the staged pod template once all members have passed their health check on it. STATE_ANNOTATION
+# cannot show this, because a later run that stops overwrites it.
+FINISHED_ANNOTATION = f"{KEY_PREFIX}finished"
+# What is being restarted, and the UIDs of its pods before the restart.
+RESTARTING_ANNOTATION = f"{KEY_PREFIX}restarting"
 SCALING_ANNOTATION, HIBERNATION_ANNOTATION, FENCED_ANNOTATION = (
-    KEY_PREFIX + word for word in ("scaling", "asleep", "fenced")
+    KEY_PREFIX + suffix for suffix in ("scaling", "asleep", "fenced")
 )
-EVICTIONS_BLOCKED_ANNOTATION = (
-    f"{KEY_PREFIX}closed"  # on the disruption budget: what it allowed before an operation closed it
-)
-PVC_RECORD_ANNOTATION = f"{KEY_PREFIX}claims"  # which claim each member stands on
-PROFILE_ANNOTATION = f"{KEY_PREFIX}profile"  # which generation of the server the set has
-SETTINGS_ANNOTATION = (
-    f"{KEY_PREFIX}settings"  # on the PVCs of a destroyed cluster: the settings that it must keep
-)
+# On the PodDisruptionBudget: what it allowed before an operation blocked evictions.
+EVICTIONS_BLOCKED_ANNOTATION = f"{KEY_PREFIX}closed"
+PVC_RECORD_ANNOTATION = f"{KEY_PREFIX}claims"  # the PVC and the volume that each member uses
+PROFILE_ANNOTATION = f"{KEY_PREFIX}profile"  # the server generation that the StatefulSet runs
+# On the PVCs of a destroyed cluster: the settings that the cluster must keep when it is deployed again.
+SETTINGS_ANNOTATION = f"{KEY_PREFIX}settings"
 BOOTSTRAP_ANNOTATION = f"{KEY_PREFIX}bootstrap"  # during the first start: the final number of members
-FIRST_ORDINAL_ANNOTATION = (
-    f"{KEY_PREFIX}first-ordinal"  # the ordinal of raft id 1, if it is not the profile's
-)
-FIRST_POD_ANNOTATION = (
-    f"{KEY_PREFIX}first-pod"  # on a PVC: the UID of a pod before which no server has run on the volume
-)
+# The ordinal that has raft id 1, if it differs from the profile's.
+FIRST_ORDINAL_ANNOTATION = f"{KEY_PREFIX}first-ordinal"
+# On a PVC: the UID of its first pod. No server ran on the volume before that pod.
+FIRST_POD_ANNOTATION = f"{KEY_PREFIX}first-pod"
 POD_INDEX_LABEL = "apps.kubernetes.io/pod-index"  # Kubernetes' label with a pod's ordinal
 
 
 def build_selector_labels(name: str) -> dict[str, str]:
-    """The pair by which a cluster's objects are found, its members too."""
+    """Return the two labels that select a cluster's objects, including its pods."""
     return {"app": "robustmq", "component": name}
 
 
-def get_annotation(set_object: Object, name: str) -> str:
-    """What an operation has left on the set under this name; empty where nothing."""
-    return str((set_object["metadata"].get("annotations") or {}).get(KEY_PREFIX + name, ""))
+def get_annotation(statefulset: Object, name: str) -> str:
+    """Return the StatefulSet's annotation ``KEY_PREFIX + name``, or an empty string if it is not set."""
+    return str((statefulset["metadata"].get("annotations") or {}).get(KEY_PREFIX + name, ""))
 
 
-def get_bootstrap_replicas(set_object: Object) -> int:
-    """Return the final number of members of a StatefulSet in its first start; 0 for any other."""
+def get_bootstrap_replicas(statefulset: Object) -> int:
+    """Return the final number of members of a StatefulSet that is being bootstrapped, otherwise 0."""
     return (
         parse_non_negative_int(
-            (set_object.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP_ANNOTATION, "")
+            (statefulset.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP_ANNOTATION, "")
         )
         or 0
     )
 
 
-def check_no_controller_owner(set_object: Object) -> list[Refused]:
+def check_no_controller_owner(statefulset: Object) -> list[Refused]:
     """Reject a StatefulSet that another controller owns. Labels of Helm or Argo CD do not count."""
-    meta = set_object["metadata"]
+    metadata = statefulset["metadata"]
     return [
         Refused(
             "set_controlled",
-            f"Cannot change StatefulSet {meta['name']}: it is controlled by {owner.get('kind')}"
-            f" {owner.get('name')}, whose controller would undo the changes",
+            f"Cannot change StatefulSet {metadata['name']}: it is controlled by {owner.get('kind')}"
+            f" {owner.get('name')}, whose controller would undo the changes.",
         )
-        for owner in meta.get("ownerReferences") or ()
+        for owner in metadata.get("ownerReferences") or ()
         if owner.get("controller") is True
     ]
 
 
 def recreate_config_map_name(name: str) -> str:
-    """The ConfigMap with the note of a set that is to be made again."""
+    """Return the name of the ConfigMap that stores state while the StatefulSet is being recreated."""
     return f"{name}-recreate"
 
 
 JOURNAL_KEY = "journal.json"
-UNREADABLE_RESTORE = "(its note cannot be read)"  # in place of a backup
+UNREADABLE_RESTORE = "(unknown: unreadable journal)"  # shown in place of a backup id
 
 
 def restore_config_map_name(name: str) -> str:
-    """The ConfigMap with the journal of a restore."""
+    """Return the name of the ConfigMap that stores the journal of a restore."""
     return f"{name}-restore"
 
 
-def get_unfinished_restore_backup(found: Object | None) -> str:
-    """The backup of a restore that is under way; empty where none is. What cannot be read may be one."""
-    if not found:
+def get_unfinished_restore_backup(config_map: Object | None) -> str:
+    """Return the backup id of an unfinished restore, or an empty string if there is none.
+
+    A journal that cannot be parsed may belong to an unfinished restore, so it gives ``UNREADABLE_RESTORE``.
+    """
+    if not config_map:
         return ""
     try:
-        said = parse_json_object((found.get("data") or {}).get(JOURNAL_KEY))
+        journal = parse_json_object((config_map.get("data") or {}).get(JOURNAL_KEY))
     except ValueError:
         return UNREADABLE_RESTORE
-    if not has_typed_keys(said, {"ended": str, "backup": str}):
+    if not has_typed_keys(journal, {"ended": str, "backup": str}):
         return UNREADABLE_RESTORE
-    return "" if said["ended"] else str(said["backup"])
+    return "" if journal["ended"] else str(journal["backup"])
 
 
 DEFAULT_PVC_TEMPLATE = "data"
-MEMBER_CONTAINER = PROFILES["contract"].container_name  # all generations call it so
+MEMBER_CONTAINER = PROFILES["contract"].container_name  # the same in every profile
 
 
-def find_data_pvc_template(sts: Object) -> str:
-    """The name of the claim template that holds the data: that which is mounted where the server has it, else
-    ours, else the first that its container mounts, else the first.
+def find_data_pvc_template(statefulset: Object) -> str:
+    """Return the name of the volumeClaimTemplate that stores the server's data.
+
+    In order of preference, that is the template mounted at the server's data directory, the one with the
+    default name, the first one that the server container mounts, or the first one.
     """
-    templates = sts["spec"].get("volumeClaimTemplates") or []
-    names = [str(each["metadata"]["name"]) for each in templates]
-    if len(names) < 2:
-        return next(iter(names), DEFAULT_PVC_TEMPLATE)
+    templates = statefulset["spec"].get("volumeClaimTemplates") or []
+    template_names = [str(template["metadata"]["name"]) for template in templates]
+    if len(template_names) < 2:
+        return next(iter(template_names), DEFAULT_PVC_TEMPLATE)
 
-    member = find_server_container(sts["spec"]["template"]["spec"], MEMBER_CONTAINER)
-    mounts = member.get("volumeMounts") or ()
-    paths = {mount["name"]: mount.get("mountPath", "") for mount in mounts}
-    homes = {profile.data_dir for profile in PROFILES.values()}
+    container = find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER)
+    mounts = container.get("volumeMounts") or ()
+    mount_paths = {mount["name"]: mount.get("mountPath", "") for mount in mounts}
+    data_dirs = {profile.data_dir for profile in PROFILES.values()}
 
-    def rank(name: str) -> tuple[bool, bool, bool]:
-        has_data = paths.get(name) in homes
-        return has_data, name == DEFAULT_PVC_TEMPLATE, name in paths
+    def rank_template(name: str) -> tuple[bool, bool, bool]:
+        has_data = mount_paths.get(name) in data_dirs
+        return has_data, name == DEFAULT_PVC_TEMPLATE, name in mount_paths
 
-    return max(names, key=rank)
+    return max(template_names, key=rank_template)
 
 
-def list_pvc_deletion_triggers(stateful_set: Object) -> tuple[str, ...]:
-    """When Kubernetes deletes a set's claims by itself: ``deleted`` or ``scaled in``, as the set is."""
-    policy = stateful_set["spec"].get("persistentVolumeClaimRetentionPolicy") or {}
-    events = {"whenDeleted": "deleted", "whenScaled": "scaled in"}
-    return tuple(event for field, event in events.items() if policy.get(field) == "Delete")
+def list_pvc_deletion_triggers(statefulset: Object) -> tuple[str, ...]:
+    """Return when the retention policy deletes PVCs: when the StatefulSet is ``deleted`` or ``scaled in``.
+
+    Callers compare these two values, so do not reword them.
+    """
+    policy = statefulset["spec"].get("persistentVolumeClaimRetentionPolicy") or {}
+    triggers = {"whenDeleted": "deleted", "whenScaled": "scaled in"}
+    return tuple(trigger for field, trigger in triggers.items() if policy.get(field) == "Delete")
 
 
 def format_pvc_name(name: str, ordinal: int, template: str = DEFAULT_PVC_TEMPLATE) -> str:
-    """The claim that StatefulSet ``name`` mounts in its pod ``ordinal``."""
+    """Return the name of the PVC that StatefulSet ``name`` mounts in the pod with this ordinal."""
     return f"{template}-{name}-{ordinal}"
 
 
-def parse_pvc_ordinal(claim: str, name: str, template: str) -> int | None:
-    """The ordinal of StatefulSet ``name`` that a claim's name gives, if it gives one; the reverse of
-    ``claim_name``.
-    """
-    match = re.fullmatch(re.escape(f"{template}-{name}-") + "(0|[1-9][0-9]*)", claim)
+def parse_pvc_ordinal(pvc_name: str, name: str, template: str) -> int | None:
+    """Return the ordinal in a PVC name, or None if the name does not fit this StatefulSet and template."""
+    match = re.fullmatch(re.escape(f"{template}-{name}-") + "(0|[1-9][0-9]*)", pvc_name)
     return int(match[1]) if match else None
 
 
 def filter_cluster_pvcs(
-    claims: t.Iterable[Object], name: str, set_object: Object | None, pods: t.Iterable[Object]
+    pvcs: t.Iterable[Object], name: str, statefulset: Object | None, pods: t.Iterable[Object]
 ) -> list[Object]:
-    """The claims of StatefulSet ``name``, whatever its claim templates are called.
+    """Return the PVCs that belong to StatefulSet ``name``, whatever its volumeClaimTemplates are called.
 
-    They are known by its templates, or by a pod of the name that mounts them. Once both are gone, a claim
-    tells itself by the label that our sets give it, or by a name as ours have it.
+    A PVC is recognized by the StatefulSet's templates, or because a pod with a member's name mounts it. If
+    the StatefulSet and the pods are gone, it is recognized by its ``component`` label or its default name.
 
-    :param pods: of the namespace.
+    :param pods: all pods in the namespace.
     """
-    spec = set_object["spec"] if set_object else {}
+    spec = statefulset["spec"] if statefulset else {}
     templates = spec.get("volumeClaimTemplates") or ()
-    known = {DEFAULT_PVC_TEMPLATE, *(each["metadata"]["name"] for each in templates)}
+    template_names = {DEFAULT_PVC_TEMPLATE, *(template["metadata"]["name"] for template in templates)}
 
-    mounted = set()
-    member_name = re.compile(rf"{re.escape(name)}-[0-9]+")
+    mounted_pvc_names = set()
+    pod_name_pattern = re.compile(rf"{re.escape(name)}-[0-9]+")
     for pod in pods:
-        if member_name.fullmatch(pod["metadata"]["name"]):
+        if pod_name_pattern.fullmatch(pod["metadata"]["name"]):
             volumes = pod["spec"].get("volumes") or ()
-            mounted |= {v.get("persistentVolumeClaim", {}).get("claimName") for v in volumes}
+            mounted_pvc_names |= {
+                volume.get("persistentVolumeClaim", {}).get("claimName") for volume in volumes
+            }
 
-    def ours(claim: Object) -> bool:
-        meta = claim["metadata"]
-        template, ordinal = split_pvc_name(meta["name"], name)
+    def is_cluster_pvc(pvc: Object) -> bool:
+        metadata = pvc["metadata"]
+        template, ordinal = split_pvc_name(metadata["name"], name)
         if not ordinal:
             return False
-        labelled = (meta.get("labels") or {}).get("component") == name
-        return template in known or labelled or meta["name"] in mounted
+        has_cluster_label = (metadata.get("labels") or {}).get("component") == name
+        return template in template_names or has_cluster_label or metadata["name"] in mounted_pvc_names
 
-    return [claim for claim in claims if ours(claim)]
+    return [pvc for pvc in pvcs if is_cluster_pvc(pvc)]
 
 
-def split_pvc_name(claim: str, name: str) -> tuple[str, str]:
-    """Template and ordinal of a claim's name; empty where it is none of that set's."""
-    match = re.fullmatch(rf"(.+)-{re.escape(name)}-(0|[1-9][0-9]*)", claim)
+def split_pvc_name(pvc_name: str, name: str) -> tuple[str, str]:
+    """Return the template name and ordinal in a PVC name; both empty if it does not fit the StatefulSet."""
+    match = re.fullmatch(rf"(.+)-{re.escape(name)}-(0|[1-9][0-9]*)", pvc_name)
     return (match[1], match[2]) if match else ("", "")
 
 
-# The administrator's login, and the copies that a revision names
+# The administrator credentials, and the copies of Secrets and ConfigMaps that a revision refers to
 
 ADMIN_HASH_LENGTH = 10  # hexadecimal digits
 
 
-def admin_secret_name(cluster: str, given: str = "") -> str:
-    """The Secret that an administrator looks after."""
-    return given or f"{cluster}-admin"
+def admin_secret_name(cluster: str, configured_name: str = "") -> str:
+    """Return the name of the Secret in which the user maintains the administrator credentials."""
+    return configured_name or f"{cluster}-admin"
 
 
 def is_admin_secret_copy(name: str, cluster: str) -> bool:
-    """Is it the name of a copy of that Secret?"""
+    """Return whether this is the name of a per-revision copy of the administrator Secret."""
     return bool(re.fullmatch(rf"{re.escape(cluster)}-admin-[0-9a-f]{{{ADMIN_HASH_LENGTH}}}", name))
 
 
 def is_revision_config_copy(obj: Object, cluster: str) -> bool:
-    """Is it a copy that this collection has made for a revision?"""
+    """Return whether this collection created the Secret or ConfigMap as a copy for one revision."""
     name = obj["metadata"]["name"]
     if obj["kind"] == "Secret":
         return is_admin_secret_copy(name, cluster)
     return bool(re.fullmatch(rf"{re.escape(cluster)}-config-[0-9a-f]{{10}}", name))
 
 
-# Our finalizers on claims. A StatefulSet makes no pod while its claim is being deleted. Without the guard a
-# claim that somebody deletes would be gone, the controller would make an empty one, and a member that starts
-# on it while its peers are down founds a cluster of its own.
+# Finalizers on PVCs. A StatefulSet creates no pod while that pod's PVC is terminating. Without the guard
+# finalizer a deleted PVC would disappear and the controller would create an empty one. A member that starts
+# on an empty volume while its peers are down bootstraps a separate cluster.
 
 GUARD_FINALIZER = f"{KEY_PREFIX}guard"
-REPLACING_FINALIZER = f"{KEY_PREFIX}replacing"  # while its member's volume is replaced
-RETIRED_VOLUME_ANNOTATION = (
-    f"{KEY_PREFIX}given-up"  # annotation of a volume: UID of its claim that was deleted on purpose
-)
+REPLACING_FINALIZER = f"{KEY_PREFIX}replacing"  # set while the member's volume is being replaced
+# On a PersistentVolume: the UID of its PVC, which was deleted on purpose.
+RETIRED_VOLUME_ANNOTATION = f"{KEY_PREFIX}given-up"
 
-LEFT_RAFT_ANNOTATION = (
-    f"{KEY_PREFIX}left"  # annotation of a volume: its member has left, and nobody votes from it again
-)
-COPY_OF_LABEL = f"{KEY_PREFIX}copy-of"  # label of a pod in which the server opens a copy: the cluster's name
+# On a PersistentVolume: its member has left raft, so no member may vote with this data again.
+LEFT_RAFT_ANNOTATION = f"{KEY_PREFIX}left"
+# On a pod in which the server opens a copy of a volume. The value is the cluster's name.
+COPY_OF_LABEL = f"{KEY_PREFIX}copy-of"
 
 
 def copy_network_policy_name(name: str) -> str:
-    """The network policy of those pods."""
+    """Return the name of the NetworkPolicy for pods in which the server opens a copy of a volume."""
     return f"{name}-copies"
 
 
-# On all that is made for a copy of one member's volume for another; the set's name.
+# On every object that is created to clone one member's volume for another member (a seed). The value is the
+# StatefulSet's name.
 SEED_LABEL = f"{KEY_PREFIX}seed"
-SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in the order in which they go
+SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in deletion order
 
 
 def seed_blocker_pod_name(name: str) -> str:
-    """The pod that keeps the source of such a copy from starting."""
+    """Return the name of the pod that keeps a member from starting while its volume is cloned."""
     return f"{name}-seed-hold"
 
 
 def fence_pod_name(name: str) -> str:
-    """The pod that keeps a fenced member from starting, and reads its volume."""
+    """Return the name of the pod that keeps a fenced member from starting and reads its volume."""
     return f"{name}-fence"
 
 
 def is_seed_object(obj: Object, name: str) -> bool:
-    """Was it made for such a copy? A label alone anybody may give."""
-    meta = obj["metadata"]
-    labels = meta.get("labels") or {}
-    return labels.get(SEED_LABEL) == name and meta["name"].startswith(f"{name}-seed-")
+    """Return whether the object was created to clone a member's volume.
 
-
-def is_pvc_terminating(claim: Object) -> bool:
-    """Somebody has deleted it."""
-    return "deletionTimestamp" in claim["metadata"]
-
-
-def has_guard_finalizer(claim: Object) -> bool:
-    """It has the guard."""
-    return GUARD_FINALIZER in claim["metadata"].get("finalizers", ())
-
-
-def build_guard_finalizer_patch(claim: Object, on: bool) -> Object | None:
-    """The merge patch that gives a deployment's claim the guard or takes it off; None where nothing is to be
-    written.
-
-    One that is being deleted is left alone: it takes no finalizer any more, and to let it go is no
-    deployment's decision.
+    The name must match too, because anyone can set the label.
     """
-    if is_pvc_terminating(claim) or has_guard_finalizer(claim) == on:
+    metadata = obj["metadata"]
+    labels = metadata.get("labels") or {}
+    return labels.get(SEED_LABEL) == name and metadata["name"].startswith(f"{name}-seed-")
+
+
+def is_pvc_terminating(pvc: Object) -> bool:
+    """Return whether the PVC is being deleted."""
+    return "deletionTimestamp" in pvc["metadata"]
+
+
+def has_guard_finalizer(pvc: Object) -> bool:
+    """Return whether the PVC has the finalizer that protects it from accidental deletion."""
+    return GUARD_FINALIZER in pvc["metadata"].get("finalizers", ())
+
+
+def build_guard_finalizer_patch(pvc: Object, enabled: bool) -> Object | None:
+    """Return the merge patch that adds or removes the guard finalizer, or None if nothing has to change.
+
+    A terminating PVC is left alone. Kubernetes accepts no new finalizer on it, and ``deploy`` must not be the
+    one to let the deletion complete.
+    """
+    if is_pvc_terminating(pvc) or has_guard_finalizer(pvc) == enabled:
         return None
-    return _build_finalizers_patch(claim, (GUARD_FINALIZER,), on)
+    return _build_finalizers_patch(pvc, (GUARD_FINALIZER,), enabled)
 
 
 def has_collection_finalizer(finalizers: t.Container[str]) -> bool:
-    """The claim that has these stays until we take one off: the guard, or that of a replacement, which may
-    have been given up half-way.
+    """Return whether the finalizers include one that only this collection removes.
+
+    That is the guard finalizer or the finalizer of a replacement, which may have been abandoned halfway.
     """
     return GUARD_FINALIZER in finalizers or REPLACING_FINALIZER in finalizers
 
 
-def build_finalizer_removal_patch(claim: Object) -> Object | None:
-    """The merge patch by which whoever deletes a claim on purpose takes our finalizers off; None where it has
-    none.
+def build_finalizer_removal_patch(pvc: Object) -> Object | None:
+    """Return the merge patch that removes this collection's finalizers from a PVC, or None if it has none.
+
+    Use it when a PVC is deleted on purpose.
     """
-    ours = has_collection_finalizer(claim["metadata"].get("finalizers", ()))
-    return _build_finalizers_patch(claim, (GUARD_FINALIZER, REPLACING_FINALIZER), False) if ours else None
+    needs_patch = has_collection_finalizer(pvc["metadata"].get("finalizers", ()))
+    return (
+        _build_finalizers_patch(pvc, (GUARD_FINALIZER, REPLACING_FINALIZER), False) if needs_patch else None
+    )
 
 
-def _build_finalizers_patch(claim: Object, off: t.Container[str], guard: bool) -> Object:
-    """Without the finalizers of ``off``, and with the guard where that is wanted."""
-    meta = claim["metadata"]
-    left = [finalizer for finalizer in meta.get("finalizers", ()) if finalizer not in off]
-    if guard:
-        left.append(GUARD_FINALIZER)
-    return {"metadata": {"resourceVersion": meta["resourceVersion"], "finalizers": left or None}}
+def _build_finalizers_patch(pvc: Object, to_remove: t.Container[str], add_guard: bool) -> Object:
+    metadata = pvc["metadata"]
+    finalizers = [finalizer for finalizer in metadata.get("finalizers", ()) if finalizer not in to_remove]
+    if add_guard:
+        finalizers.append(GUARD_FINALIZER)
+    return {"metadata": {"resourceVersion": metadata["resourceVersion"], "finalizers": finalizers or None}}
 
 
-# All that cannot be seen otherwise of a member whose volume is being replaced
+# The state of a volume replacement, as far as it cannot be observed from the cluster itself
 
-REPLACING_ANNOTATION = (
-    f"{KEY_PREFIX}replacing"  # the annotation about the member whose volume is being replaced
-)
+REPLACING_ANNOTATION = f"{KEY_PREFIX}replacing"  # on the StatefulSet: a ReplacementRecord as JSON
 PHASE_HELD, PHASE_LEFT, PHASE_SEEDED, PHASE_RELEASED, PHASE_DONE = (
     "held",
     "left",
@@ -323,96 +332,101 @@ REPLACEMENT_PHASES = (PHASE_HELD, PHASE_LEFT, PHASE_SEEDED, PHASE_RELEASED, PHAS
 
 
 class ReplacementRecord(t.NamedTuple):
-    """How far a replacement is.
+    """The progress of replacing one member's volume. The field names are stored as JSON keys.
 
-    ``held``: the claim is set aside; ``left``: the member votes nowhere; ``seeded``: it still votes, and a
-    copy of a whole voter's volume waits for it; ``released``: whatever claim it has is new; ``done``: it
-    serves from the claim named here.
+    The phases are:
+
+    - ``held``: the old PVC is kept in Terminating.
+    - ``left``: the member is no longer a voter in any raft group.
+    - ``seeded``: the member is still a voter, and a clone of a healthy voter's volume is ready for it.
+    - ``released``: any PVC that the member has now is a new one.
+    - ``done``: the member is serving from the PVC in ``claim``.
     """
 
     ordinal: int
-    # UID of the claim that is set aside, or (done) that it has now; empty where there was none
+    # UID of the old PVC, or of the new PVC in phase ``done``. Empty if the member had no PVC.
     claim: str = ""
-    volumes: tuple[str, ...] = ()  # what stays of claims that were set aside
+    volumes: tuple[str, ...] = ()  # the retained volumes of the old PVCs
     phase: str = PHASE_HELD
-    rounds: int = 1  # how often it has begun, this time included
-    by_copy: bool = False  # it keeps its vote, and gets a copy of another's volume
-    node: str = ""  # where its pod was
-    seed: str = ""  # the volume with the copy
-    seeds: int = 0  # how many copies were made
-    marks: t.Mapping[str, int] = {}  # group -> where the copy's log ends
-    source: int | None = None  # the ordinal that was stopped to be copied, until it follows again
+    rounds: int = 1  # number of attempts, including the current one
+    by_copy: bool = False  # the member stays a voter and gets a clone of another member's volume
+    node: str = ""  # the node that ran the member's pod
+    seed: str = ""  # name of the cloned volume
+    seeds: int = 0  # number of clones created so far
+    marks: t.Mapping[str, int] = {}  # raft group -> last log index in the clone
+    source: int | None = None  # ordinal of the member stopped for cloning, until it follows the leader again
 
 
-UNREADABLE_REPLACEMENT = ReplacementRecord(-1)  # no ordinal is this one, so nobody goes on with it
+UNREADABLE_REPLACEMENT = ReplacementRecord(-1)  # no member has this ordinal, so no run resumes it
 
 
 def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
-    """The note; one that somebody else has written over is ``UNREADABLE``."""
+    """Return the replacement record, None if there is none, or ``UNREADABLE_REPLACEMENT`` if invalid."""
     text = annotations.get(REPLACING_ANNOTATION)
     if text is None:
         return None
     try:
-        found = parse_json_object(text)
-        volumes = tuple(map(str, found["volumes"]))
-        note = ReplacementRecord(
-            int(found["ordinal"]),
-            str(found["claim"]),
+        data = parse_json_object(text)
+        volumes = tuple(map(str, data["volumes"]))
+        record = ReplacementRecord(
+            int(data["ordinal"]),
+            str(data["claim"]),
             volumes,
-            str(found["phase"]),
-            int(found.get("rounds", max(1, len(volumes)))),
-            found.get("by_copy") is True,
-            str(found.get("node", "")),
-            str(found.get("seed", "")),
-            int(found.get("seeds", 0)),
-            {str(group): int(index) for group, index in found.get("marks", {}).items()},
-            None if found.get("source") is None else int(found["source"]),
+            str(data["phase"]),
+            int(data.get("rounds", max(1, len(volumes)))),
+            data.get("by_copy") is True,
+            str(data.get("node", "")),
+            str(data.get("seed", "")),
+            int(data.get("seeds", 0)),
+            {str(group): int(index) for group, index in data.get("marks", {}).items()},
+            None if data.get("source") is None else int(data["source"]),
         )
     except (ValueError, TypeError, KeyError, AttributeError):
         return UNREADABLE_REPLACEMENT
-    return note if note.phase in REPLACEMENT_PHASES else UNREADABLE_REPLACEMENT
+    return record if record.phase in REPLACEMENT_PHASES else UNREADABLE_REPLACEMENT
 
 
-def build_replacement_patch(version: str, note: ReplacementRecord | None) -> dict[str, t.Any]:
-    """The merge patch that writes it, or takes it away; ``version`` is the precondition."""
-    text = None if note is None else json.dumps({**note._asdict(), "volumes": list(note.volumes)})
-    return {"metadata": {"resourceVersion": version, "annotations": {REPLACING_ANNOTATION: text}}}
+def build_replacement_patch(resource_version: str, record: ReplacementRecord | None) -> dict[str, t.Any]:
+    """Return the merge patch that stores the replacement record, or removes it if ``record`` is None."""
+    text = None if record is None else json.dumps({**record._asdict(), "volumes": list(record.volumes)})
+    return {"metadata": {"resourceVersion": resource_version, "annotations": {REPLACING_ANNOTATION: text}}}
 
 
 def read_unfinished_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
-    """The note of a replacement that has not ended."""
-    note = read_replacement(annotations)
-    return None if note is None or note.phase == PHASE_DONE else note
+    """Return the record of an unfinished replacement, or None if there is none."""
+    record = read_replacement(annotations)
+    return None if record is None or record.phase == PHASE_DONE else record
 
 
-# Which generation of the server a set has: an annotation says it, or the command of its members.
+# The profile (server generation) of a StatefulSet. An annotation or the container command identifies it.
 
-AUTO_PROFILE = "auto"  # the option's value that leaves it to the set
-DEFAULT_PROFILE = "contract"  # of a set that is to be made, and of one that does not tell
-MAX_SHOWN_ANNOTATION_CHARS = 40  # characters of an annotation, which anybody may have written
+AUTO_PROFILE = "auto"  # option value: detect the profile from the StatefulSet
+DEFAULT_PROFILE = "contract"  # for a new StatefulSet, and for one whose profile cannot be detected
+MAX_SHOWN_ANNOTATION_CHARS = 40  # anyone may have written the annotation, so messages truncate it
 
 
-def choose_profile(set_object: Object | None, asked: str) -> Profile:
-    """The profile by which a cluster is treated. :param asked: the option's value.
+def choose_profile(statefulset: Object | None, requested: str) -> Profile:
+    """Return the server profile to use for a cluster.
 
-    :raises Refused: the set has another than that, or one that nobody knows.
+    :param requested: the value of the ``profile`` option.
+    :raises Refused: the StatefulSet has a different profile, or an unknown one.
     """
-    if not set_object:
-        return PROFILES[DEFAULT_PROFILE if asked == AUTO_PROFILE else asked]
-    raise_first(list(check_profile_matches(set_object, asked)))
-    name = next(iter(find_declared_profiles(set_object).values()), asked)
+    if not statefulset:
+        return PROFILES[DEFAULT_PROFILE if requested == AUTO_PROFILE else requested]
+    raise_first(list(check_profile_matches(statefulset, requested)))
+    name = next(iter(find_declared_profiles(statefulset).values()), requested)
     if name == AUTO_PROFILE:
-        image = find_server_container(set_object["spec"]["template"]["spec"], MEMBER_CONTAINER).get(
+        image = find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get(
             "image", ""
         )
         name = profile_for_image(image).name if versions.is_official_image(image) else DEFAULT_PROFILE
-    return apply_first_ordinal(PROFILES[name], set_object)
+    return apply_first_ordinal(PROFILES[name], statefulset)
 
 
 def profile_for_image(image: str) -> Profile:
     """Return the profile that an image's name identifies.
 
-    :raises Refused: the name leaves a doubt.
+    :raises Refused: the name does not identify a profile.
     """
     if name := versions.detect_profile_from_image(image):
         return PROFILES[name]
@@ -420,75 +434,77 @@ def profile_for_image(image: str) -> Profile:
         "Set ``profile`` (``pc_profile``): ``pc_profile=v0_4`` for RobustMQ 0.4, ``pc_profile=v0_1`` for"
         " RobustMQ 0.1, or ``pc_profile=contract`` for a server like the default image."
     )
-    raise Refused(
-        "profile_unknown", f"Cannot tell from its name which server the image {image} contains", hint
-    )
+    raise Refused("profile_unknown", f"Cannot detect the server version from the image name {image}.", hint)
 
 
-def apply_first_ordinal(profile: Profile, set_object: Object) -> Profile:
+def apply_first_ordinal(profile: Profile, statefulset: Object) -> Profile:
     """Return the profile with the ordinal that has raft id 1 in this StatefulSet.
 
-    ``hibernate`` and some recovery steps move ``ordinals.start`` for a while, which must not change an id. So
-    that field only counts for a StatefulSet that says nothing else about its ids.
+    ``hibernate`` and some recovery steps change ``ordinals.start`` temporarily, which must not change a raft
+    id. That field is therefore only used if nothing else in the StatefulSet determines the ids.
     """
-    annotations = set_object["metadata"].get("annotations") or {}
-    first = parse_non_negative_int(annotations.get(FIRST_ORDINAL_ANNOTATION, ""))
+    annotations = statefulset["metadata"].get("annotations") or {}
+    first_ordinal = parse_non_negative_int(annotations.get(FIRST_ORDINAL_ANNOTATION, ""))
     if (
-        first is None
+        first_ordinal is None
         and PROFILE_ANNOTATION not in annotations
-        and not _takes_id_from_ordinal(profile, set_object)
+        and not _takes_id_from_ordinal(profile, statefulset)
     ):
         try:
-            first = parse_non_negative_int(
+            first_ordinal = parse_non_negative_int(
                 parse_json_object(annotations.get(HIBERNATION_ANNOTATION, "")).get("first")
             )
         except ValueError:
-            first = (set_object["spec"].get("ordinals") or {}).get("start", 0)
-    return profile if first is None else replace(profile, first_ordinal=first)
+            first_ordinal = (statefulset["spec"].get("ordinals") or {}).get("start", 0)
+    return profile if first_ordinal is None else replace(profile, first_ordinal=first_ordinal)
 
 
-def _takes_id_from_ordinal(profile: Profile, set_object: Object) -> bool:
+def _takes_id_from_ordinal(profile: Profile, statefulset: Object) -> bool:
     for variable in (
-        find_server_container(set_object["spec"]["template"]["spec"], MEMBER_CONTAINER).get("env") or ()
+        find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get("env") or ()
     ):
-        field = ((variable.get("valueFrom") or {}).get("fieldRef") or {}).get("fieldPath", "")
-        if variable["name"] == profile.node_id_env_var and POD_INDEX_LABEL in field:
+        field_path = ((variable.get("valueFrom") or {}).get("fieldRef") or {}).get("fieldPath", "")
+        if variable["name"] == profile.node_id_env_var and POD_INDEX_LABEL in field_path:
             return True
     return False
 
 
-def check_profile_matches(set_object: Object, asked: str) -> t.Iterator[Refused]:
-    """Why a set is not treated by the profile that is asked for."""
-    said = find_declared_profiles(set_object)
-    told = " and ".join(
-        f"{where} says {value[:MAX_SHOWN_ANNOTATION_CHARS]!r}" for where, value in said.items()
+def check_profile_matches(statefulset: Object, requested: str) -> t.Iterator[Refused]:
+    """Yield an error if the StatefulSet's profile is unknown, ambiguous or not the requested one."""
+    declared = find_declared_profiles(statefulset)
+    sources = " and ".join(
+        f"profile {value[:MAX_SHOWN_ANNOTATION_CHARS]!r} according to {source}"
+        for source, value in declared.items()
     )
-    text = f"StatefulSet {set_object['metadata']['name']}: {told}"
+    text = f"StatefulSet {statefulset['metadata']['name']} has {sources}"
 
-    named = set(said.values())
-    if asked != AUTO_PROFILE:
-        named.add(asked)
+    profile_names = set(declared.values())
+    if requested != AUTO_PROFILE:
+        profile_names.add(requested)
 
-    if not named <= PROFILES.keys():
-        known = ", ".join(sorted(PROFILES))
-        yield Refused("profile_unknown", f"{text}, and this release knows {known}")
-    elif len(named) > 1:
-        wish = "" if asked == AUTO_PROFILE else f", asked for is {asked!r}"
-        yield Refused("profile_differs", f"{text}{wish}")
+    if not profile_names <= PROFILES.keys():
+        supported = ", ".join(sorted(PROFILES))
+        yield Refused("profile_unknown", f"{text}, but this release only supports the profiles {supported}.")
+    elif len(profile_names) > 1:
+        conflict = "" if requested == AUTO_PROFILE else f", but profile {requested!r} was requested"
+        yield Refused("profile_differs", f"{text}{conflict}.")
 
 
-def find_declared_profiles(set_object: Object) -> dict[str, str]:
-    """Where a set tells its profile -> what it says there; empty where nothing tells it without doubt."""
-    found = {}
-    if noted := get_annotation(set_object, "profile"):
-        found[f"its annotation {PROFILE_ANNOTATION}"] = noted
-    member = find_server_container(
-        set_object["spec"]["template"]["spec"], PROFILES[DEFAULT_PROFILE].container_name
+def find_declared_profiles(statefulset: Object) -> dict[str, str]:
+    """Return the profile names that a StatefulSet declares, keyed by a description of their source.
+
+    The result is empty if nothing identifies the profile with certainty.
+    """
+    declared = {}
+    if annotated := get_annotation(statefulset, "profile"):
+        declared[f"its annotation {PROFILE_ANNOTATION}"] = annotated
+    container = find_server_container(
+        statefulset["spec"]["template"]["spec"], PROFILES[DEFAULT_PROFILE].container_name
     )
-    if running := profiles.detect_profile_from_container(member):
-        found["its members' command"] = running.name
-    return found
+    if detected := profiles.detect_profile_from_container(container):
+        declared["its container command"] = detected.name
+    return declared
 
 
-# label of all that a restore makes, and of the volumes that it keeps; the backup's id
+# On every object that a restore creates, and on the volumes that it retains. The value is the backup id.
 RESTORE_LABEL = f"{KEY_PREFIX}restore"

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a cluster's objects carry because somebody wants it of all, and what a pod beside the members is given
-so that it may run where they do. Pure.
+"""Default labels, annotations and pod settings for the objects that this collection creates. Does no I/O.
+
+A helper pod is any pod that is not a member, such as a backup pod. Helper pods inherit the members'
+scheduling settings, so that they can run wherever the members can.
 """
 
 from __future__ import annotations
@@ -26,20 +28,20 @@ LABELS_SPEC: dict[str, t.Any] = {
 }
 OBJECT_DEFAULTS_SPEC: dict[str, t.Any] = {
     **LABELS_SPEC,
-    "pull_secrets": {"type": "list", "elements": "str", "default": [], "no_log": False},  # their names
+    "pull_secrets": {"type": "list", "elements": "str", "default": [], "no_log": False},  # only their names
     "node_selector": {"type": "dict", "default": {}},
     "tolerations": {"type": "list", "elements": "dict", "default": []},
     "priority_class": {"type": "str", "default": ""},
 }
 
-# Of a pod's specification; what else a member has is about its data.
+# Fields of the members' pod spec that helper pods inherit. The other fields concern a member's own data.
 INHERITED_POD_FIELDS = (
     *("imagePullSecrets", "tolerations", "nodeSelector", "priorityClassName"),
     *("serviceAccountName", "runtimeClassName"),
 )
-MERGED_LIST_FIELDS = ("imagePullSecrets", "tolerations")  # what is told comes beside the set's
-# Written by programs about the one object that has it, or naming a container of it; then what others are told
-# to do with a member: to scrape it, to freeze its files, to bring it secrets.
+MERGED_LIST_FIELDS = ("imagePullSecrets", "tolerations")  # configured items are added to the inherited ones
+# These keys describe one particular object or container, or they tell another tool what to do with a member:
+# scrape it, inject secrets into it, or freeze its file system.
 NON_INHERITED_KEY_PREFIXES = (
     KEY_PREFIX,
     *("kubectl.kubernetes.io/", "apps.kubernetes.io/", "statefulset.kubernetes.io/"),
@@ -47,142 +49,149 @@ NON_INHERITED_KEY_PREFIXES = (
     *("prometheus.io/", "vault.hashicorp.com/"),
     *("backup.velero.io/", "pre.hook.backup.velero.io/", "post.hook.backup.velero.io/"),
 )
-# By these a tool that deploys from a repository knows what is its own, and removes what it has not made.
+# A GitOps tool treats an object with these keys as its own, and prunes it if it is not in the repository.
 GITOPS_KEY_PREFIXES = ("argocd.argoproj.io/", "app.kubernetes.io/instance", "app.kubernetes.io/managed-by")
 
-# A quota may want to be told; what is asked for holds nobody back, and restic needs some memory.
+# A ResourceQuota may require requests. These are too small to crowd out other pods.
 HELPER_POD_REQUESTS = {"cpu": "1m", "memory": "16Mi"}
-MIN_MEMORY_LIMIT = "1Gi"
-EPHEMERAL_STORAGE, MIN_EPHEMERAL_STORAGE_LIMIT = (
-    "ephemeral-storage",
-    "2Gi",
-)  # of the node; told where members tell it, as a quota wants of all
-DEFAULT_HELPER_RESOURCES: Object = {
-    "requests": HELPER_POD_REQUESTS,
-    "limits": {"memory": MIN_MEMORY_LIMIT},
-}  # what is broken takes no node down
-MEMBER_CONTAINER = PROFILES["contract"].container_name  # in every profile
-# Nobody ever sets this condition, so that the pod is never Ready: no service sends it a client, whatever
-# labels that selects by.
+MIN_MEMORY_LIMIT = "1Gi"  # restic needs this much
+# Helper pods set ephemeral storage only if the members do, because a ResourceQuota may then require it.
+EPHEMERAL_STORAGE, MIN_EPHEMERAL_STORAGE_LIMIT = "ephemeral-storage", "2Gi"
+# The memory limit keeps a faulty helper pod from taking down its node.
+DEFAULT_HELPER_RESOURCES: Object = {"requests": HELPER_POD_REQUESTS, "limits": {"memory": MIN_MEMORY_LIMIT}}
+MEMBER_CONTAINER = PROFILES["contract"].container_name  # the same in every profile
+# Nothing ever sets this condition, so the pod never becomes Ready. No Service routes clients to the pod, even
+# if the Service's selector matches.
 NEVER_READY_GATE = {"readinessGates": [{"conditionType": f"{KEY_PREFIX}serves"}]}
-KUEUE_QUEUE_LABEL = "kueue.x-k8s.io/queue-name"  # Kueue may begin a Job anew whose pods do not become Ready
+KUEUE_QUEUE_LABEL = "kueue.x-k8s.io/queue-name"  # Kueue may restart a Job whose pods do not become Ready
 
 
 @dataclass(frozen=True)
 class ObjectDefaults:
-    """``labels`` and ``annotations`` are for all, those of ``pod_`` for pods beside the members."""
+    """The labels, annotations and pod settings to add to new objects."""
 
-    labels: StringMap = field(default_factory=dict)
-    annotations: StringMap = field(default_factory=dict)
-    pod_labels: StringMap = field(default_factory=dict)
-    pod_annotations: StringMap = field(default_factory=dict)
-    inherited_pod_spec: Object = field(default_factory=dict)  # the set's
-    configured_pod_spec: Object = field(default_factory=dict)  # the operator's, which goes over it
-    resources: Object = field(
-        default_factory=lambda: DEFAULT_HELPER_RESOURCES
-    )  # of a container that says nothing of them
-    member_selectors: tuple[StringMap, ...] = ()  # by which members are found
+    labels: StringMap = field(default_factory=dict)  # for every object
+    annotations: StringMap = field(default_factory=dict)  # for every object
+    pod_labels: StringMap = field(default_factory=dict)  # for helper pods
+    pod_annotations: StringMap = field(default_factory=dict)  # for helper pods
+    inherited_pod_spec: Object = field(default_factory=dict)  # from the StatefulSet
+    configured_pod_spec: Object = field(default_factory=dict)  # from the options; overrides inherited values
+    # For containers that specify no resources.
+    resources: Object = field(default_factory=lambda: DEFAULT_HELPER_RESOURCES)
+    member_selectors: tuple[StringMap, ...] = ()  # label selectors that a helper pod must not match
 
 
 def defaults_from_options(params: Options) -> ObjectDefaults:
-    """What the operator says.
+    """Return the labels, annotations and pod settings that the user set in the module options.
 
-    :raises BadInput: a value is no text, or a name is one of ours.
+    :raises BadInput: a value cannot be converted to a string, or a key uses this collection's prefix.
     """
-    marks = {}
+    metadata = {}
     for option in ("labels", "annotations"):
-        marks[option] = stringify_values(option, params.get(option) or {})
-        for name in marks[option]:
-            if name.startswith(KEY_PREFIX):
-                raise BadInput(f"{option}.{name}", "...", "is a note of this collection", "leave it out")
+        metadata[option] = stringify_values(option, params.get(option) or {})
+        for key in metadata[option]:
+            if key.startswith(KEY_PREFIX):
+                raise BadInput(
+                    f"{option}.{key}",
+                    "...",
+                    f"the prefix {KEY_PREFIX} is reserved for this collection.",
+                    f"Remove the key from ``pc_{option}``.",
+                )
 
-    wishes = {
+    pod_settings = {
         "imagePullSecrets": [{"name": name} for name in params.get("pull_secrets") or ()],
         "nodeSelector": stringify_values("node_selector", params.get("node_selector") or {}),
         "tolerations": normalize_tolerations("tolerations", params.get("tolerations") or ()),
         "priorityClassName": params.get("priority_class") or "",
     }
-    given = {key: value for key, value in wishes.items() if value}
-    return ObjectDefaults(marks["labels"], marks["annotations"], configured_pod_spec=given)
+    pod_spec = {key: value for key, value in pod_settings.items() if value}
+    return ObjectDefaults(metadata["labels"], metadata["annotations"], configured_pod_spec=pod_spec)
 
 
-def normalize_tolerations(option: str, given: t.Iterable[Object]) -> list[Object]:
-    """With values that are texts, as those of taints are: ``value: true`` is a truth value to YAML.
+def normalize_tolerations(option: str, tolerations: t.Iterable[Object]) -> list[Object]:
+    """Return the tolerations with each ``value`` as a string. YAML parses ``value: true`` as a boolean.
 
-    :raises BadInput: a value has no text.
+    :raises BadInput: a value cannot be converted to a string.
     """
-    found = []
-    for each in given:
-        own = {"value": each["value"]} if each.get("value") is not None else {}
-        found.append({**each, **stringify_values(option, own)})
-    return found
+    normalized = []
+    for toleration in tolerations:
+        value_field = {"value": toleration["value"]} if toleration.get("value") is not None else {}
+        normalized.append({**toleration, **stringify_values(option, value_field)})
+    return normalized
 
 
 def inherit_from_statefulset(
-    set_object: Object | None, wish: ObjectDefaults, selectors: t.Sequence[StringMap] = ()
+    statefulset: Object | None, configured: ObjectDefaults, service_selectors: t.Sequence[StringMap] = ()
 ) -> ObjectDefaults:
-    """The same, with what the set has where nothing is told.
+    """Return ``configured``, with unset values taken from the StatefulSet.
 
-    :param selectors: of services that lead to the members, beside the set's own.
+    :param service_selectors: selectors of the Services that route to the members, in addition to the
+        StatefulSet's own selector.
     """
-    if set_object is None:
-        return wish
-    template = set_object["spec"]["template"]
-    own = set_object["spec"]["selector"].get("matchLabels") or {}
-    apart = {key for each in (own, *selectors) for key in each}
+    if statefulset is None:
+        return configured
+    template = statefulset["spec"]["template"]
+    match_labels = statefulset["spec"]["selector"].get("matchLabels") or {}
+    selector_keys = {key for selector in (match_labels, *service_selectors) for key in selector}
 
-    found: dict[str, dict[str, str]] = {}
+    inherited: dict[str, dict[str, str]] = {}
     for kind in ("labels", "annotations"):
-        pods = _filter_inheritable_metadata(template.get("metadata") or {}, kind, apart)
-        of_set = set_object["metadata"].get(kind) or {}
-        everywhere = {key: value for key, value in pods.items() if of_set.get(key) == value}
-        found[f"pod_{kind}"] = pods
-        found[kind] = {k: v for k, v in everywhere.items() if not k.startswith(GITOPS_KEY_PREFIXES)}
+        on_pods = _filter_inheritable_metadata(template.get("metadata") or {}, kind, selector_keys)
+        on_statefulset = statefulset["metadata"].get(kind) or {}
+        on_both = {key: value for key, value in on_pods.items() if on_statefulset.get(key) == value}
+        inherited[f"pod_{kind}"] = on_pods
+        inherited[kind] = {
+            key: value for key, value in on_both.items() if not key.startswith(GITOPS_KEY_PREFIXES)
+        }
 
-    spec = {key: template["spec"][key] for key in INHERITED_POD_FIELDS if template["spec"].get(key)}
-    nodes = (template["spec"].get("affinity") or {}).get("nodeAffinity")
-    if nodes:  # what else stands there is about the members among themselves
-        spec["affinity"] = {"nodeAffinity": nodes}
+    pod_spec = {key: template["spec"][key] for key in INHERITED_POD_FIELDS if template["spec"].get(key)}
+    node_affinity = (template["spec"].get("affinity") or {}).get("nodeAffinity")
+    if node_affinity:  # pod affinity and anti-affinity only place the members relative to each other
+        pod_spec["affinity"] = {"nodeAffinity": node_affinity}
     return ObjectDefaults(
-        labels={**found["labels"], **wish.labels},
-        annotations={**found["annotations"], **wish.annotations},
-        pod_labels={**found["pod_labels"], **wish.labels},
-        pod_annotations={**found["pod_annotations"], **wish.annotations},
-        inherited_pod_spec=spec,
-        configured_pod_spec=wish.configured_pod_spec,
+        labels={**inherited["labels"], **configured.labels},
+        annotations={**inherited["annotations"], **configured.annotations},
+        pod_labels={**inherited["pod_labels"], **configured.labels},
+        pod_annotations={**inherited["pod_annotations"], **configured.annotations},
+        inherited_pod_spec=pod_spec,
+        configured_pod_spec=configured.configured_pod_spec,
         resources=_derive_helper_resources(template["spec"]),
-        member_selectors=(own, *selectors),
+        member_selectors=(match_labels, *service_selectors),
     )
 
 
-def has_inheritable_labels(set_object: Object) -> bool:
-    """Have its pods labels that a pod beside them would carry too?"""
-    own = set_object["spec"]["selector"].get("matchLabels") or {}
+def has_inheritable_labels(statefulset: Object) -> bool:
+    """Return whether the StatefulSet's pod template has labels that a helper pod would inherit."""
+    match_labels = statefulset["spec"]["selector"].get("matchLabels") or {}
     return bool(
-        _filter_inheritable_metadata(set_object["spec"]["template"].get("metadata") or {}, "labels", own)
+        _filter_inheritable_metadata(
+            statefulset["spec"]["template"].get("metadata") or {}, "labels", match_labels
+        )
     )
 
 
-def _filter_inheritable_metadata(meta: Object, kind: str, apart: t.Container[str]) -> dict[str, str]:
-    given = meta.get(kind) or {}
-    found = {}
-    for name, value in given.items():
-        if name not in apart and not name.startswith(NON_INHERITED_KEY_PREFIXES):
-            found[name] = str(value)
-    return found
+def _filter_inheritable_metadata(
+    metadata: Object, kind: str, excluded_keys: t.Container[str]
+) -> dict[str, str]:
+    entries = metadata.get(kind) or {}
+    inheritable = {}
+    for key, value in entries.items():
+        if key not in excluded_keys and not key.startswith(NON_INHERITED_KEY_PREFIXES):
+            inheritable[key] = str(value)
+    return inheritable
 
 
-def _derive_helper_resources(spec: Object) -> Object:
-    """Limits as a member has them, and of memory in any case."""
-    resources = find_server_container(spec, MEMBER_CONTAINER).get("resources") or {}
-    own = resources.get("limits") or {}
-    limits = {name: value for name, value in own.items() if name in HELPER_POD_REQUESTS}
+def _derive_helper_resources(member_pod_spec: Object) -> Object:
+    """Return helper pod resources: small requests, the members' limits, and always a memory limit."""
+    resources = find_server_container(member_pod_spec, MEMBER_CONTAINER).get("resources") or {}
+    member_limits = resources.get("limits") or {}
+    limits = {name: value for name, value in member_limits.items() if name in HELPER_POD_REQUESTS}
     limits["memory"] = max(limits.get("memory", MIN_MEMORY_LIMIT), MIN_MEMORY_LIMIT, key=parse_quantity)
 
     requests = {}
-    if EPHEMERAL_STORAGE in own or EPHEMERAL_STORAGE in (resources.get("requests") or {}):
+    if EPHEMERAL_STORAGE in member_limits or EPHEMERAL_STORAGE in (resources.get("requests") or {}):
         limits[EPHEMERAL_STORAGE] = max(
-            own.get(EPHEMERAL_STORAGE, MIN_EPHEMERAL_STORAGE_LIMIT),
+            member_limits.get(EPHEMERAL_STORAGE, MIN_EPHEMERAL_STORAGE_LIMIT),
             MIN_EPHEMERAL_STORAGE_LIMIT,
             key=parse_quantity,
         )
@@ -193,155 +202,187 @@ def _derive_helper_resources(spec: Object) -> Object:
     return {"requests": requests, "limits": limits}
 
 
-HELPER_WORKLOAD_KINDS = ("Pod", "Job")  # kinds that are made beside the members
+HELPER_WORKLOAD_KINDS = ("Pod", "Job")
 
 
-def apply_defaults(obj: Object, dress: ObjectDefaults, home: str, ranges: t.Sequence[Object] = ()) -> Object:
-    """An object that is made, dressed; what it has of its own stays.
+def apply_defaults(
+    obj: Object, defaults: ObjectDefaults, member_namespace: str, limit_ranges: t.Sequence[Object] = ()
+) -> Object:
+    """Return a copy of a new object with the defaults added. Its own labels and annotations take precedence.
 
-    :param home: the members' namespace. A set elsewhere is a copy of theirs, so its pods are no members.
-    :param ranges: LimitRanges that a pod beside the members has to fit.
+    :param member_namespace: the cluster's namespace. A StatefulSet in any other namespace is a copy of the
+        cluster, so its pods are not members.
+    :param limit_ranges: the LimitRanges that a helper pod must satisfy.
     """
-    found = {**obj, "metadata": merge_metadata(obj["metadata"], dress.labels, dress.annotations)}
+    result = {**obj, "metadata": merge_metadata(obj["metadata"], defaults.labels, defaults.annotations)}
     kind = obj["kind"]
     if kind == "Pod":
         owners = obj["metadata"].get("ownerReferences") or ()
-        is_member = any(each.get("controller") for each in owners)  # it shows whether such a one is let in
-        return found if is_member else _apply_to_helper_pod(found, dress, ranges)
+        # A pod with a controller stands in for a member, to test whether a member would be admitted.
+        is_member = any(owner.get("controller") for owner in owners)
+        return result if is_member else _apply_to_helper_pod(result, defaults, limit_ranges)
     if kind == "Job":
         return {
-            **found,
+            **result,
             "spec": {
-                **found["spec"],
-                "template": _apply_to_helper_pod(found["spec"]["template"], dress, ranges),
+                **result["spec"],
+                "template": _apply_to_helper_pod(result["spec"]["template"], defaults, limit_ranges),
             },
         }
-    if kind == "StatefulSet" and obj["metadata"].get("namespace") != home:
-        template = found["spec"]["template"]
-        worn = {
+    if kind == "StatefulSet" and obj["metadata"].get("namespace") != member_namespace:
+        template = result["spec"]["template"]
+        overrides = {
             "metadata": merge_metadata(
-                template.get("metadata") or {}, dress.pod_labels, dress.pod_annotations
+                template.get("metadata") or {}, defaults.pod_labels, defaults.pod_annotations
             ),
-            "spec": _merge_pod_spec(template["spec"], dress.configured_pod_spec),
+            "spec": _merge_pod_spec(template["spec"], defaults.configured_pod_spec),
         }
-        return {**found, "spec": {**found["spec"], "template": {**template, **worn}}}
-    return found
+        return {**result, "spec": {**result["spec"], "template": {**template, **overrides}}}
+    return result
 
 
-def merge_metadata(meta: Object, labels: StringMap, annotations: StringMap) -> Object:
-    """Metadata with these too; its own are stronger."""
-    found = dict(meta)
-    for kind, more in (("labels", labels), ("annotations", annotations)):
-        if more:
-            found[kind] = {**more, **(meta.get(kind) or {})}
-    return found
+def merge_metadata(metadata: Object, labels: StringMap, annotations: StringMap) -> Object:
+    """Return a copy of the metadata with these labels and annotations added. Existing keys win."""
+    merged = dict(metadata)
+    for kind, additions in (("labels", labels), ("annotations", annotations)):
+        if additions:
+            merged[kind] = {**additions, **(metadata.get(kind) or {})}
+    return merged
 
 
-def _apply_to_helper_pod(pod: Object, dress: ObjectDefaults, ranges: t.Sequence[Object]) -> Object:
-    """A pod, or the template of one, that is no member and that nobody may take for one."""
-    own = pod.get("metadata") or {}
-    given = dress.pod_labels or dress.labels
-    if pod.get("kind") == "Pod" and not own.get("ownerReferences"):  # who owns none is taken for a tool's own
-        given = {k: v for k, v in given.items() if k in dress.labels or not k.startswith(GITOPS_KEY_PREFIXES)}
-    meta = merge_metadata(own, given, dress.pod_annotations)
-    labels = meta.get("labels") or {}
-    for selector in dress.member_selectors:
+def _apply_to_helper_pod(pod: Object, defaults: ObjectDefaults, limit_ranges: t.Sequence[Object]) -> Object:
+    """Return a helper pod or its template with the defaults added and no labels that select members."""
+    own_metadata = pod.get("metadata") or {}
+    default_labels = defaults.pod_labels or defaults.labels
+    # A GitOps tool would treat a pod that has its labels and no owner as its own.
+    if pod.get("kind") == "Pod" and not own_metadata.get("ownerReferences"):
+        default_labels = {
+            key: value
+            for key, value in default_labels.items()
+            if key in defaults.labels or not key.startswith(GITOPS_KEY_PREFIXES)
+        }
+    metadata = merge_metadata(own_metadata, default_labels, defaults.pod_annotations)
+    labels = metadata.get("labels") or {}
+    for selector in defaults.member_selectors:
         if selector and selector.items() <= labels.items():
             labels = {key: value for key, value in labels.items() if key not in selector}
 
-    joined = {
-        key: dress.inherited_pod_spec[key] for key in MERGED_LIST_FIELDS if key in dress.inherited_pod_spec
+    inherited_lists = {
+        key: defaults.inherited_pod_spec[key]
+        for key in MERGED_LIST_FIELDS
+        if key in defaults.inherited_pod_spec
     }
-    gates = {} if KUEUE_QUEUE_LABEL in labels else NEVER_READY_GATE
-    spec = _merge_pod_spec({**gates, **dress.inherited_pod_spec, **pod["spec"]}, joined)
-    spec = _merge_pod_spec(spec, dress.configured_pod_spec)
+    readiness_gates = {} if KUEUE_QUEUE_LABEL in labels else NEVER_READY_GATE
+    spec = _merge_pod_spec({**readiness_gates, **defaults.inherited_pod_spec, **pod["spec"]}, inherited_lists)
+    spec = _merge_pod_spec(spec, defaults.configured_pod_spec)
     spec.pop("affinity", None)
-    inherited = (
-        {} if "nodeSelector" in dress.configured_pod_spec else dress.inherited_pod_spec.get("affinity", {})
-    )  # else other nodes
-    if affinity := {**inherited, **pod["spec"].get("affinity", {})}:
+    # A configured nodeSelector chooses other nodes, so the members' node affinity does not apply.
+    inherited_affinity = (
+        {}
+        if "nodeSelector" in defaults.configured_pod_spec
+        else defaults.inherited_pod_spec.get("affinity", {})
+    )
+    if affinity := {**inherited_affinity, **pod["spec"].get("affinity", {})}:
         spec["affinity"] = affinity
-    if spec.get("nodeName"):  # its node was chosen; these could only keep it away
-        for keeps_away in ("nodeSelector", "affinity"):
-            spec.pop(keeps_away, None)
-        if repels := pod["spec"].get("affinity", {}).get("podAntiAffinity"):  # which is about other pods
-            spec["affinity"] = {"podAntiAffinity": repels}
+    if spec.get("nodeName"):  # the node is already chosen, so these fields could only get the pod rejected
+        for field_name in ("nodeSelector", "affinity"):
+            spec.pop(field_name, None)
+        # Anti-affinity is kept, because it also keeps other pods away.
+        if anti_affinity := pod["spec"].get("affinity", {}).get("podAntiAffinity"):
+            spec["affinity"] = {"podAntiAffinity": anti_affinity}
 
     spec["containers"] = [
         {
-            **each,
+            **container,
             "resources": fit_to_limit_ranges(
-                _fill_in_resources(each.get("resources"), dress.resources), ranges
+                _fill_in_resources(container.get("resources"), defaults.resources), limit_ranges
             ),
         }
-        for each in spec["containers"]
+        for container in spec["containers"]
     ]
-    return {**pod, "metadata": {**meta, "labels": labels}, "spec": spec}
+    return {**pod, "metadata": {**metadata, "labels": labels}, "spec": spec}
 
 
-def _fill_in_resources(own: Object | None, room: Object) -> Object:
-    """What a container says of itself, with the disk that a quota may want to be told; else all the room."""
-    if not own:
-        return copy.deepcopy(room)
-    found = dict(own)
+def _fill_in_resources(resources: Object | None, default_resources: Object) -> Object:
+    """Return the container's resources plus the default ephemeral storage, or the defaults if it has none."""
+    if not resources:
+        return copy.deepcopy(default_resources)
+    merged = dict(resources)
     for kind in ("requests", "limits"):
-        if EPHEMERAL_STORAGE in (room.get(kind) or {}):
-            found[kind] = {EPHEMERAL_STORAGE: room[kind][EPHEMERAL_STORAGE], **(own.get(kind) or {})}
-    return found
+        if EPHEMERAL_STORAGE in (default_resources.get(kind) or {}):
+            merged[kind] = {
+                EPHEMERAL_STORAGE: default_resources[kind][EPHEMERAL_STORAGE],
+                **(resources.get(kind) or {}),
+            }
+    return merged
 
 
-def _merge_pod_spec(spec: Object, more: Object) -> Object:
-    """A pod's specification with these fields; of lists, with what they lack."""
-    found = {**spec, **more}
+def _merge_pod_spec(spec: Object, overrides: Object) -> Object:
+    """Return the pod spec with the overrides applied. ``MERGED_LIST_FIELDS`` are extended, not replaced."""
+    merged = {**spec, **overrides}
     for key in MERGED_LIST_FIELDS:
-        own = list(spec.get(key) or ())
-        joined = own + [each for each in more.get(key) or () if each not in own]
-        if joined:
-            found[key] = joined
-    return found
+        existing = list(spec.get(key) or ())
+        items = existing + [item for item in overrides.get(key) or () if item not in existing]
+        if items:
+            merged[key] = items
+    return merged
 
 
-def apply_to_statefulset(made: Object, wish: ObjectDefaults, live: Object | None) -> Object:
-    """The set as a deployment makes it, its pods and claims marked too. A claim template cannot be changed,
-    so that of a set that is there stays as it is.
+def apply_to_statefulset(desired: Object, configured: ObjectDefaults, existing: Object | None) -> Object:
+    """Return the desired StatefulSet with the configured labels and annotations on its pods and PVCs.
+
+    The volumeClaimTemplates are immutable, so they keep their metadata if the StatefulSet already exists.
     """
-    spec = made["spec"]
+    spec = desired["spec"]
     template = spec["template"]
-    there: list[Object] = [] if live is None else live["spec"].get("volumeClaimTemplates") or []
-    claims = []
-    for number, each in enumerate(spec["volumeClaimTemplates"]):
-        if live is None:
-            meta = merge_metadata(each["metadata"], wish.labels, wish.annotations)
+    existing_templates: list[Object] = (
+        [] if existing is None else existing["spec"].get("volumeClaimTemplates") or []
+    )
+    pvc_templates = []
+    for index, pvc_template in enumerate(spec["volumeClaimTemplates"]):
+        if existing is None:
+            metadata = merge_metadata(pvc_template["metadata"], configured.labels, configured.annotations)
         else:
-            own = there[number]["metadata"] if number < len(there) else {}
-            kept = {k: v for k, v in own.items() if k in ("labels", "annotations")}
-            meta = {**each["metadata"], **kept}
-        claims.append({**each, "metadata": meta})
+            existing_metadata = (
+                existing_templates[index]["metadata"] if index < len(existing_templates) else {}
+            )
+            preserved = {
+                key: value for key, value in existing_metadata.items() if key in ("labels", "annotations")
+            }
+            metadata = {**pvc_template["metadata"], **preserved}
+        pvc_templates.append({**pvc_template, "metadata": metadata})
 
-    pods = {**template, "metadata": merge_metadata(template["metadata"], wish.labels, wish.annotations)}
-    return {**made, "spec": {**spec, "template": pods, "volumeClaimTemplates": claims}}
+    pod_template = {
+        **template,
+        "metadata": merge_metadata(template["metadata"], configured.labels, configured.annotations),
+    }
+    return {**desired, "spec": {**spec, "template": pod_template, "volumeClaimTemplates": pvc_templates}}
 
 
-def reject_selector_label_override(own: StringMap, wish: ObjectDefaults) -> None:
-    """:raises BadInput: a label that selects the members is wanted with another value."""
-    for name, value in own.items():
-        if wish.labels.get(name, value) != value:
-            text = f"is what the members are found by, as {value!r}"
-            raise BadInput(f"labels.{name}", wish.labels[name], text, "choose another name for it")
+def reject_selector_label_override(selector: StringMap, configured: ObjectDefaults) -> None:
+    """Check that no configured label changes a label that selects the members.
 
-
-def build_metadata_patch(live: Object, would_be: Object) -> Object | None:
-    """The merge patch by which an object gets the other's labels and annotations, and nothing else; None
-    where it has them.
+    :raises BadInput: a configured label has the key of a selector label but a different value.
     """
-    found = {}
+    for key, value in selector.items():
+        if configured.labels.get(key, value) != value:
+            problem = f"this label selects the members and must have the value {value!r}."
+            raise BadInput(f"labels.{key}", configured.labels[key], problem, "Use a different label key.")
+
+
+def build_metadata_patch(existing: Object, desired: Object) -> Object | None:
+    """Return the merge patch that gives an object exactly the desired labels and annotations.
+
+    Return None if it already has them.
+    """
+    changes = {}
     for kind in ("labels", "annotations"):
-        have = live["metadata"].get(kind) or {}
-        want = would_be["metadata"].get(kind) or {}
-        new = {name: value for name, value in want.items() if have.get(name) != value}
-        gone = {name: None for name in have if name not in want}
-        if gone or new:
-            found[kind] = gone | new
-    if not found:
+        current = existing["metadata"].get(kind) or {}
+        target = desired["metadata"].get(kind) or {}
+        to_set = {key: value for key, value in target.items() if current.get(key) != value}
+        to_remove = {key: None for key in current if key not in target}
+        if to_remove or to_set:
+            changes[kind] = to_remove | to_set
+    if not changes:
         return None
-    return {"metadata": {"resourceVersion": live["metadata"]["resourceVersion"], **found}}
+    return {"metadata": {"resourceVersion": existing["metadata"]["resourceVersion"], **changes}}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One pass over a cluster and all its members, concurrently, into one Observation. No verdict here."""
+"""Reads a cluster and queries all its members concurrently to build an Observation. Evaluates no health."""
 
 from __future__ import annotations
 
@@ -36,17 +36,16 @@ from .related_objects import (
     value_or_none,
 )
 
-SHORT_TIMEOUT_SECONDS = 1.0  # seconds
+SHORT_TIMEOUT_SECONDS = 1.0
 COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF = "auto", "full", "off"
-COMPARE_IF_LOG_PURGED = (
-    "purged"  # no option's value: as full, but for logs that reach back to their beginning
-)
+# Internal, not an option value. Like COMPARE_FULL, but skips the comparison if no raft log has been purged.
+COMPARE_IF_LOG_PURGED = "purged"
 NOT_QUERIED = ProbeResult(None)
-CONTAINER_NOT_STARTED = ProbeResult(False, "not_started", "its container does not run")
+CONTAINER_NOT_STARTED = ProbeResult(False, "not_started", "The server container is not running.")
 
 
 class PendingMemberQueries(t.NamedTuple):
-    """The questions to one member, under way."""
+    """The readiness, liveness and raft queries to one member that are in flight."""
 
     ready: Future[HttpResponse | calls.FailedCall | None]
     alive: Future[HttpResponse | calls.FailedCall | None]
@@ -54,309 +53,354 @@ class PendingMemberQueries(t.NamedTuple):
 
 
 class ComparisonCache:
-    """What was found when the members' content was last compared: it holds while the same processes run."""
+    """Caches the last comparison of the members' records until it expires or a member restarts."""
 
-    MATCH_TTL_SECONDS, MISMATCH_TTL_SECONDS = 30.0, 2.0  # seconds for which it is believed
+    MATCH_TTL_SECONDS, MISMATCH_TTL_SECONDS = 30.0, 2.0
 
     def __init__(self) -> None:
         self._expires_at = 0.0
         self._cache_keys: dict[int, tuple[object, ...]] = {}
         self._comparisons: dict[int, RecordComparison] = {}
 
-    def lookup(self, processes: t.Mapping[int, tuple[object, ...]]) -> dict[int, RecordComparison] | None:
-        """It, where it has all of these processes and is not too old. :param processes: by ordinal."""
-        if time.monotonic() > self._expires_at or not processes.items() <= self._cache_keys.items():
+    def lookup(self, cache_keys: t.Mapping[int, tuple[object, ...]]) -> dict[int, RecordComparison] | None:
+        """Return the cached comparisons by ordinal, or None if they have expired or any cache key differs."""
+        if time.monotonic() > self._expires_at or not cache_keys.items() <= self._cache_keys.items():
             return None
-        return {ordinal: self._comparisons[ordinal] for ordinal in processes}
+        return {ordinal: self._comparisons[ordinal] for ordinal in cache_keys}
 
-    def store(self, processes: dict[int, tuple[object, ...]], found: dict[int, RecordComparison]) -> None:
-        """Remember it."""
-        different = any(each != RecordComparison(each.record_count) for each in found.values())
-        believed = self.MISMATCH_TTL_SECONDS if different else self.MATCH_TTL_SECONDS
-        self._expires_at = time.monotonic() + believed
-        self._cache_keys = processes
-        self._comparisons = found
+    def store(
+        self, cache_keys: dict[int, tuple[object, ...]], comparisons: dict[int, RecordComparison]
+    ) -> None:
+        """Cache the comparisons. They expire sooner if any member differs."""
+        has_mismatch = any(
+            comparison != RecordComparison(comparison.record_count) for comparison in comparisons.values()
+        )
+        ttl_seconds = self.MISMATCH_TTL_SECONDS if has_mismatch else self.MATCH_TTL_SECONDS
+        self._expires_at = time.monotonic() + ttl_seconds
+        self._cache_keys = cache_keys
+        self._comparisons = comparisons
 
 
 @dataclass(frozen=True)
 class Observer:
-    """Looks at one cluster; keep one for a whole wait, so that connections are reused."""
+    """Observes one cluster. Use the same instance for a whole wait, so that connections are reused."""
 
     kube: Kube
     namespace: str
     name: str
     profile: Profile
-    measure: bool = True  # ask the nodes what the volumes have left
-    # Is this pod about to go? Its address swallows what is sent to it, so that it is not waited for.
+    measure: bool = True  # read the volumes' free space from the kubelets
+    # Returns whether a pod is about to terminate. Requests to such a pod hang, so they get a short timeout.
     leaving: t.Callable[[int, Pod, StatefulSetView], bool] = lambda ordinal, pod, sts: False
-    # Compare what members hold: where it may differ, always (``full``), or never (``off``).
+    # When to compare the members' records: if they may differ (auto), always (full), or never (off).
     content: str = COMPARE_AUTO
     comparison_cache: ComparisonCache = field(default_factory=ComparisonCache, compare=False)
-    crash_log_cache: CrashLogCache = field(default_factory=dict, compare=False)  # by servers that have ended
-    restart_pod_uids: frozenset[str] = frozenset()  # UIDs of pods that are to be made anew as they are
-    # the profile of the set as each look finds it, where nobody has read the set before
+    crash_log_cache: CrashLogCache = field(default_factory=dict, compare=False)
+    restart_pod_uids: frozenset[str] = frozenset()  # pods to recreate although their template is unchanged
+    # Chooses the profile from the StatefulSet in each observation, for callers that have not read it yet.
     profile_of: t.Callable[[Object | None], Profile] | None = None
     # Record a snapshot install on the StatefulSet. For operations that write, outside check mode.
     records_installs: bool = False
 
     def observe(self) -> Observation:
-        """One pass."""
-        start = time.monotonic()
-        before = self.kube.request_count
+        """Read the cluster's current state once."""
+        started_at = time.monotonic()
+        initial_request_count = self.kube.request_count
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            seen = self._read_cluster(pool)
+            observation = self._read_cluster(pool)
         if self.records_installs:
-            seen = self._record_snapshot_installs(seen)
+            observation = self._record_snapshot_installs(observation)
 
-        took_ms = round((time.monotonic() - start) * 1000)
-        return replace(seen, duration_ms=took_ms, request_count=self.kube.request_count - before)
+        duration_ms = round((time.monotonic() - started_at) * 1000)
+        return replace(
+            observation,
+            duration_ms=duration_ms,
+            request_count=self.kube.request_count - initial_request_count,
+        )
 
-    def _record_snapshot_installs(self, seen: Observation) -> Observation:
-        """Return the observation with the annotated StatefulSet. The next pass retries a failed write."""
-        value = content.build_snapshot_installs_annotation(seen)
-        if value is None or seen.sts is None:
-            return seen
-        meta = {
-            "resourceVersion": seen.sts.resource_version,
+    def _record_snapshot_installs(self, observation: Observation) -> Observation:
+        """Annotate the StatefulSet with new snapshot installs and return the updated observation.
+
+        If the write fails, the next observation tries again.
+        """
+        value = content.build_snapshot_installs_annotation(observation)
+        if value is None or observation.sts is None:
+            return observation
+        metadata = {
+            "resourceVersion": observation.sts.resource_version,
             "annotations": {content.SNAPSHOT_INSTALLS_ANNOTATION: value},
         }
-        sts = call_or_describe_error(
-            Reason, self.kube.merge_patch, "StatefulSet", self.namespace, self.name, {"metadata": meta}
+        statefulset = call_or_describe_error(
+            Reason, self.kube.merge_patch, "StatefulSet", self.namespace, self.name, {"metadata": metadata}
         )
-        if isinstance(sts, Reason):
-            return seen
-        written = sts["metadata"]
-        view = replace(
-            seen.sts, annotations=written["annotations"], resource_version=written["resourceVersion"]
+        if isinstance(statefulset, Reason):
+            return observation
+        new_metadata = statefulset["metadata"]
+        sts = replace(
+            observation.sts,
+            annotations=new_metadata["annotations"],
+            resource_version=new_metadata["resourceVersion"],
         )
-        return replace(seen, sts=view)
+        return replace(observation, sts=sts)
 
-    def refresh_pods(self, before: Observation, query_raft: bool) -> Observation:
-        """The set and its pods anew, and the raft of all where it is asked; all else as it was ``before``:
-        enough to tell of, never to act on.
+    def refresh_pods(self, previous: Observation, query_raft: bool) -> Observation:
+        """Return the previous observation with a fresh StatefulSet, fresh pods and optionally raft status.
+
+        All other fields are stale. Use the result to report progress, never to make a decision.
         """
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            found = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
-            pods = self.kube.list_objects("Pod", self.namespace)
-            sts = found.result()
-            owned = cluster_views.find_owned_pods(pods.items, sts)
-            views = self._build_pod_views(owned, [m.ordinal for m in before.members])
+            statefulset_future = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
+            pod_list = self.kube.list_objects("Pod", self.namespace)
+            statefulset = statefulset_future.result()
+            owned_pods = cluster_views.find_owned_pods(pod_list.items, statefulset)
+            pods = self._build_pod_views(owned_pods, [member.ordinal for member in previous.members])
 
-            asked = {}
-            for ordinal, pod in views.items():
+            raft_futures = {}
+            for ordinal, pod in pods.items():
                 if query_raft and pod and pod.container_running:
-                    asked[ordinal] = pool.submit(self.read_raft_status, pod.name, SHORT_TIMEOUT_SECONDS)
+                    raft_futures[ordinal] = pool.submit(
+                        self.read_raft_status, pod.name, SHORT_TIMEOUT_SECONDS
+                    )
 
             members = []
-            for m in before.members:
-                raft = asked[m.ordinal].result() if m.ordinal in asked else None
-                members.append(_refresh_member(m, views[m.ordinal], raft))
+            for member in previous.members:
+                raft = raft_futures[member.ordinal].result() if member.ordinal in raft_futures else None
+                members.append(_refresh_member(member, pods[member.ordinal], raft))
 
-        view = self._parse_statefulset(sts)
+        sts = self._parse_statefulset(statefulset)
         return replace(
-            before,
+            previous,
             timestamp=self.kube.now(),
-            sts=view,
+            sts=sts,
             members=tuple(members),
-            pods_resource_version=pods.resource_version,
+            pods_resource_version=pod_list.resource_version,
         )
 
-    def _parse_statefulset(self, sts: Object | None) -> StatefulSetView | None:
-        if sts is None:
+    def _parse_statefulset(self, statefulset: Object | None) -> StatefulSetView | None:
+        if statefulset is None:
             return None
         return replace(
-            cluster_views.parse_statefulset(sts, self.profile), restart_pod_uids=self.restart_pod_uids
+            cluster_views.parse_statefulset(statefulset, self.profile), restart_pod_uids=self.restart_pod_uids
         )
 
     def _build_pod_views(
-        self, owned: t.Mapping[int, Object], ordinals: t.Iterable[int]
+        self, owned_pods: t.Mapping[int, Object], ordinals: t.Iterable[int]
     ) -> dict[int, Pod | None]:
-        views: dict[int, Pod | None] = dict.fromkeys(ordinals)
-        for ordinal in views.keys() & owned.keys():
-            pod = owned[ordinal]
-            view = cluster_views.parse_pod(pod, self.profile.container_name)
-            view = add_crash_log(self.kube, self.namespace, view, pod, self.crash_log_cache)
-            views[ordinal] = add_autoscaler_status(self.kube, self.namespace, view)
-        return views
+        pods: dict[int, Pod | None] = dict.fromkeys(ordinals)
+        for ordinal in pods.keys() & owned_pods.keys():
+            raw_pod = owned_pods[ordinal]
+            pod = cluster_views.parse_pod(raw_pod, self.profile.container_name)
+            pod = add_crash_log(self.kube, self.namespace, pod, raw_pod, self.crash_log_cache)
+            pods[ordinal] = add_autoscaler_status(self.kube, self.namespace, pod)
+        return pods
 
     def _read_cluster(self, pool: ThreadPoolExecutor) -> Observation:
-        found = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
-        around = RelatedObjectReader(pool, self.kube, self.namespace)
-        pods = self.kube.list_objects("Pod", self.namespace)
-        sts = found.result()
+        statefulset_future = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
+        related = RelatedObjectReader(pool, self.kube, self.namespace)
+        pod_list = self.kube.list_objects("Pod", self.namespace)
+        statefulset = statefulset_future.result()
 
         observer = self
         if self.profile_of:
-            observer = replace(self, profile=self.profile_of(sts))
-        return observer._build_observation(pool, around, pods, sts)
+            observer = replace(self, profile=self.profile_of(statefulset))
+        return observer._build_observation(pool, related, pod_list, statefulset)
 
     def _build_observation(
-        self, pool: ThreadPoolExecutor, around: RelatedObjectReader, pods: ObjectList, sts: Object | None
+        self,
+        pool: ThreadPoolExecutor,
+        related: RelatedObjectReader,
+        pod_list: ObjectList,
+        statefulset: Object | None,
     ) -> Observation:
-        view = self._parse_statefulset(sts)
-        owned = cluster_views.find_owned_pods(pods.items, sts)
-        seen = self._build_pod_views(owned, cluster_views.list_desired_ordinals(view))
+        sts = self._parse_statefulset(statefulset)
+        owned_pods = cluster_views.find_owned_pods(pod_list.items, statefulset)
+        pods = self._build_pod_views(owned_pods, cluster_views.list_desired_ordinals(sts))
 
-        asked = self._query_running_members(pool, seen, view)
-        mounted = self._fetch_required_config_maps(pool, sts)
-        running = {pod.node for pod in seen.values() if pod and pod.node}
-        nodes = NodeReader(pool, self.kube, self.namespace, running, self.measure)
-        if view and None in seen.values():
-            view = replace(view, pod_create_error=self._read_pod_create_error(view))
+        queries = self._query_running_members(pool, pods, sts)
+        config_maps = self._fetch_required_config_maps(pool, statefulset)
+        node_names = {pod.node for pod in pods.values() if pod and pod.node}
+        node_reader = NodeReader(pool, self.kube, self.namespace, node_names, self.measure)
+        if sts and None in pods.values():
+            sts = replace(sts, pod_create_error=self._read_pod_create_error(sts))
 
-        claim_names = {view.pvc_name(o): o for o in seen} if view else {}
-        mounts = cluster_views.find_pvc_mounts(pods.items, sts)
-        live_claims = value_or_none(around.pvcs.result())
-        claims = _parse_member_pvcs(live_claims or [], claim_names, mounts, nodes.collect_volume_usage())
+        ordinals_by_pvc = {sts.pvc_name(ordinal): ordinal for ordinal in pods} if sts else {}
+        mounts = cluster_views.find_pvc_mounts(pod_list.items, statefulset)
+        raw_pvcs = value_or_none(related.pvcs.result())
+        pvcs = _parse_member_pvcs(raw_pvcs or [], ordinals_by_pvc, mounts, node_reader.collect_volume_usage())
         if self.measure:
-            claims = self._mark_unmeasurable_pvcs(pool, claims)
+            pvcs = self._mark_unmeasurable_pvcs(pool, pvcs)
 
-        node_views, nodes_unknown = nodes.collect_node_views()
-        members = tuple(self._build_member(o, pod, claims.get(o), asked.get(o)) for o, pod in seen.items())
+        nodes, node_errors = node_reader.collect_node_views()
+        members = tuple(
+            self._build_member(ordinal, pod, pvcs.get(ordinal), queries.get(ordinal))
+            for ordinal, pod in pods.items()
+        )
 
-        strangers = owned if sts else find_orphaned_pods(pods.items, self.name)
-        foreign_pods = [pod["metadata"]["name"] for o, pod in strangers.items() if o not in seen]
-        pod_names = [f"{self.name}-{o}" for o in seen]
+        existing_pods = owned_pods if statefulset else find_orphaned_pods(pod_list.items, self.name)
+        foreign_pods = [
+            pod["metadata"]["name"] for ordinal, pod in existing_pods.items() if ordinal not in pods
+        ]
+        pod_names = [f"{self.name}-{ordinal}" for ordinal in pods]
 
         return Observation(
             timestamp=self.kube.now(),
             duration_ms=0,
             request_count=0,
-            sts=view,
+            sts=sts,
             members=members,
-            pods_resource_version=pods.resource_version,
+            pods_resource_version=pod_list.resource_version,
             foreign_pods=tuple(foreign_pods),
-            missing_config_maps=tuple(name for name, found in mounted.items() if found.result() is None),
-            foreign_pvc_writers=tuple(_find_foreign_pvc_writers(claim_names, mounts)),
-            nodes=node_views,
-            unschedulable_reasons=self._find_unschedulable_members(
-                {o: pod for o, pod in owned.items() if o in seen}, nodes, claims
+            missing_config_maps=tuple(
+                name for name, future in config_maps.items() if future.result() is None
             ),
-            pvcs_readable=live_claims is not None,
-            read_errors=around.list_read_errors() + nodes_unknown,
+            foreign_pvc_writers=tuple(_find_foreign_pvc_writers(ordinals_by_pvc, mounts)),
+            nodes=nodes,
+            unschedulable_reasons=self._find_unschedulable_members(
+                {ordinal: pod for ordinal, pod in owned_pods.items() if ordinal in pods}, node_reader, pvcs
+            ),
+            pvcs_readable=raw_pvcs is not None,
+            read_errors=related.list_read_errors() + node_errors,
             profile=self.profile.name,
             snapshot_behavior=self.profile.raft_snapshots,
             content_comparisons=self._compare_content_if_needed(pool, members),
-            **around.build_observation_fields({self.name, *pod_names, *claim_names}, sts),
+            **related.build_observation_fields({self.name, *pod_names, *ordinals_by_pvc}, statefulset),
         )
 
     def _find_unschedulable_members(
-        self, pods: t.Mapping[int, Object], nodes: NodeReader, claims: t.Mapping[int, Pvc]
+        self, pods: t.Mapping[int, Object], node_reader: NodeReader, pvcs: t.Mapping[int, Pvc]
     ) -> dict[int, str]:
-        """Members that no node would take again; others are asked only where their own would not."""
-        closed = nodes.find_scheduling_obstacles(pods)
-        every = (
-            value_or_none(call_or_describe_error(Reason, self.kube.list_objects, "Node")) if closed else None
+        """Return why a member's pod could not be scheduled again on any node, by ordinal.
+
+        The other nodes are only listed if a member's own node would reject its pod.
+        """
+        obstacles = node_reader.find_scheduling_obstacles(pods)
+        node_list = (
+            value_or_none(call_or_describe_error(Reason, self.kube.list_objects, "Node"))
+            if obstacles
+            else None
         )
-        if every is None:  # few may list them: the scheduler has the last word
+        if node_list is None:  # many accounts may not list nodes; leave the decision to the scheduler
             return {}
 
-        found = {}
-        for ordinal, why in closed.items():
-            name = claims[ordinal].volume if ordinal in claims else ""
+        reasons = {}
+        for ordinal, obstacle in obstacles.items():
+            volume_name = pvcs[ordinal].volume if ordinal in pvcs else ""
             volume = (
-                value_or_none(call_or_describe_error(Reason, self.kube.get, "PersistentVolume", name))
-                if name
+                value_or_none(call_or_describe_error(Reason, self.kube.get, "PersistentVolume", volume_name))
+                if volume_name
                 else None
             )
-            taken = [pod["spec"].get("nodeName", "") for other, pod in pods.items() if other != ordinal]
-            if not scheduling.list_schedulable_nodes(pods[ordinal], volume, every.items, taken):
-                found[ordinal] = f"{why}, and no other would take its pod and its volume"
-        return found
+            peer_nodes = [pod["spec"].get("nodeName", "") for other, pod in pods.items() if other != ordinal]
+            if not scheduling.list_schedulable_nodes(pods[ordinal], volume, node_list.items, peer_nodes):
+                reasons[ordinal] = (
+                    f"{obstacle}, and no other node can run pod {self.name}-{ordinal} with its volume."
+                )
+        return reasons
 
-    def _mark_unmeasurable_pvcs(self, pool: ThreadPoolExecutor, claims: dict[int, Pvc]) -> dict[int, Pvc]:
-        """The claims; those are marked whose volume is of a kind that no kubelet measures."""
-        asked = {}
-        for ordinal, claim in claims.items():
-            if claim.volume and not isinstance(claim.usage, VolumeUsage):
-                asked[ordinal] = pool.submit(
-                    call_or_describe_error, Reason, self.kube.get, "PersistentVolume", claim.volume
+    def _mark_unmeasurable_pvcs(self, pool: ThreadPoolExecutor, pvcs: dict[int, Pvc]) -> dict[int, Pvc]:
+        """Return the PVCs, with the usage marked as unavailable for volume types that no kubelet measures."""
+        volume_futures = {}
+        for ordinal, pvc in pvcs.items():
+            if pvc.volume and not isinstance(pvc.usage, VolumeUsage):
+                volume_futures[ordinal] = pool.submit(
+                    call_or_describe_error, Reason, self.kube.get, "PersistentVolume", pvc.volume
                 )
 
-        found = dict(claims)
-        for ordinal, answer in asked.items():
-            volume = value_or_none(answer.result())
+        marked = dict(pvcs)
+        for ordinal, future in volume_futures.items():
+            volume = value_or_none(future.result())
             if volume and not cluster_views.has_kubelet_stats(volume):
-                found[ordinal] = replace(claims[ordinal], usage=cluster_views.HOST_PATH_HAS_NO_STATS)
-        return found
+                marked[ordinal] = replace(pvcs[ordinal], usage=cluster_views.HOST_PATH_HAS_NO_STATS)
+        return marked
 
     def _fetch_required_config_maps(
-        self, pool: ThreadPoolExecutor, sts: Object | None
+        self, pool: ThreadPoolExecutor, statefulset: Object | None
     ) -> dict[str, Future[Object | Reason | None]]:
-        """Those that no pod starts without; one that may not be read is taken for there."""
-        named = find_config_references(sts["spec"]["template"]) if sts else {}
+        """Start reading the ConfigMaps that a pod needs to start. An unreadable one is assumed to exist."""
+        references = find_config_references(statefulset["spec"]["template"]) if statefulset else {}
         return {
             name: pool.submit(call_or_describe_error, Reason, self.kube.get, kind, name, self.namespace)
-            for (kind, name), needed in named.items()
-            if needed and kind == "ConfigMap"
+            for (kind, name), is_required in references.items()
+            if is_required and kind == "ConfigMap"
         }
 
     def _compare_content_if_needed(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
     ) -> t.Mapping[int, RecordComparison] | None:
-        """What the members hold beside each other, by ordinal; None where nobody has to be asked."""
+        """Return the comparison of each member's records by ordinal, or None if no comparison is made."""
         if self.content == COMPARE_OFF:
             return None
 
-        full = self.content == COMPARE_FULL
-        thorough = full or self.content == COMPARE_IF_LOG_PURGED
+        is_full = self.content == COMPARE_FULL
+        is_requested = is_full or self.content == COMPARE_IF_LOG_PURGED
         snapshots = self.profile.raft_snapshots
         group = self.profile.kv_raft_group
         if content.has_separate_clusters(members, group):
             return self._compare_separate_clusters(pool, members)
-        if snapshots == DEFAULT_SNAPSHOT_BEHAVIOR and not thorough:
+        if snapshots == DEFAULT_SNAPSHOT_BEHAVIOR and not is_requested:
             return None
 
-        found = content.find_comparable_members(members, group, snapshots, full)
-        if found is None:
+        comparable = content.find_comparable_members(members, group, snapshots, is_full)
+        if comparable is None:
             return None
 
-        processes = {m.ordinal: content.build_content_cache_key(m, snapshots) for m in found.members}
-        compared = None if thorough else self.comparison_cache.lookup(processes)
-        if compared is None:
-            compared = self._compare_content(pool, found)
-            self.comparison_cache.store(processes, compared)
-        return compared
+        cache_keys = {
+            member.ordinal: content.build_content_cache_key(member, snapshots)
+            for member in comparable.members
+        }
+        comparisons = None if is_requested else self.comparison_cache.lookup(cache_keys)
+        if comparisons is None:
+            comparisons = self._compare_content(pool, comparable)
+            self.comparison_cache.store(cache_keys, comparisons)
+        return comparisons
 
     def _compare_content(
-        self, pool: ThreadPoolExecutor, found: ComparableMembers
+        self, pool: ThreadPoolExecutor, comparable: ComparableMembers
     ) -> dict[int, RecordComparison]:
-        pods = {}
+        pod_names = {}
         images = set()
-        for m in found.members:
-            if m.pod:
-                pods[m.id] = m.pod.name
-                images.add(m.pod.image)
+        for member in comparable.members:
+            if member.pod:
+                pod_names[member.id] = member.pod.name
+                images.add(member.pod.image)
 
-        whole = found.is_first_term and self.content == COMPARE_AUTO
+        leader_has_all_records = comparable.is_first_term and self.content == COMPARE_AUTO
         comparer = RecordComparer(
             self.kube,
             self.namespace,
             self.profile,
             pool,
             members_run_same_release=len(images) == 1,
-            leader_has_all_records=whole,
+            leader_has_all_records=leader_has_all_records,
         )
-        told = comparer.compare(pods, found.leader_id)
-        return {m.ordinal: told[m.id] for m in found.members}
+        comparisons_by_id = comparer.compare(pod_names, comparable.leader_id)
+        return {member.ordinal: comparisons_by_id[member.id] for member in comparable.members}
 
     def _compare_separate_clusters(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
     ) -> t.Mapping[int, RecordComparison] | None:
-        """Members that have nothing to do with each other, where none of them holds a record."""
+        """Count the records of members that each run a separate cluster. Return None unless all are empty."""
         if INTERNAL_KEY_PREFIX not in self.profile.listable_key_prefixes:
-            return None  # it does not list what brokers write
+            return None  # this server cannot list the records that brokers write
 
         snapshots = self.profile.raft_snapshots
-        processes = {m.ordinal: content.build_content_cache_key(m, snapshots) for m in members if m.pod}
-        found = self.comparison_cache.lookup(processes)
-        if found is None:
+        cache_keys = {
+            member.ordinal: content.build_content_cache_key(member, snapshots)
+            for member in members
+            if member.pod
+        }
+        counts = self.comparison_cache.lookup(cache_keys)
+        if counts is None:
             comparer = RecordComparer(self.kube, self.namespace, self.profile, pool)
-            found = {m.ordinal: comparer.count_member_records(m.pod.name) for m in members if m.pod}
-            self.comparison_cache.store(processes, found)
+            counts = {
+                member.ordinal: comparer.count_member_records(member.pod.name)
+                for member in members
+                if member.pod
+            }
+            self.comparison_cache.store(cache_keys, counts)
 
-        nothing = all(each == RecordComparison() for each in found.values())
-        return found if nothing else None
+        all_empty = all(count == RecordComparison() for count in counts.values())
+        return counts if all_empty else None
 
     def _read_pod_create_error(self, sts: StatefulSetView) -> str:
         return find_pod_creation_error(list_object_events(self.kube, self.namespace, sts.uid))
@@ -364,99 +408,105 @@ class Observer:
     def _query_running_members(
         self, pool: ThreadPoolExecutor, pods: t.Mapping[int, Pod | None], sts: StatefulSetView | None
     ) -> dict[int, PendingMemberQueries]:
-        """Every member whose container runs."""
-        asked = {}
+        """Start the health queries of every member whose container is running, and return them by ordinal."""
+        queries = {}
         for ordinal, pod in pods.items():
             if pod and pod.container_running:
-                patience = self._choose_query_timeout(ordinal, pod, sts)
-                asked[ordinal] = self._query_member(pool, pod.name, patience)
-        return asked
+                timeout_seconds = self._choose_query_timeout(ordinal, pod, sts)
+                queries[ordinal] = self._query_member(pool, pod.name, timeout_seconds)
+        return queries
 
     def _choose_query_timeout(self, ordinal: int, pod: Pod, sts: StatefulSetView | None) -> float | None:
         return SHORT_TIMEOUT_SECONDS if sts and self.leaving(ordinal, pod, sts) else None
 
     def _query_member(
-        self, pool: ThreadPoolExecutor, pod: str, seconds: float | None
+        self, pool: ThreadPoolExecutor, pod_name: str, timeout_seconds: float | None
     ) -> PendingMemberQueries:
         return PendingMemberQueries(
-            ready=pool.submit(self._query_health_endpoint, pod, self.profile.ready_path, seconds),
-            alive=pool.submit(self._query_health_endpoint, pod, self.profile.alive_path, seconds),
-            raft=pool.submit(self.read_raft_status, pod, seconds),
+            ready=pool.submit(
+                self._query_health_endpoint, pod_name, self.profile.ready_path, timeout_seconds
+            ),
+            alive=pool.submit(
+                self._query_health_endpoint, pod_name, self.profile.alive_path, timeout_seconds
+            ),
+            raft=pool.submit(self.read_raft_status, pod_name, timeout_seconds),
         )
 
     def _build_member(
-        self, ordinal: int, pod: Pod | None, claim: Pvc | None, asked: PendingMemberQueries | None
+        self, ordinal: int, pod: Pod | None, pvc: Pvc | None, queries: PendingMemberQueries | None
     ) -> Member:
         member_id = self.profile.member_id(ordinal)
-        if asked is None:
+        if queries is None:
             return Member(
                 ordinal,
                 member_id,
                 pod,
-                claim,
+                pvc,
                 CONTAINER_NOT_STARTED,
                 CONTAINER_NOT_STARTED,
                 None,
                 CONTAINER_NOT_STARTED,
             )
 
-        ready = _parse_health_reply(asked.ready.result(), metrics.parse_readiness_reply)
-        alive = _parse_health_reply(asked.alive.result(), metrics.parse_liveness_reply)
-        raft, raft_error = asked.raft.result()
-        return Member(ordinal, member_id, pod, claim, ready, alive, raft, raft_error)
+        ready = _parse_health_reply(queries.ready.result(), metrics.parse_readiness_reply)
+        alive = _parse_health_reply(queries.alive.result(), metrics.parse_liveness_reply)
+        raft, raft_error = queries.raft.result()
+        return Member(ordinal, member_id, pod, pvc, ready, alive, raft, raft_error)
 
     def _query_health_endpoint(
-        self, pod: str, path: str | None, seconds: float | None
+        self, pod_name: str, path: str | None, timeout_seconds: float | None
     ) -> HttpResponse | calls.FailedCall | None:
         if path is None or self.profile.http_port is None:
             return None
-        return calls.send_http_get(self.kube, self.namespace, pod, self.profile.http_port, path, seconds)
+        return calls.send_http_get(
+            self.kube, self.namespace, pod_name, self.profile.http_port, path, timeout_seconds
+        )
 
     def read_raft_status(
-        self, pod: str, seconds: float | None = None
+        self, pod_name: str, timeout_seconds: float | None = None
     ) -> tuple[dict[str, RaftGroupView] | None, ProbeResult]:
-        """What one pod says of every raft group, or why it says nothing."""
-        said = calls.read_raft_status(self.kube, self.namespace, pod, self.profile, seconds)
-        if isinstance(said, calls.FailedCall):
-            return None, said.failure
-        return said, NOT_QUERIED
+        """Return a pod's raft status by group and an empty result, or None and the error on failure."""
+        response = calls.read_raft_status(self.kube, self.namespace, pod_name, self.profile, timeout_seconds)
+        if isinstance(response, calls.FailedCall):
+            return None, response.failure
+        return response, NOT_QUERIED
 
 
 def _parse_member_pvcs(
-    listed: list[Object],
-    names: t.Mapping[str, int],
+    raw_pvcs: list[Object],
+    ordinals_by_pvc: t.Mapping[str, int],
     mounts: t.Mapping[str, tuple[PvcMount, ...]],
-    measured: cluster_views.VolumeUsageByNode,
+    usage_by_node: cluster_views.VolumeUsageByNode,
 ) -> dict[int, Pvc]:
-    """The members' claims by ordinal; ``names`` are theirs."""
-    found = {}
-    for claim in listed:
-        name = claim["metadata"]["name"]
-        if name in names:
-            ordinal = names[name]
-            found[ordinal] = cluster_views.parse_pvc(claim, ordinal, mounts.get(name, ()), measured)
-    return found
+    """Return the members' PVCs by ordinal. Other PVCs in the list are ignored."""
+    pvcs = {}
+    for raw_pvc in raw_pvcs:
+        name = raw_pvc["metadata"]["name"]
+        if name in ordinals_by_pvc:
+            ordinal = ordinals_by_pvc[name]
+            pvcs[ordinal] = cluster_views.parse_pvc(raw_pvc, ordinal, mounts.get(name, ()), usage_by_node)
+    return pvcs
 
 
 def _find_foreign_pvc_writers(
-    names: t.Mapping[str, int], mounts: t.Mapping[str, tuple[PvcMount, ...]]
+    ordinals_by_pvc: t.Mapping[str, int], mounts: t.Mapping[str, tuple[PvcMount, ...]]
 ) -> t.Iterator[tuple[str, int]]:
-    """Pods that mount a member's claim and are not that member; ``names`` are the claims'."""
-    for claim, ordinal in names.items():
-        for pod in cluster_views.list_foreign_writers(mounts.get(claim, ()), ordinal):
-            yield pod, ordinal
+    """Yield the pod name and the member's ordinal for each other pod that can write to a member's PVC."""
+    for pvc_name, ordinal in ordinals_by_pvc.items():
+        for pod_name in cluster_views.list_foreign_writers(mounts.get(pvc_name, ()), ordinal):
+            yield pod_name, ordinal
 
 
 def _refresh_member(
-    m: Member, pod: Pod | None, raft: tuple[dict[str, RaftGroupView] | None, ProbeResult] | None
+    member: Member, pod: Pod | None, raft: tuple[dict[str, RaftGroupView] | None, ProbeResult] | None
 ) -> Member:
-    """What a process said before holds for that process only."""
+    """Return the member with a fresh pod. Its old raft status is only kept while the same process runs."""
     if raft is not None:
         views, error = raft
-        return replace(m, pod=pod, raft=views, raft_error=error)
-    if pod and m.pod and _get_process_identity(pod) == _get_process_identity(m.pod):
-        return replace(m, pod=pod)
-    return replace(m, pod=pod, raft=None, raft_error=CONTAINER_NOT_STARTED)
+        return replace(member, pod=pod, raft=views, raft_error=error)
+    if pod and member.pod and _get_process_identity(pod) == _get_process_identity(member.pod):
+        return replace(member, pod=pod)
+    return replace(member, pod=pod, raft=None, raft_error=CONTAINER_NOT_STARTED)
 
 
 def _get_process_identity(pod: Pod) -> tuple[str, int, bool]:
@@ -464,8 +514,10 @@ def _get_process_identity(pod: Pod) -> tuple[str, int, bool]:
 
 
 def _parse_health_reply(
-    said: HttpResponse | calls.FailedCall | None, parse: t.Callable[[int, bytes], ProbeResult]
+    response: HttpResponse | calls.FailedCall | None, parse: t.Callable[[int, bytes], ProbeResult]
 ) -> ProbeResult:
-    if said is None:
+    if response is None:
         return NOT_QUERIED
-    return said.failure if isinstance(said, calls.FailedCall) else parse(said.status, said.body)
+    return (
+        response.failure if isinstance(response, calls.FailedCall) else parse(response.status, response.body)
+    )

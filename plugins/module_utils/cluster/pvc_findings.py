@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What speaks against a member's claim: one claim in, reasons out. Pure.
+"""Health checks of a member's PVC. Does no I/O.
 
-The verdict and ``pc_pvc_check`` both ask here, so that they never disagree about a claim. What only the
-latter can know, as of the template and the volume behind a claim, is in ``volumes/findings``.
+The cluster health check and ``pc_pvc_check`` both use these checks, so they always agree about a PVC. Checks
+that only ``pc_pvc_check`` can make, such as those of the template and the PersistentVolume, are in
+``volumes/findings``.
 """
 
 from __future__ import annotations
@@ -13,281 +14,314 @@ import re
 import typing as t
 from dataclasses import replace
 
-from ..errors import Forbidden
+from ..errors import Forbidden, end_sentence
 from ..untrusted import parse_json_object
 from . import names
 from .model import Pvc, Reason, VolumeUsage
 from .names import GUARD_FINALIZER, PVC_RECORD_ANNOTATION, ReplacementRecord
 from .views import HOST_PATH_HAS_NO_STATS, parse_timestamp
 
-DEFAULT_MIN_FREE_PERCENT = 10  # percent of a volume, where nobody says how much
+DEFAULT_MIN_FREE_PERCENT = 10
 NODE_STATS_FORBIDDEN = Reason(
-    "space_unread", "this account may not read node statistics: what the volume has left is unknown"
+    "space_unread", "This account is not allowed to read the kubelet's volume statistics."
 )
 DRIVER_REPORTS_NO_STATS = Reason(
     HOST_PATH_HAS_NO_STATS.code,
-    "its node has no statistics of its volume, whose driver seems to give none: what it has left is unknown",
+    "The kubelet has no statistics for the volume. Its storage driver does not seem to report any.",
 )
 NO_PVC_TEMPLATE = Reason(
     "no_claim_template",
-    "the StatefulSet has no claim template: a member that is restarted elsewhere starts empty",
+    "The StatefulSet has no volumeClaimTemplates, so a member that restarts on another node has no data.",
 )
-FIRST_STATS_TIMEOUT_SECONDS = 600  # a kubelet measures what is mounted within a minute
+FIRST_STATS_TIMEOUT_SECONDS = 600  # a kubelet normally measures a volume within a minute of mounting it
 MAX_STATS_AGE_SECONDS = 900  # a kubelet measures every minute, unless its disks hang
 RESIZE_ERROR_CONDITIONS = ("ControllerResizeError", "NodeResizeError")
 RESIZE_PENDING_CONDITIONS = ("Resizing", "FileSystemResizePending")
-PROVISIONING_FAILED = "ProvisioningFailed"  # what a provisioner says of a volume; it repeats by itself
-# gRPC's words for what such a repetition may bring
+PROVISIONING_FAILED = "ProvisioningFailed"  # event reason; the provisioner retries on its own
+# gRPC status codes of errors that such a retry may fix
 TRANSIENT_GRPC_ERROR = re.compile(r"code = (Aborted|Canceled|DeadlineExceeded|Unavailable)")
 
 
-def build_pvc_reason(claim: Pvc, code: str, message: str) -> Reason:
-    """A reason that names the claim and its ordinal."""
-    return Reason(code, message, claim.ordinal, pvc=claim.name)
+def build_pvc_reason(pvc: Pvc, code: str, message: str) -> Reason:
+    """Return a finding that carries the PVC's name and ordinal."""
+    return Reason(code, message, pvc.ordinal, pvc=pvc.name)
 
 
-def check_retention_policy(deletes: t.Iterable[str]) -> t.Iterator[Reason]:
-    """The set deletes its claims by itself. :param deletes: when it does."""
-    for when in deletes:
-        yield Reason("retention_delete", f"data at risk: the StatefulSet deletes claims when it is {when}")
+def check_retention_policy(deletion_triggers: t.Iterable[str]) -> t.Iterator[Reason]:
+    """Yield a finding for each case in which the StatefulSet's retention policy deletes PVCs."""
+    for trigger in deletion_triggers:
+        yield Reason(
+            "retention_delete",
+            "Data is at risk: the StatefulSet's persistentVolumeClaimRetentionPolicy deletes PVCs when the"
+            f" StatefulSet is {trigger}.",
+        )
 
 
-def build_missing_pvc_reason(name: str, ordinal: int) -> Reason:
-    """A member's claim does not exist."""
-    return Reason("claim_missing", f"ordinal {ordinal} has no claim {name}", ordinal, pvc=name)
+def build_missing_pvc_reason(pvc_name: str, ordinal: int) -> Reason:
+    """Return the finding for a member whose PVC does not exist."""
+    text = f"PVC {pvc_name} of member {ordinal} does not exist."
+    return Reason("claim_missing", text, ordinal, pvc=pvc_name)
 
 
-def build_shared_pvc_reason(name: str, ordinal: int, pod: str) -> Reason:
-    """A pod mounts a member's claim without being that member."""
-    text = f"pod {pod} mounts {name}, the volume of member {ordinal}"
-    harm = "two processes on one identity destroy its data"
-    return Reason("claim_shared", f"{text}: {harm}", ordinal, pvc=name)
+def build_shared_pvc_reason(pvc_name: str, ordinal: int, pod_name: str) -> Reason:
+    """Return the finding for another pod that mounts a member's PVC."""
+    text = (
+        f"Pod {pod_name} mounts PVC {pvc_name}, which belongs to member {ordinal}. Two processes that run"
+        " as the same member destroy its data."
+    )
+    return Reason("claim_shared", text, ordinal, pvc=pvc_name)
 
 
-def build_unfinished_replacement_reason(note: ReplacementRecord) -> Reason:
-    """A replacement was begun and has not ended."""
-    text = f"the replacement of member {note.ordinal} was begun and has not ended"
-    if note.ordinal < 0:
-        text = "the note of a replacement cannot be read"
+def build_unfinished_replacement_reason(replacement: ReplacementRecord) -> Reason:
+    """Return the finding for a replacement that has not finished, or whose record is unreadable."""
+    text = f"The replacement of member {replacement.ordinal} was started and has not finished."
+    if replacement.ordinal < 0:
+        text = (
+            f"Cannot parse the StatefulSet's annotation {names.REPLACING_ANNOTATION}, which records a member"
+            " replacement."
+        )
     return Reason("replacement_unfinished", text)
 
 
-def is_deleted_by_replacement(claim: Pvc, note: ReplacementRecord | None) -> bool:
-    """Was it deleted by that replacement, which has its own reason?"""
-    return claim.terminating and note is not None and note.ordinal == claim.ordinal
+def is_deleted_by_replacement(pvc: Pvc, replacement: ReplacementRecord | None) -> bool:
+    """Return whether the PVC is terminating because its member is being replaced."""
+    return pvc.terminating and replacement is not None and replacement.ordinal == pvc.ordinal
 
 
-def check_not_terminating(claim: Pvc, note: ReplacementRecord | None) -> t.Iterator[Reason]:
-    """Somebody has deleted it. :param note: of a replacement that has not ended."""
-    if not claim.terminating or is_deleted_by_replacement(claim, note):
+def check_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -> t.Iterator[Reason]:
+    """Yield a finding if the PVC is being deleted.
+
+    :param replacement: the unfinished replacement, if any. The PVC that it deletes is reported separately.
+    """
+    if not pvc.terminating or is_deleted_by_replacement(pvc, replacement):
         return
-    then = "it goes with the pod that mounts it"
-    if GUARD_FINALIZER in claim.finalizers:
-        then = "its guard keeps it, and no pod is made on it"
-    yield build_pvc_reason(claim, "claim_terminating", f"{claim.name} is being deleted; {then}")
+    consequence = "It will disappear together with the pod that mounts it."
+    if GUARD_FINALIZER in pvc.finalizers:
+        consequence = "Its guard finalizer keeps it in Terminating, and no new pod can use it."
+    yield build_pvc_reason(pvc, "claim_terminating", f"PVC {pvc.name} is being deleted. {consequence}")
 
 
-def check_bound(claim: Pvc, why: str = "not bound to a volume") -> t.Iterator[Reason]:
-    """It has no volume. :param why: what it waits for, where that was asked."""
-    if claim.phase == "Lost":
+def check_bound(pvc: Pvc, cause: str = "it is not bound to a volume") -> t.Iterator[Reason]:
+    """Yield a finding if the PVC is Lost or not yet bound to a volume.
+
+    :param cause: why the PVC is still pending, if the caller knows.
+    """
+    if pvc.phase == "Lost":
         yield build_pvc_reason(
-            claim, "claim_lost", f"{claim.name} is Lost: its volume {claim.volume} is gone"
+            pvc, "claim_lost", f"PVC {pvc.name} is Lost: its PersistentVolume {pvc.volume} no longer exists."
         )
-    elif claim.phase != "Bound" or not claim.volume:
-        yield build_pvc_reason(claim, "claim_pending", f"{claim.name} is {claim.phase}: {why}")
+    elif pvc.phase != "Bound" or not pvc.volume:
+        yield build_pvc_reason(pvc, "claim_pending", end_sentence(f"PVC {pvc.name} is {pvc.phase}: {cause}"))
 
 
 def is_permanent_provisioning_failure(reason: Reason) -> bool:
-    """Does it tell of a claim whose volume its provisioner cannot make, however often it tries?"""
-    told = reason.code == "claim_pending" and PROVISIONING_FAILED in reason.message
-    return told and not TRANSIENT_GRPC_ERROR.search(reason.message)
+    """Return whether the finding reports a provisioning error that retries will not fix."""
+    has_failed = reason.code == "claim_pending" and PROVISIONING_FAILED in reason.message
+    return has_failed and not TRANSIENT_GRPC_ERROR.search(reason.message)
 
 
-def check_volume_matches_record(claim: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """It has another volume than the one on which its member stood. :param annotations: the set's."""
-    before = _find_recorded_binding(claim, annotations)
-    if before is None or before.volume == claim.volume:
+def check_volume_matches_record(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+    """Yield a finding if the PVC is bound to another volume than the StatefulSet's annotations record."""
+    recorded = _find_recorded_binding(pvc, annotations)
+    if recorded is None or recorded.volume == pvc.volume:
         return
     text = (
-        f"{claim.name} has volume {claim.volume}, and member {claim.ordinal} stood on {before.volume}: nobody"
-        " has proven what it holds now"
+        f"PVC {pvc.name} is bound to volume {pvc.volume}, but member {pvc.ordinal} previously used volume"
+        f" {recorded.volume}. The data on the new volume has not been verified."
     )
-    yield build_pvc_reason(claim, "claim_unknown", text)
+    yield build_pvc_reason(pvc, "claim_unknown", text)
 
 
-def check_pvc_not_recreated(claim: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """It is another claim for the same volume, as after a backup of Kubernetes' objects was brought back."""
-    before = _find_recorded_binding(claim, annotations)
-    if before is not None and before.volume == claim.volume and before.uid != claim.uid:
-        text = f"{claim.name} was made again, for the same volume {claim.volume}"
-        yield build_pvc_reason(claim, "claim_unknown", text)
+def check_pvc_not_recreated(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+    """Yield a finding if the PVC was recreated for the same volume, as a restore of API objects does."""
+    recorded = _find_recorded_binding(pvc, annotations)
+    if recorded is not None and recorded.volume == pvc.volume and recorded.uid != pvc.uid:
+        text = f"PVC {pvc.name} was recreated. It is still bound to the same volume, {pvc.volume}."
+        yield build_pvc_reason(pvc, "claim_unknown", text)
 
 
 def check_pvc_record_readable(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Somebody has written over the record, so that no claim can be told from another."""
+    """Yield a finding if the PVC record annotation is invalid, so that a replaced PVC cannot be detected."""
     if read_pvc_record(annotations) is None:
-        yield Reason("claim_unknown", "the set's record of its members' claims cannot be read")
+        yield Reason(
+            "claim_unknown",
+            f"Cannot parse the StatefulSet's annotation {PVC_RECORD_ANNOTATION}, which records the members'"
+            " PVCs.",
+        )
 
 
-def check_pvcs_recorded(claims: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Members' claims of which nothing is recorded, as in a set that was made before there was a record."""
+def check_pvcs_recorded(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+    """Yield a finding if bound PVCs are missing from the PVC record, as in a StatefulSet that predates it."""
     recorded = read_pvc_record(annotations)
-    if recorded is None:  # that is said already
+    if recorded is None:  # check_pvc_record_readable reports this
         return
-    missing = sorted({claim.ordinal for claim in claims if claim.volume and claim.name not in recorded})
-    if missing:
-        members = ", ".join(map(str, missing))
+    unrecorded = sorted({pvc.ordinal for pvc in pvcs if pvc.volume and pvc.name not in recorded})
+    if unrecorded:
+        ordinals = ", ".join(map(str, unrecorded))
         text = (
-            f"no record says on which volumes members {members} stand: one that is deleted and made again,"
-            " empty, would not be noticed"
+            f"The StatefulSet has no record of the volumes of these members: {ordinals}. If one of their PVCs"
+            " were deleted and recreated empty, that would not be detected."
         )
         yield Reason("claim_unknown", text)
 
 
-def _find_recorded_binding(claim: Pvc, annotations: t.Mapping[str, str]) -> PvcBinding | None:
-    """What is recorded of a claim that has a volume; a replacement that has not ended speaks for its own."""
-    note = names.read_unfinished_replacement(annotations)
-    if not claim.volume or (note is not None and note.ordinal == claim.ordinal):
+def _find_recorded_binding(pvc: Pvc, annotations: t.Mapping[str, str]) -> PvcBinding | None:
+    """Return the PVC's recorded binding; None if it has none, is unbound, or its member is being replaced."""
+    replacement = names.read_unfinished_replacement(annotations)
+    if not pvc.volume or (replacement is not None and replacement.ordinal == pvc.ordinal):
         return None
-    return (read_pvc_record(annotations) or {}).get(claim.name)
+    return (read_pvc_record(annotations) or {}).get(pvc.name)
 
 
-def collect_pvc_bindings(claims: t.Iterable[Pvc]) -> dict[str, PvcBinding]:
-    """What is to be recorded of these: of those that have a volume, and stay."""
+def collect_pvc_bindings(pvcs: t.Iterable[Pvc]) -> dict[str, PvcBinding]:
+    """Return the bindings of the PVCs that are bound and not terminating, by PVC name."""
     return {
-        claim.name: PvcBinding(claim.uid, claim.volume)
-        for claim in claims
-        if claim.phase == "Bound" and claim.volume and not claim.terminating
+        pvc.name: PvcBinding(pvc.uid, pvc.volume)
+        for pvc in pvcs
+        if pvc.phase == "Bound" and pvc.volume and not pvc.terminating
     }
 
 
-def check_resize(claim: Pvc) -> t.Iterator[Reason]:
-    """A growth that is under way, or failed; nothing at rest."""
-    told = {}
-    for kind, words in sorted(claim.conditions.items()):
-        if kind in RESIZE_ERROR_CONDITIONS or kind in RESIZE_PENDING_CONDITIONS:
-            told[kind] = f"{kind}: {words}" if words else kind
-    if not (told or claim.resize_status or _is_smaller_than_requested(claim)):
+def check_resize(pvc: Pvc) -> t.Iterator[Reason]:
+    """Yield a finding if a resize of the PVC is pending or has failed."""
+    conditions = {}
+    for condition, message in sorted(pvc.conditions.items()):
+        if condition in RESIZE_ERROR_CONDITIONS or condition in RESIZE_PENDING_CONDITIONS:
+            conditions[condition] = f"{condition}: {message}" if message else condition
+    if not (conditions or pvc.resize_status or _is_smaller_than_requested(pvc)):
         return
 
-    said = filter(None, (*told.values(), claim.resize_status, claim.event_message))
-    why = "; ".join(said) or "nobody says why"
-    has = claim.capacity or "an unknown size"
-    text = f"{claim.name} has {has}, {claim.requested_size} are asked for: {why}"
-
-    failed = claim.resize_status.endswith(("Infeasible", "Failed")) or any(
-        kind in RESIZE_ERROR_CONDITIONS for kind in told
+    details = filter(None, (*conditions.values(), pvc.resize_status, pvc.event_message))
+    cause = "; ".join(details) or "Kubernetes reports no cause"
+    capacity = pvc.capacity or "unknown"
+    text = end_sentence(
+        f"PVC {pvc.name} requests {pvc.requested_size} and its capacity is {capacity}: {cause}"
     )
-    if failed:
-        yield build_pvc_reason(claim, "resize_failed", text)
+
+    has_failed = pvc.resize_status.endswith(("Infeasible", "Failed")) or any(
+        condition in RESIZE_ERROR_CONDITIONS for condition in conditions
+    )
+    if has_failed:
+        yield build_pvc_reason(pvc, "resize_failed", text)
     else:
-        yield build_pvc_reason(claim, "resize_pending", text)
+        yield build_pvc_reason(pvc, "resize_pending", text)
 
 
-def needs_remount_to_resize(claim: Pvc) -> bool:
-    """Has its volume grown, and would the next mount grow its file system? That one is in use a driver says
-    by FailedPrecondition; after any other failure the mount may fail too, and its member would not start.
+def needs_remount_to_resize(pvc: Pvc) -> bool:
+    """Return whether the volume has been expanded and the next mount would expand its file system.
+
+    A driver reports FailedPrecondition when it cannot resize a volume that is in use. After any other error
+    the mount may fail too, and then the member would not start.
     """
-    if "code = FailedPrecondition" in claim.conditions.get("NodeResizeError", ""):
+    if "code = FailedPrecondition" in pvc.conditions.get("NodeResizeError", ""):
         return True
-    pending = "FileSystemResizePending" in claim.conditions or claim.resize_status.startswith("Node")
-    return pending and {reason.code for reason in check_resize(claim)} == {"resize_pending"}
+    waits_for_node = "FileSystemResizePending" in pvc.conditions or pvc.resize_status.startswith("Node")
+    return waits_for_node and {reason.code for reason in check_resize(pvc)} == {"resize_pending"}
 
 
-def _is_smaller_than_requested(claim: Pvc) -> bool:
-    """Has it less than it asks for, or nobody knows how much?"""
-    if claim.phase != "Bound" or claim.capacity == claim.requested_size:
+def _is_smaller_than_requested(pvc: Pvc) -> bool:
+    """Return whether a bound PVC's capacity is unknown or less than its request."""
+    if pvc.phase != "Bound" or pvc.capacity == pvc.requested_size:
         return False
-    from ..k8s.quantities import (
-        parse_quantity,  # here, not above: exact numbers load slowly, and few need them
-    )
+    # Imported late, because exact arithmetic is slow to load and most runs do not need it.
+    from ..k8s.quantities import parse_quantity
 
-    return not claim.capacity or parse_quantity(claim.capacity) < parse_quantity(claim.requested_size)
+    return not pvc.capacity or parse_quantity(pvc.capacity) < parse_quantity(pvc.requested_size)
 
 
-def check_free_space(claim: Pvc, at: float, least: int) -> t.Iterator[Reason]:
-    """Its volume has too little room, or nobody knows how much.
+def check_free_space(pvc: Pvc, now: float, min_free_percent: int) -> t.Iterator[Reason]:
+    """Yield a finding if the volume has too little free space, or if its free space is unknown.
 
-    :param at: Unix seconds of the look. :param least: percent of bytes and of inodes; 0 asks for nothing.
+    :param now: time of the observation, in Unix seconds.
+    :param min_free_percent: applies to both bytes and inodes; 0 disables the check.
     """
-    if not least or claim.phase != "Bound":  # an unbound one has its own reason
+    if not min_free_percent or pvc.phase != "Bound":  # check_bound reports an unbound PVC
         return
-    if any(check_space_measurable(claim)):
-        return
-
-    used = claim.usage
-    if not isinstance(used, VolumeUsage) or _is_usage_stale(used, at):
-        yield build_pvc_reason(claim, "free_space_unknown", f"{claim.name}: {_explain_unknown_usage(claim)}")
+    if any(check_space_measurable(pvc)):
         return
 
-    if used.free_percent < least:
-        space_left = _format_percent(used.free_bytes, used.capacity_bytes)
-        inodes_left = _format_percent(used.inodes_free, used.inodes)
-        free = f"{space_left} of its bytes and {inodes_left} of its inodes are free"
-        yield build_pvc_reason(claim, "volume_full", f"{claim.name}: {free}, {least} % are demanded")
+    usage = pvc.usage
+    if not isinstance(usage, VolumeUsage) or _is_usage_stale(usage, now):
+        text = end_sentence(f"The free space of PVC {pvc.name} is unknown: {_explain_unknown_usage(pvc)}")
+        yield build_pvc_reason(pvc, "free_space_unknown", text)
+        return
+
+    if usage.free_percent < min_free_percent:
+        free_bytes = _format_percent(usage.free_bytes, usage.capacity_bytes)
+        free_inodes = _format_percent(usage.inodes_free, usage.inodes)
+        text = (
+            f"PVC {pvc.name} is low on space: {free_bytes} of its bytes and {free_inodes} of its inodes are"
+            f" free, but the minimum is {min_free_percent} %."
+        )
+        yield build_pvc_reason(pvc, "volume_full", text)
 
 
-def check_space_measurable(claim: Pvc) -> t.Iterator[Reason]:
-    """Nobody learns here what room its volume has: worth knowing, and no reason against anybody."""
-    if isinstance(claim.usage, Reason) and claim.usage.code in (
+def check_space_measurable(pvc: Pvc) -> t.Iterator[Reason]:
+    """Yield a warning if the volume's free space cannot be measured at all. This is not a health problem."""
+    if isinstance(pvc.usage, Reason) and pvc.usage.code in (
         HOST_PATH_HAS_NO_STATS.code,
         NODE_STATS_FORBIDDEN.code,
     ):
-        yield build_pvc_reason(claim, claim.usage.code, f"{claim.name}: {claim.usage.message}")
+        text = f"The free space of PVC {pvc.name} is unknown: {pvc.usage.message}"
+        yield build_pvc_reason(pvc, pvc.usage.code, text)
 
 
-def mark_usage_unavailable(claim: Pvc, at: float = 0.0) -> Pvc:
-    """One whose free space nobody has demanded, and that is not to be learned: this account may not, since
-    the right to it is the right to run commands in every pod of a node, or its driver tells no kubelet.
+def mark_usage_unavailable(pvc: Pvc, now: float = 0.0) -> Pvc:
+    """Return the PVC, with its usage marked as unavailable if the statistics will never arrive.
 
-    :param at: Unix seconds of the look.
+    That is the case if the storage driver reports no statistics, or if the account may not read them. The
+    permission is often withheld, because it also allows running commands in every pod on the node. Use this
+    only when the user set no minimum free space.
+
+    :param now: time of the observation, in Unix seconds.
     """
-    if isinstance(claim.usage, Reason) and claim.usage.code == Forbidden.reason:
-        return replace(claim, usage=NODE_STATS_FORBIDDEN)
-    for mount in claim.mounts if claim.usage is None else ():
-        since = parse_timestamp(mount.pod_started_at) or at
-        if mount.node and at - since > FIRST_STATS_TIMEOUT_SECONDS:
-            return replace(claim, usage=DRIVER_REPORTS_NO_STATS)
-    return claim
+    if isinstance(pvc.usage, Reason) and pvc.usage.code == Forbidden.reason:
+        return replace(pvc, usage=NODE_STATS_FORBIDDEN)
+    for mount in pvc.mounts if pvc.usage is None else ():
+        mounted_at = parse_timestamp(mount.pod_started_at) or now
+        if mount.node and now - mounted_at > FIRST_STATS_TIMEOUT_SECONDS:
+            return replace(pvc, usage=DRIVER_REPORTS_NO_STATS)
+    return pvc
 
 
-def _is_usage_stale(used: VolumeUsage, at: float) -> bool:
-    measured = parse_timestamp(used.measured_at)
-    return measured is None or at - measured > MAX_STATS_AGE_SECONDS
+def _is_usage_stale(usage: VolumeUsage, now: float) -> bool:
+    measured_at = parse_timestamp(usage.measured_at)
+    return measured_at is None or now - measured_at > MAX_STATS_AGE_SECONDS
 
 
-def _explain_unknown_usage(claim: Pvc) -> str:
-    """Why its free space is not known."""
-    if isinstance(claim.usage, Reason):
-        return claim.usage.message
-    if isinstance(claim.usage, VolumeUsage):
-        when = claim.usage.measured_at or "an unknown time"
-        return f"its free space was last measured at {when}, which is too long ago by the clock here"
-    if any(mount.node for mount in claim.mounts):
-        return "its node has not measured its free space yet; it does within a minute of the start"
-    return "no running pod mounts it, so that nobody measures its free space"
+def _explain_unknown_usage(pvc: Pvc) -> str:
+    if isinstance(pvc.usage, Reason):
+        return pvc.usage.message
+    if isinstance(pvc.usage, VolumeUsage):
+        measured_at = pvc.usage.measured_at or "an unknown time"
+        return (
+            f"The last measurement was at {measured_at}, which is too long ago according to the local clock."
+        )
+    if any(mount.node for mount in pvc.mounts):
+        return "The kubelet has not measured the volume yet. It does so within a minute after the pod starts."
+    return "No running pod mounts the volume, so no kubelet measures it."
 
 
-def _format_percent(part: int, whole: int) -> str:
-    return f"{100 * part / whole:.1f} %" if whole else "none"
+def _format_percent(part: int, total: int) -> str:
+    return f"{100 * part / total:.1f} %" if total else "none"
 
 
-# Which claim each member stands on. A claim that somebody deletes is made again by the controller, empty, and
-# nothing on it says so.
+# The PVC record: an annotation on the StatefulSet with the UID and volume of each member's PVC. The
+# controller recreates a deleted PVC with an empty volume, and nothing on the new PVC shows that.
 
 _UID_PATTERN = re.compile(r"[0-9A-Za-z-]{1,64}")
-_OBJECT_NAME_PATTERN = re.compile(r"[0-9a-z.-]{1,253}")  # a claim's or a volume's
+_OBJECT_NAME_PATTERN = re.compile(r"[0-9a-z.-]{1,253}")  # of a PVC or a PersistentVolume
 
 
 class PvcBinding(t.NamedTuple):
-    """A claim's UID, and the name of its volume."""
+    """A PVC's UID and the name of its PersistentVolume."""
 
     uid: str
     volume: str
 
 
 def read_pvc_record(annotations: t.Mapping[str, str]) -> dict[str, PvcBinding] | None:
-    """What is recorded of each claim, by its name; None where somebody has written something else there."""
+    """Return the recorded bindings by PVC name, or None if the annotation is invalid."""
     text = annotations.get(PVC_RECORD_ANNOTATION)
     if text is None:
         return {}
@@ -298,24 +332,28 @@ def read_pvc_record(annotations: t.Mapping[str, str]) -> dict[str, PvcBinding] |
 
 
 def _parse_pvc_binding(entry: tuple[str, t.Any]) -> tuple[str, PvcBinding]:
-    """One claim of the record. :raises ValueError: it is none that was written here."""
-    name, said = entry
-    if isinstance(said, list):
-        uid, volume = said
+    """Return the PVC name and the binding in one entry of the PVC record.
+
+    :raises ValueError: the entry does not have the format that this collection writes.
+    """
+    name, value = entry
+    if isinstance(value, list):
+        uid, volume = value
         if (
             _OBJECT_NAME_PATTERN.fullmatch(name)
             and _UID_PATTERN.fullmatch(uid)
             and _OBJECT_NAME_PATTERN.fullmatch(volume)
         ):
             return name, PvcBinding(uid, volume)
-    raise ValueError("no claim")
+    raise ValueError("Invalid entry in the PVC record.")
 
 
 def build_pvc_record_annotation(
-    annotations: t.Mapping[str, str], now: t.Mapping[str, PvcBinding]
+    annotations: t.Mapping[str, str], bindings: t.Mapping[str, PvcBinding]
 ) -> dict[str, str]:
-    """The annotation with these claims; others that are recorded stay: a set that was scaled in meets them
-    again.
+    """Return the PVC record annotation, updated with these bindings.
+
+    Other entries are kept, because a StatefulSet that was scaled in reuses its old PVCs when it scales out.
     """
-    every = {**(read_pvc_record(annotations) or {}), **now}
-    return {PVC_RECORD_ANNOTATION: json.dumps(every, sort_keys=True)}
+    merged = {**(read_pvc_record(annotations) or {}), **bindings}
+    return {PVC_RECORD_ANNOTATION: json.dumps(merged, sort_keys=True)}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One raft group, judged over what all its members say of it."""
+"""Evaluates the health of one raft group from the status that each of its members reports."""
 
 from __future__ import annotations
 
@@ -10,248 +10,322 @@ from dataclasses import dataclass
 from ..server.metrics import RaftGroupView
 from .model import GroupHealth, Health, Observation, Reason
 
-GroupViewsById = t.Mapping[int, RaftGroupView]  # raft id expected there -> what that member says
+GroupViewsById = t.Mapping[int, RaftGroupView]  # a member's expected raft id -> the status that it reports
+OrdinalsById = t.Mapping[int, int]  # raft id -> ordinal
 
 
 @dataclass(frozen=True)
 class HealthLimits:
-    """What still counts as healthy: entries behind the leader, age of the leader's last quorum in
-    milliseconds, free space.
-    """
+    """The thresholds within which a cluster counts as healthy."""
 
-    max_lag: int = 100
-    max_quorum_ack_ms: int = 2000
-    min_free_percent: int = 10  # 0: nothing is asked of the volumes
-    require_verified_content: bool = (
-        True  # a member that is not proven to hold everything is not healthy either
-    )
+    max_lag: int = 100  # log entries behind the leader
+    max_quorum_ack_ms: int = 2000  # time since a majority last acknowledged the leader
+    min_free_percent: int = 10  # of each volume; 0 disables the check
+    require_verified_content: bool = True  # a member is unhealthy unless it is known to have all records
 
 
 MAX_LAG_SPEC: dict[str, t.Any] = {"max_lag": {"type": "int", "default": HealthLimits.max_lag}}
 
 
-def get_leader_views(seen: Observation, verdict: Health) -> dict[str, RaftGroupView]:
-    """Every group's leader, as it describes itself."""
-    said = {m.id: m.raft or {} for m in seen.members}
-    found = {}
-    for group in verdict.groups:
+def get_leader_views(observation: Observation, health: Health) -> dict[str, RaftGroupView]:
+    """Return the raft status that each group's leader reports, by group. Leaderless groups are omitted."""
+    status_by_id = {member.id: member.raft or {} for member in observation.members}
+    leader_views = {}
+    for group in health.groups:
         if group.leader is None:
             continue
-        view = said.get(group.leader, {}).get(group.name)
+        view = status_by_id.get(group.leader, {}).get(group.name)
         if view is not None:
-            found[group.name] = view
-    return found
+            leader_views[group.name] = view
+    return leader_views
+
+
+def format_member(raft_id: int, ordinals: OrdinalsById) -> str:
+    """Return ``member 0 (raft id 1)`` for a message, or only the raft id if the ordinal is unknown."""
+    return f"member {ordinals[raft_id]} (raft id {raft_id})" if raft_id in ordinals else f"raft id {raft_id}"
+
+
+def _format_members(raft_ids: t.Iterable[int], ordinals: OrdinalsById) -> str:
+    return " and ".join(format_member(raft_id, ordinals) for raft_id in raft_ids)
 
 
 def evaluate_group_health(
-    name: str, views: GroupViewsById, ids: set[int], limits: HealthLimits
+    group: str,
+    views: GroupViewsById,
+    expected_ids: set[int],
+    limits: HealthLimits,
+    ordinals: OrdinalsById | None = None,
 ) -> GroupHealth:
-    """One group over the members that answered; ``ids`` are those that the set's ordinals demand.
+    """Return the health of one raft group, based on the members that responded.
 
-    ``member`` of the reasons is a raft id here.
+    In the returned reasons, ``member`` is a raft id and not an ordinal.
+
+    :param expected_ids: the raft ids that belong to the StatefulSet's ordinals.
+    :param ordinals: only used to name the members in messages.
     """
-    claims = [i for i, v in views.items() if v.state == "Leader"]
-    deposed = _find_deposed_leaders(views, claims, limits)
-    leaders = [i for i in claims if i not in deposed]
-    split = list(_check_split_brain(name, views, leaders))
+    ordinals = ordinals or {}
+    claimed_leaders = [raft_id for raft_id, view in views.items() if view.state == "Leader"]
+    deposed = _find_deposed_leaders(views, claimed_leaders, limits)
+    leaders = [raft_id for raft_id in claimed_leaders if raft_id not in deposed]
+    split_brain = list(_check_split_brain(group, views, leaders, ordinals))
 
-    reasons = [*split, *_check_member_ids_and_data(name, views)]
-    for i in deposed:
-        old_term = views[i].term
+    reasons = [*split_brain, *_check_member_ids_and_data(group, views, ordinals)]
+    for raft_id in deposed:
+        old_term = views[raft_id].term
         text = (
-            f"{name}: raft id {i} still leads in term {old_term}, and no majority hears it; {leaders}"
-            " leads now"
+            f"In raft group {group}, {format_member(raft_id, ordinals)} still acts as the leader of old term"
+            f" {old_term}, but no majority acknowledges it. The current leader is"
+            f" {_format_members(leaders, ordinals)}."
         )
-        reasons.append(Reason("leader_deposed", text, i, name))
+        reasons.append(Reason("leader_deposed", text, raft_id, group))
 
     if not leaders:
-        reasons.append(_build_no_leader_reason(name, views))
+        reasons.append(_build_no_leader_reason(group, views, ordinals))
     if len(leaders) != 1:
-        return GroupHealth(name, None, None, (), False, tuple(reasons))
+        return GroupHealth(group, None, None, (), False, tuple(reasons))
 
-    lead = leaders[0]
-    head = views[lead]
-    reasons += _check_voters(name, head, ids)
-    for i, v in sorted(views.items()):
-        reasons += _check_agreement_with_leader(name, i, v, lead, head)
-        reasons += _check_lag(name, i, v, head, limits)
+    leader_id = leaders[0]
+    leader_view = views[leader_id]
+    reasons += _check_voters(group, leader_view, expected_ids, ordinals)
+    for raft_id, view in sorted(views.items()):
+        reasons += _check_agreement_with_leader(group, raft_id, view, leader_id, leader_view, ordinals)
+        reasons += _check_lag(group, raft_id, view, leader_view, limits, ordinals)
 
-    fresh = _has_recent_quorum_ack(head, limits)
-    if not fresh:
-        age = "never" if head.quorum_ack_ms is None else f"{head.quorum_ack_ms} ms ago"
-        text = f"{name}: a majority last acknowledged leader {lead} {age}"
-        reasons.append(Reason("quorum_stale", text, group=name))
+    is_acknowledged = _has_recent_quorum_ack(leader_view, limits)
+    if not is_acknowledged:
+        age = "yet" if leader_view.quorum_ack_ms is None else f"for {leader_view.quorum_ack_ms} ms"
+        text = (
+            f"In raft group {group}, no majority has acknowledged the leader,"
+            f" {format_member(leader_id, ordinals)}, {age}."
+        )
+        reasons.append(Reason("quorum_stale", text, group=group))
 
-    followers = {i for i, v in views.items() if is_following_leader(i, v, lead, head)}
-    writes_possible = fresh and not split and has_quorum(head.voters, followers)
-    voters = tuple(sorted(head.voters[-1])) if head.voters else ()
-    return GroupHealth(name, lead, head.term, voters, writes_possible, tuple(reasons))
+    followers = {
+        raft_id
+        for raft_id, view in views.items()
+        if is_following_leader(raft_id, view, leader_id, leader_view)
+    }
+    writes_possible = is_acknowledged and not split_brain and has_quorum(leader_view.voters, followers)
+    voters = tuple(sorted(leader_view.voters[-1])) if leader_view.voters else ()
+    return GroupHealth(group, leader_id, leader_view.term, voters, writes_possible, tuple(reasons))
 
 
-def _build_no_leader_reason(name: str, views: GroupViewsById) -> Reason:
-    named = sorted({v.leader for v in views.values() if v.leader is not None})
-    text = f"no member that answers leads {name}"
-    if named:
-        text += f"; they still name {named}, which does not answer as leader"
-    return Reason("no_leader", text, group=name)
+def _build_no_leader_reason(group: str, views: GroupViewsById, ordinals: OrdinalsById) -> Reason:
+    reported_leaders = sorted({view.leader for view in views.values() if view.leader is not None})
+    text = f"Raft group {group} has no leader among the members that responded."
+    if reported_leaders:
+        text += (
+            f" Their last known leader is {_format_members(reported_leaders, ordinals)}, which is not"
+            " responding as leader."
+        )
+    return Reason("no_leader", text, group=group)
 
 
-def compute_lag(view: RaftGroupView | None, head: RaftGroupView | None) -> int | None:
-    """Entries that a member has still to apply, measured against its leader's log; None is unknown."""
-    if view is None or head is None or view.applied is None or head.last_log is None:
+def compute_lag(view: RaftGroupView | None, leader_view: RaftGroupView | None) -> int | None:
+    """Return how many of the leader's log entries a member has not applied yet, or None if unknown."""
+    if view is None or leader_view is None or view.applied is None or leader_view.last_log is None:
         return None
-    return max(0, head.last_log - view.applied)
+    return max(0, leader_view.last_log - view.applied)
 
 
-def is_following_leader(i: int, v: RaftGroupView, leader: int | None, head: RaftGroupView) -> bool:
-    """It is who it should be, and follows that leader in that term; the leader follows itself."""
-    if v.id != i or not v.running:
+def is_following_leader(
+    raft_id: int, view: RaftGroupView, leader_id: int | None, leader_view: RaftGroupView
+) -> bool:
+    """Return whether a member runs with its expected raft id and follows the leader in the leader's term.
+
+    The leader counts as following itself.
+    """
+    if view.id != raft_id or not view.running:
         return False
-    same_term = v.term is not None and v.term == head.term
-    return same_term and v.leader == leader
+    same_term = view.term is not None and view.term == leader_view.term
+    return same_term and view.leader == leader_id
 
 
 def has_empty_log(view: RaftGroupView) -> bool:
-    """It has no entry, or none that anybody would know: v0.1.28 begins its log with an entry of its own, and
-    names voters out of its configuration.
+    """Return whether a member's raft log contains no entry from the cluster.
+
+    RobustMQ v0.1.28 starts its log with a local entry and reports the voters from its configuration file, so
+    neither of these alone shows that the member has data.
     """
     return not view.applied and not (view.last_log and view.voters)
 
 
 def is_caught_up(
-    i: int, view: RaftGroupView | None, leader: int | None, head: RaftGroupView, limits: HealthLimits
+    raft_id: int,
+    view: RaftGroupView | None,
+    leader_id: int | None,
+    leader_view: RaftGroupView,
+    limits: HealthLimits,
 ) -> bool:
-    if view is None or not is_following_leader(i, view, leader, head):
+    """Return whether a member follows the leader and lags by at most ``limits.max_lag`` entries."""
+    if view is None or not is_following_leader(raft_id, view, leader_id, leader_view):
         return False
-    behind = compute_lag(view, head)
-    return behind is not None and behind <= limits.max_lag
+    lag = compute_lag(view, leader_view)
+    return lag is not None and lag <= limits.max_lag
 
 
-def has_quorum(configs: tuple[frozenset[int], ...], have: set[int]) -> bool:
-    """A majority of every configuration in force (two while membership changes); none known is none."""
-    return bool(configs) and all(_has_majority(config, have) for config in configs)
+def has_quorum(voter_sets: tuple[frozenset[int], ...], available_ids: set[int]) -> bool:
+    """Return whether the available members are a majority of every voter set; False if no set is known.
 
-
-def _has_majority(config: frozenset[int], have: t.AbstractSet[int]) -> bool:
-    return len(config & have) > len(config) // 2
-
-
-def _find_deposed_leaders(views: GroupViewsById, claims: list[int], limits: HealthLimits) -> list[int]:
-    """Leaders of an older term whom no majority hears any more, beside the one of the newest: they can
-    acknowledge nothing.
+    Raft has two voter sets during a membership change.
     """
-    if len(claims) < 2:
+    return bool(voter_sets) and all(_has_majority(voters, available_ids) for voters in voter_sets)
+
+
+def _has_majority(voters: frozenset[int], available_ids: t.AbstractSet[int]) -> bool:
+    return len(voters & available_ids) > len(voters) // 2
+
+
+def _find_deposed_leaders(
+    views: GroupViewsById, claimed_leaders: list[int], limits: HealthLimits
+) -> list[int]:
+    """Return the raft ids of members that still act as leader although a newer term has another leader.
+
+    No majority acknowledges a deposed leader, so it cannot commit writes. The result is empty if any older
+    leader still has a majority, or has different voters, because that is a split brain.
+    """
+    if len(claimed_leaders) < 2:
         return []
-    by_term = sorted(((views[i].term or 0, i) for i in claims), reverse=True)
-    (newest_term, newest), *older = by_term
+    by_term = sorted(((views[raft_id].term or 0, raft_id) for raft_id in claimed_leaders), reverse=True)
+    (newest_term, newest_id), *older = by_term
     if older[0][0] == newest_term:
         return []
 
-    for _term, i in older:
-        same_voters = views[i].voters == views[newest].voters
-        if not same_voters or _has_recent_quorum_ack(views[i], limits):
+    for _term, raft_id in older:
+        same_voters = views[raft_id].voters == views[newest_id].voters
+        if not same_voters or _has_recent_quorum_ack(views[raft_id], limits):
             return []
-    return [i for _term, i in older]
+    return [raft_id for _term, raft_id in older]
 
 
-def _has_recent_quorum_ack(head: RaftGroupView, limits: HealthLimits) -> bool:
-    """A majority has acknowledged this leader lately."""
-    return head.quorum_ack_ms is not None and head.quorum_ack_ms <= limits.max_quorum_ack_ms
+def _has_recent_quorum_ack(leader_view: RaftGroupView, limits: HealthLimits) -> bool:
+    return leader_view.quorum_ack_ms is not None and leader_view.quorum_ack_ms <= limits.max_quorum_ack_ms
 
 
-def _check_split_brain(name: str, views: GroupViewsById, leaders: list[int]) -> t.Iterator[Reason]:
+def _check_split_brain(
+    group: str, views: GroupViewsById, leaders: list[int], ordinals: OrdinalsById
+) -> t.Iterator[Reason]:
     if len(leaders) > 1:
-        said = ", ".join(f"raft id {i} in term {views[i].term}" for i in leaders)
-        yield Reason("split_brain", f"{name} has {len(leaders)} leaders: {said}", group=name)
+        details = ", ".join(
+            f"{format_member(raft_id, ordinals)} in term {views[raft_id].term}" for raft_id in leaders
+        )
+        yield Reason("split_brain", f"Raft group {group} has {len(leaders)} leaders: {details}.", group=group)
 
-    for lead in leaders:
-        rule = frozenset().union(*views[lead].voters)
-        for i, v in views.items():
-            if i == lead or v.applied is None:
+    for leader_id in leaders:
+        leader_voters = frozenset().union(*views[leader_id].voters)
+        for raft_id, view in views.items():
+            if raft_id == leader_id or view.applied is None:
                 continue
-            lost = [c for c in v.voters if not _has_majority(c, rule)]
-            if lost:
+            conflicting = [voters for voters in view.voters if not _has_majority(voters, leader_voters)]
+            if conflicting:
                 text = (
-                    f"{name}: raft id {lead} leads with voters {sorted(rule)} while {i} holds voters"
-                    f" {sorted(lost[0])}: acknowledged writes are being lost; restart nothing, write nothing"
+                    f"In raft group {group}, {format_member(leader_id, ordinals)} is the leader of voters"
+                    f" {sorted(leader_voters)}, but {format_member(raft_id, ordinals)} has voters"
+                    f" {sorted(conflicting[0])}. Acknowledged writes are being lost. Do not restart any"
+                    " member, and stop all writes."
                 )
-                yield Reason("split_brain", text, group=name)
+                yield Reason("split_brain", text, group=group)
                 return
 
 
-def _check_member_ids_and_data(name: str, views: GroupViewsById) -> t.Iterator[Reason]:
-    for said in sorted({v.id for v in views.values() if v.id is not None}):
-        same = sorted(i for i, v in views.items() if v.id == said)
-        if len(same) > 1:
+def _check_member_ids_and_data(
+    group: str, views: GroupViewsById, ordinals: OrdinalsById
+) -> t.Iterator[Reason]:
+    for reported_id in sorted({view.id for view in views.values() if view.id is not None}):
+        reporters = sorted(raft_id for raft_id, view in views.items() if view.id == reported_id)
+        if len(reporters) > 1:
             yield Reason(
                 "two_of_one_id",
-                f"{name}: the members that should be raft ids {same} all say that they are {said}",
-                group=name,
+                f"In raft group {group}, {_format_members(reporters, ordinals)} report the same raft id,"
+                f" {reported_id}.",
+                group=group,
             )
 
-    settled = [i for i, v in views.items() if v.voters and v.applied]
-    for i, v in sorted(views.items()):
-        if settled and has_empty_log(v):
+    ids_with_data = [raft_id for raft_id, view in views.items() if view.voters and view.applied]
+    for raft_id, view in sorted(views.items()):
+        subject = f"In raft group {group}, {format_member(raft_id, ordinals)}"
+        if ids_with_data and has_empty_log(view):
             text = (
-                f"{name}: raft id {i} has no data while {sorted(settled)} have some: its volume is empty, or"
-                " it has not joined"
+                f"{subject} has no data, unlike raft ids {sorted(ids_with_data)}. Either its volume is empty"
+                " or it has not joined yet."
             )
-            yield Reason("member_empty", text, i, name)
-        if v.id != i:
-            yield Reason("wrong_id", f"{name}: the member that should be {i} says that it is {v.id}", i, name)
-        if not v.running:
-            yield Reason("raft_stopped", f"{name}: raft of member {i} has stopped", i, name)
+            yield Reason("member_empty", text, raft_id, group)
+        if view.id != raft_id:
+            yield Reason("wrong_id", f"{subject} wrongly reports its raft id as {view.id}.", raft_id, group)
+        if not view.running:
+            yield Reason("raft_stopped", f"{subject} has stopped running raft.", raft_id, group)
 
 
-def _check_voters(name: str, head: RaftGroupView, ids: set[int]) -> t.Iterator[Reason]:
-    if len(head.voters) != 1:
-        yield Reason(
-            "membership_changing", f"{name}: {len(head.voters)} voter configurations are in force", group=name
+def _check_voters(
+    group: str, leader_view: RaftGroupView, expected_ids: set[int], ordinals: OrdinalsById
+) -> t.Iterator[Reason]:
+    if len(leader_view.voters) != 1:
+        text = (
+            f"The membership of raft group {group} is changing: it has {len(leader_view.voters)} voter"
+            " configurations instead of one."
         )
-    voters = frozenset().union(*head.voters)
-    for i in sorted(ids - voters):
-        yield Reason(
-            "voter_missing", f"{name}: raft id {i} is no voter; voters are {sorted(voters)}", i, name
+        yield Reason("membership_changing", text, group=group)
+    voters = frozenset().union(*leader_view.voters)
+    for raft_id in sorted(expected_ids - voters):
+        text = (
+            f"In raft group {group}, {format_member(raft_id, ordinals)} is not a voter. The voters are raft"
+            f" ids {sorted(voters)}."
         )
-    for i in sorted(voters - ids):
-        yield Reason("voter_unexpected", f"{name}: voter {i} belongs to no ordinal", group=name)
+        yield Reason("voter_missing", text, raft_id, group)
+    for raft_id in sorted(voters - expected_ids):
+        text = f"Raft group {group} has a voter with raft id {raft_id}, but no member has that id."
+        yield Reason("voter_unexpected", text, group=group)
 
 
 def _check_agreement_with_leader(
-    name: str, i: int, v: RaftGroupView, lead: int, head: RaftGroupView
+    group: str,
+    raft_id: int,
+    view: RaftGroupView,
+    leader_id: int,
+    leader_view: RaftGroupView,
+    ordinals: OrdinalsById,
 ) -> t.Iterator[Reason]:
-    who = f"{name}: raft id {i}"
-    if v.state == "Learner" or v.state is None:
-        state = v.state or "in an unknown state"
-        yield Reason("not_voter", f"{who} is {state}, not a voter", i, name)
+    subject = f"In raft group {group}, {format_member(raft_id, ordinals)}"
+    if view.state == "Learner" or view.state is None:
+        state = view.state or "unknown"
+        yield Reason("not_voter", f"{subject} is not a voter. Its raft state is {state}.", raft_id, group)
 
-    if v.leader != lead:
-        yield Reason("leaders_differ", f"{who} names {v.leader} as leader, {lead} leads", i, name)
+    if view.leader != leader_id:
+        reported = "no leader" if view.leader is None else f"raft id {view.leader} as leader"
+        text = f"{subject} reports {reported}, but the leader is {format_member(leader_id, ordinals)}."
+        yield Reason("leaders_differ", text, raft_id, group)
 
-    if v.term is None or head.term is None or v.term < head.term:
-        yield Reason("term_behind", f"{who} is in term {v.term}, the leader in {head.term}", i, name)
+    if view.term is None or leader_view.term is None or view.term < leader_view.term:
+        text = f"{subject} is in term {view.term}, but the leader is in term {leader_view.term}."
+        yield Reason("term_behind", text, raft_id, group)
 
-    if v.voters != head.voters:
+    if view.voters != leader_view.voters:
         text = (
-            f"{who} knows voters {_format_voter_sets(v.voters)}, the leader {_format_voter_sets(head.voters)}"
+            f"{subject} reports voters {_format_voter_sets(view.voters)}, but the leader reports"
+            f" {_format_voter_sets(leader_view.voters)}."
         )
-        yield Reason("membership_differs", text, i, name)
+        yield Reason("membership_differs", text, raft_id, group)
 
 
 def _check_lag(
-    name: str, i: int, v: RaftGroupView, head: RaftGroupView, limits: HealthLimits
+    group: str,
+    raft_id: int,
+    view: RaftGroupView,
+    leader_view: RaftGroupView,
+    limits: HealthLimits,
+    ordinals: OrdinalsById,
 ) -> t.Iterator[Reason]:
-    behind = compute_lag(v, head)
-    if behind is None:
-        yield Reason("lag_unknown", f"{name}: how far raft id {i} is behind is unknown", i, name)
-    elif behind > limits.max_lag:
-        yield Reason(
-            "lagging",
-            f"{name}: raft id {i} is {behind} entries behind, {limits.max_lag} are allowed",
-            i,
-            name,
+    lag = compute_lag(view, leader_view)
+    if lag is None:
+        text = f"In raft group {group}, the lag of {format_member(raft_id, ordinals)} is unknown."
+        yield Reason("lag_unknown", text, raft_id, group)
+    elif lag > limits.max_lag:
+        text = (
+            f"In raft group {group}, {format_member(raft_id, ordinals)} is {lag} log entries behind the"
+            f" leader. The limit is {limits.max_lag}."
         )
+        yield Reason("lagging", text, raft_id, group)
 
 
-def _format_voter_sets(configs: tuple[frozenset[int], ...]) -> str:
-    return " + ".join(str(sorted(c)) for c in configs) or "none"
+def _format_voter_sets(voter_sets: tuple[frozenset[int], ...]) -> str:
+    return " + ".join(str(sorted(voters)) for voters in voter_sets) or "none"

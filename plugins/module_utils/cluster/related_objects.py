@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What Kubernetes knows around a cluster's set and pods, each part asked at once and unknown by itself."""
+"""Reads the objects related to a cluster: PVCs, PodDisruptionBudgets, EndpointSlices, events, nodes and logs.
+
+The reads run concurrently, and each one can fail without affecting the others.
+"""
 
 from __future__ import annotations
 
@@ -24,154 +27,168 @@ from .views import parse_timestamp
 T = t.TypeVar("T")
 
 
-def value_or_none(said: T | Reason) -> T | None:
-    """What was read; None where there is only the reason why it could not be."""
-    return None if isinstance(said, Reason) else said
+def value_or_none(result: T | Reason) -> T | None:
+    """Return the value that was read, or None if the result is a Reason for a failed read."""
+    return None if isinstance(result, Reason) else result
 
 
-# What autoscalers say of a pod without a node: is one coming for it?
+# Reason of an autoscaler's event about an unschedulable pod -> whether a node is being added for the pod
 NODE_EXPECTED_BY_EVENT_REASON = {"TriggeredScaleUp": True, "Nominated": True, "NotTriggerScaleUp": False}
-NODE_SCALE_UP_TIMEOUT_SECONDS = 900.0  # for which that is believed
+NODE_SCALE_UP_TIMEOUT_SECONDS = 900.0  # how long after such an event the node is still expected
 
 
 def add_autoscaler_status(kube: Kube, namespace: str, pod: Pod) -> Pod:
-    """A pod for which there is no room, with an autoscaler's words: while it gets a node it is not stuck."""
+    """Return the pod, with the autoscaler's latest event added to its message if it is unschedulable.
+
+    While the autoscaler is adding a node, the pod's problem code is cleared, so it does not count as stuck.
+    """
     if pod.problem_code != "pod_unschedulable":
         return pod
-    told = [
-        each
-        for each in list_object_events(kube, namespace, pod.uid)
-        if each.get("reason") in NODE_EXPECTED_BY_EVENT_REASON
+    events = [
+        event
+        for event in list_object_events(kube, namespace, pod.uid)
+        if event.get("reason") in NODE_EXPECTED_BY_EVENT_REASON
     ]
-    if not told:
+    if not events:
         return pod
 
-    newest = max(told, key=get_event_timestamp)
-    message = f"{pod.message}; {newest.get('message')}"
-    at = parse_timestamp(get_event_timestamp(newest))
-    fresh = at is None or kube.now() - at < NODE_SCALE_UP_TIMEOUT_SECONDS
-    coming = NODE_EXPECTED_BY_EVENT_REASON[newest["reason"]] and fresh
-    return replace(pod, problem_code="" if coming else pod.problem_code, message=message)
+    latest = max(events, key=get_event_timestamp)
+    message = f"{pod.message}; {latest.get('message')}"
+    timestamp = parse_timestamp(get_event_timestamp(latest))
+    is_recent = timestamp is None or kube.now() - timestamp < NODE_SCALE_UP_TIMEOUT_SECONDS
+    is_node_expected = NODE_EXPECTED_BY_EVENT_REASON[latest["reason"]] and is_recent
+    return replace(pod, problem_code="" if is_node_expected else pod.problem_code, message=message)
 
 
 CRASH_LOG_LINES = 5
-CRASH_LOG_TIMEOUT_SECONDS = 1.0  # no look waits for a node that is away
-CrashLogCache = dict[tuple[object, ...], str]  # of each end of a container, which says nothing new afterwards
+CRASH_LOG_TIMEOUT_SECONDS = 1.0  # an observation must not wait for an unreachable node
+# (pod UID, container, restart count) -> last log lines. The log of a terminated container does not change.
+CrashLogCache = dict[tuple[object, ...], str]
 
 
-def add_crash_log(kube: Kube, namespace: str, pod: Pod, found: Object, said: CrashLogCache) -> Pod:
-    """A pod whose container ends again and again, with what that has said at its end, where it may be read.
+def add_crash_log(kube: Kube, namespace: str, pod: Pod, raw_pod: Object, cache: CrashLogCache) -> Pod:
+    """Return the pod, with the last log lines added to its message if it is in CrashLoopBackOff.
 
-    :param found: the pod as Kubernetes has it. :param said: what is known already, and is added to.
+    A log that cannot be read is skipped.
+
+    :param raw_pod: the same pod as an API object.
+    :param cache: the logs that were already read. This function adds to it.
     """
     if pod.problem_code != "pod_crashing":
         return pod
-    status = found["status"]
-    every = [*(status.get("initContainerStatuses") or []), *(status.get("containerStatuses") or [])]
-    ended = next(
-        each
-        for each in every
-        if (each.get("state", {}).get("waiting") or {}).get("reason") == CRASH_LOOP_BACKOFF
+    status = raw_pod["status"]
+    containers = [*(status.get("initContainerStatuses") or []), *(status.get("containerStatuses") or [])]
+    crashed = next(
+        container
+        for container in containers
+        if (container.get("state", {}).get("waiting") or {}).get("reason") == CRASH_LOOP_BACKOFF
     )
-    end = pod.uid, ended["name"], ended.get("restartCount")
-    if end not in said:
-        said[end] = ""
+    cache_key = pod.uid, crashed["name"], crashed.get("restartCount")
+    if cache_key not in cache:
+        cache[cache_key] = ""
         with contextlib.suppress(PcError):
             log = kube.read_pod_log(
                 namespace,
                 pod.name,
-                ended["name"],
+                crashed["name"],
                 CRASH_LOG_LINES,
                 previous=True,
                 timeout_seconds=CRASH_LOG_TIMEOUT_SECONDS,
             )
-            said[end] = format_safe_excerpt(log, MAX_LINE_LENGTH)[-MAX_EXCERPT_LENGTH:]
-    words = said[end]
-    return replace(pod, message=f"{pod.message}; its last words: {words}") if words else pod
+            cache[cache_key] = format_safe_excerpt(log, MAX_LINE_LENGTH)[-MAX_EXCERPT_LENGTH:]
+    excerpt = cache[cache_key]
+    return replace(pod, message=f"{pod.message}; last log lines: {excerpt}") if excerpt else pod
 
 
 class RelatedObjectReader:
-    """What Kubernetes knows beside the set and its pods; each part is asked at once and may be unknown by
-    itself.
-    """
+    """Lists a namespace's PVCs, PodDisruptionBudgets, EndpointSlices and warning events concurrently."""
 
     def __init__(self, pool: ThreadPoolExecutor, kube: Kube, namespace: str) -> None:
-        def ask(kind: str, **more: str) -> Future[list[Object] | Reason]:
+        def submit_list(kind: str, **selectors: str) -> Future[list[Object] | Reason]:
             return pool.submit(
-                call_or_describe_error, Reason, lambda: kube.list_objects(kind, namespace, **more).items
+                call_or_describe_error, Reason, lambda: kube.list_objects(kind, namespace, **selectors).items
             )
 
         self._now = kube.now
-        self.pvcs = ask("PersistentVolumeClaim")
-        self.pdbs = ask("PodDisruptionBudget")
-        self.endpoint_slices = ask("EndpointSlice")
-        self.events = ask("Event", field_selector="type=Warning")
+        self.pvcs = submit_list("PersistentVolumeClaim")
+        self.pdbs = submit_list("PodDisruptionBudget")
+        self.endpoint_slices = submit_list("EndpointSlice")
+        self.events = submit_list("Event", field_selector="type=Warning")
 
-    def build_observation_fields(self, names: t.Collection[str], sts: Object | None) -> dict[str, t.Any]:
-        """The fields of an Observation that stand on it; ``names`` are those of the set, its pods and its
-        claims.
+    def build_observation_fields(
+        self, object_names: t.Collection[str], statefulset: Object | None
+    ) -> dict[str, t.Any]:
+        """Return the Observation's fields for PodDisruptionBudgets, endpoints and events.
+
+        :param object_names: the names of the StatefulSet, its pods and its PVCs, which select the events.
         """
-        labels = sts["spec"]["template"]["metadata"].get("labels", {}) if sts else {}
-        budgets = value_or_none(self.pdbs.result())
+        labels = statefulset["spec"]["template"]["metadata"].get("labels", {}) if statefulset else {}
+        pdbs = value_or_none(self.pdbs.result())
         slices = value_or_none(self.endpoint_slices.result())
         events = value_or_none(self.events.result()) or []
 
         return {
-            "pdbs": None if budgets is None else cluster_views.parse_matching_pdbs(budgets, labels),
+            "pdbs": None if pdbs is None else cluster_views.parse_matching_pdbs(pdbs, labels),
             "ready_endpoints": None
             if slices is None
             else cluster_views.parse_endpoint_slices(slices, ready=True),
             "unready_endpoints": cluster_views.parse_endpoint_slices(slices or [], ready=False),
-            "events": cluster_views.parse_recent_events(events, names, self._now()),
+            "events": cluster_views.parse_recent_events(events, object_names, self._now()),
         }
 
     def list_read_errors(self) -> tuple[Reason, ...]:
-        """What could not be learned."""
-        parts = (self.pvcs, self.pdbs, self.endpoint_slices, self.events)
-        answers = [part.result() for part in parts]
-        return tuple(answer for answer in answers if isinstance(answer, Reason))
+        """Return a Reason for each list request that failed."""
+        futures = (self.pvcs, self.pdbs, self.endpoint_slices, self.events)
+        results = [future.result() for future in futures]
+        return tuple(result for result in results if isinstance(result, Reason))
 
 
 class NodeReader:
-    """The nodes that run members, and what their kubelets measured of the members' volumes."""
+    """Reads the nodes that run members, and optionally their kubelets' volume statistics, concurrently."""
 
     def __init__(
-        self, pool: ThreadPoolExecutor, kube: Kube, namespace: str, names: t.Collection[str], measure: bool
+        self,
+        pool: ThreadPoolExecutor,
+        kube: Kube,
+        namespace: str,
+        node_names: t.Collection[str],
+        read_usage: bool,
     ) -> None:
-        def measured(node: str) -> dict[str, VolumeUsage]:
+        def read_volume_usage(node: str) -> dict[str, VolumeUsage]:
             return cluster_views.parse_volume_stats(kube.read_kubelet_stats(node), namespace)
 
-        measuring = names if measure else ()
+        nodes_to_measure = node_names if read_usage else ()
         self._node_futures = {
-            name: pool.submit(call_or_describe_error, Reason, kube.get, "Node", name) for name in names
+            name: pool.submit(call_or_describe_error, Reason, kube.get, "Node", name) for name in node_names
         }
         self._usage_futures = {
-            name: pool.submit(call_or_describe_error, Reason, measured, name) for name in measuring
+            name: pool.submit(call_or_describe_error, Reason, read_volume_usage, name)
+            for name in nodes_to_measure
         }
 
     def collect_node_views(self) -> tuple[dict[str, Node], tuple[Reason, ...]]:
-        """Every node that could be read, and why the others could not."""
-        found = {}
-        unknown = []
-        for name, asked in self._node_futures.items():
-            node = asked.result()
+        """Return the nodes that could be read, by name, and a Reason for each one that could not."""
+        nodes = {}
+        errors = []
+        for name, future in self._node_futures.items():
+            node = future.result()
             if isinstance(node, Reason):
-                unknown.append(node)
+                errors.append(node)
             else:
-                found[name] = cluster_views.parse_node(name, node)
-        return found, tuple(unknown)
+                nodes[name] = cluster_views.parse_node(name, node)
+        return nodes, tuple(errors)
 
     def find_scheduling_obstacles(self, pods: t.Mapping[int, Object]) -> dict[int, str]:
-        """Ordinal -> why the node of this member's pod would not take it again; of those that are known."""
-        found = {}
+        """Return why a member's node would reject its pod now, by ordinal. Unreadable nodes are skipped."""
+        obstacles = {}
         for ordinal, pod in pods.items():
             name = pod["spec"].get("nodeName", "")
             node = value_or_none(self._node_futures[name].result()) if name in self._node_futures else None
-            why = scheduling.explain_blocking_taint(node, pod) if node else ""
-            if why:
-                found[ordinal] = f"node {name} {why}"
-        return found
+            obstacle = scheduling.explain_blocking_taint(node, pod) if node else ""
+            if obstacle:
+                obstacles[ordinal] = f"Node {name} {obstacle}"
+        return obstacles
 
     def collect_volume_usage(self) -> cluster_views.VolumeUsageByNode:
-        """Node -> what it has measured of each claim, or why it says nothing."""
-        return {name: asked.result() for name, asked in self._usage_futures.items()}
+        """Return, for each node, the usage of its PVCs by name, or a Reason if that could not be read."""
+        return {name: future.result() for name, future in self._usage_futures.items()}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An observation and its verdict as a module returns them, and as lines that a person reads."""
+"""Formats an observation and its health result as a module result, a status screen and progress lines."""
 
 from __future__ import annotations
 
@@ -17,79 +17,89 @@ from .raft import compute_lag, get_leader_views
 from .views import parse_timestamp
 
 
-def build_health_result(seen: Observation, verdict: Health) -> dict[str, t.Any]:
-    """The return value of ``pc_health``."""
+def build_health_result(observation: Observation, health: Health) -> dict[str, t.Any]:
+    """Return the result of the ``pc_health`` module."""
     return {
-        "healthy": verdict.healthy,
-        "writes_possible": bool(verdict.groups) and all(g.writes_possible for g in verdict.groups),
-        "reasons": [build_reason_result(r) for r in verdict.reasons],
-        "concerns": [build_reason_result(r) for r in verdict.concerns],
-        "members": [_build_member_result(m, seen, verdict) for m in seen.members],
+        "healthy": health.healthy,
+        "writes_possible": bool(health.groups) and all(group.writes_possible for group in health.groups),
+        "reasons": [build_reason_result(reason) for reason in health.reasons],
+        "concerns": [build_reason_result(warning) for warning in health.concerns],
+        "members": [_build_member_result(member, observation, health) for member in observation.members],
         "groups": [
             {
-                "name": g.name,
-                "leader": _find_ordinal_by_raft_id(seen, g.leader),
-                "term": g.term,
-                "voters": list(g.voters),
-                "writes_possible": g.writes_possible,
+                "name": group.name,
+                "leader": _find_ordinal_by_raft_id(observation, group.leader),
+                "term": group.term,
+                "voters": list(group.voters),
+                "writes_possible": group.writes_possible,
             }
-            for g in verdict.groups
+            for group in health.groups
         ],
-        "profile": seen.profile,
-        "rollout": _build_rollout_result(seen),
-        "budgets": [{"name": b.name, "disruptions_allowed": b.disruptions_allowed} for b in seen.pdbs or ()],
-        "events": [_build_event_result(e) for e in seen.events],
-        "restart_safe": [r.ordinal for r in verdict.restart_safety if r.is_safe],
+        "profile": observation.profile,
+        "rollout": _build_rollout_result(observation),
+        "budgets": [
+            {"name": pdb.name, "disruptions_allowed": pdb.disruptions_allowed}
+            for pdb in observation.pdbs or ()
+        ],
+        "events": [_build_event_result(event) for event in observation.events],
+        "restart_safe": [safety.ordinal for safety in health.restart_safety if safety.is_safe],
         "restart": [
-            {"ordinal": r.ordinal, "safe": r.is_safe, "reason": r.reason} for r in verdict.restart_safety
+            {"ordinal": safety.ordinal, "safe": safety.is_safe, "reason": safety.reason}
+            for safety in health.restart_safety
         ],
-        "observed_in_ms": seen.duration_ms,
-        "requests": seen.request_count,
+        "observed_in_ms": observation.duration_ms,
+        "requests": observation.request_count,
     }
 
 
-def format_member_lines(seen: Observation, verdict: Health) -> list[str]:
-    """One line a member, for live progress; only what changes when something happens."""
+def format_member_lines(observation: Observation, health: Health) -> list[str]:
+    """Return one progress line per member. The lines omit values that change constantly, such as the age."""
     return [
-        f"{_format_member_name(m, seen)}  {_format_pod_state(m)}{_format_raft_role(m, verdict)}"
-        for m in seen.members
+        f"{_format_member_name(member, observation)}  {_format_pod_state(member)}"
+        f"{_format_raft_role(member, health)}"
+        for member in observation.members
     ]
 
 
-def build_status_screen(seen: Observation, verdict: Health) -> list[dict[str, str]]:
-    """What a person reads in five seconds: the verdict, a row a member, what is wrong and what to do next."""
-    heading, *rows = _format_member_table(seen, verdict)
-    lines = [(format_health_summary(seen, verdict), "good" if verdict.healthy else "bad"), (heading, "note")]
+def build_status_screen(observation: Observation, health: Health) -> list[dict[str, str]]:
+    """Return the lines of the status screen: a summary, a table of members, and findings with their hints."""
+    heading, *rows = _format_member_table(observation, health)
+    lines = [
+        (format_health_summary(observation, health), "good" if health.healthy else "bad"),
+        (heading, "note"),
+    ]
 
-    hurt = {r.member for r in verdict.reasons}
-    for m, row in zip(seen.members, rows):
-        lines.append((row, "bad" if m.ordinal in hurt else "good"))
+    unhealthy_ordinals = {reason.member for reason in health.reasons}
+    for member, row in zip(observation.members, rows):
+        lines.append((row, "bad" if member.ordinal in unhealthy_ordinals else "good"))
 
-    for text in format_reasons_with_hints(verdict.reasons):
-        hint = text.startswith(" ")
-        lines.append((text, "note" if hint else "bad"))
-    for text in format_reasons_with_hints(verdict.concerns):
+    for text in format_reasons_with_hints(health.reasons):
+        is_hint = text.startswith(" ")
+        lines.append((text, "note" if is_hint else "bad"))
+    for text in format_reasons_with_hints(health.concerns):
         lines.append((text, "note"))
 
-    profile = PROFILES.get(seen.profile)
-    if seen.content_comparisons and profile and profile.uncompared_data_description:
-        lines.append((f"not compared: {profile.uncompared_data_description}", "note"))
+    profile = PROFILES.get(observation.profile)
+    if observation.content_comparisons and profile and profile.uncompared_data_description:
+        lines.append((f"not compared between members: {profile.uncompared_data_description}", "note"))
 
     return [{"text": sanitize_line(text), "state": state} for text, state in lines]
 
 
-def _format_member_table(seen: Observation, verdict: Health) -> list[str]:
-    """A row a member under a heading."""
-    content = (
-        seen.content_comparisons is not None or seen.snapshot_behavior != DEFAULT_SNAPSHOT_BEHAVIOR
-    )  # elsewhere the lag says it
+def _format_member_table(observation: Observation, health: Health) -> list[str]:
+    """Return a heading line followed by one line per member."""
+    # If the server's raft snapshots are complete, the lag already shows whether a member has all records.
+    show_content = (
+        observation.content_comparisons is not None
+        or observation.snapshot_behavior != DEFAULT_SNAPSHOT_BEHAVIOR
+    )
     heading = ["NAME", "READY", "AGE", "VERSION", "ROLE", "TERM", "LAG", "DISK", "RESTARTS", "STATE"]
-    if content:
+    if show_content:
         heading.insert(heading.index("DISK"), "CONTENT")
 
     rows = [heading]
-    for m in seen.members:
-        row = _build_member_result(m, seen, verdict)
+    for member in observation.members:
+        row = _build_member_result(member, observation, health)
         roles = sorted(set(row["roles"].values()))
         rows.append(
             [
@@ -100,109 +110,115 @@ def _format_member_table(seen: Observation, verdict: Health) -> list[str]:
                 "+".join(roles) or "-",
                 _format_distinct_values(row["terms"].values()),
                 _format_distinct_values(row["lags"].values()),
-                *([_format_content_difference(m, seen, row["lags"].values())] if content else []),
+                *(
+                    [_format_content_difference(member, observation, row["lags"].values())]
+                    if show_content
+                    else []
+                ),
                 "-" if row["disk"] is None else f"{row['disk']['free_percent']:.0f}% free",
                 str(row["restarts"]),
-                _format_pod_state(m),
+                _format_pod_state(member),
             ]
         )
     return align_columns(rows)
 
 
 def align_columns(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
-    """A line a row; every column is as wide as its widest cell."""
-    told = [list(map(sanitize_line, row)) for row in rows]
-    widths = [max(map(len, column)) for column in zip(*told)]
+    """Return one line per row, with every column padded to its widest cell."""
+    sanitized_rows = [list(map(sanitize_line, row)) for row in rows]
+    widths = [max(map(len, column)) for column in zip(*sanitized_rows)]
     lines = []
-    for row in told:
+    for row in sanitized_rows:
         padded = [cell.ljust(width) for cell, width in zip(row, widths)]
         lines.append("  ".join(padded).rstrip())
     return lines
 
 
-def _format_content_difference(m: Member, seen: Observation, lags: t.Collection[int | None]) -> str:
-    """How a member's records differ from what it should hold: ``same``, ``-2,776``, ``+3``, ``~1``, ``?``.
+def _format_content_difference(
+    member: Member, observation: Observation, lags: t.Collection[int | None]
+) -> str:
+    """Return the CONTENT cell: ``same``, ``-2,776`` (missing), ``+3`` (extra), ``~1`` (stale) or ``?``.
 
-    Where every log reaches back to its beginning, whoever has applied all of it holds the same.
+    If no raft log has been purged, a member with lag 0 has the same records without any comparison.
     """
-    found = (seen.content_comparisons or {}).get(m.ordinal)
-    if found is None and set(lags) == {0} and not has_purged_log(seen.members):
+    comparison = (observation.content_comparisons or {}).get(member.ordinal)
+    if comparison is None and set(lags) == {0} and not has_purged_log(observation.members):
         return "same"
-    if found is None or found.error:
+    if comparison is None or comparison.error:
         return "?"
     parts = []
-    if found.missing:
-        parts.append(f"-{found.missing:,}")
-    if found.surplus:
-        parts.append(f"+{found.surplus:,}")
-    if found.stale:
-        parts.append(f"~{found.stale:,}")
+    if comparison.missing:
+        parts.append(f"-{comparison.missing:,}")
+    if comparison.surplus:
+        parts.append(f"+{comparison.surplus:,}")
+    if comparison.stale:
+        parts.append(f"~{comparison.stale:,}")
     return " ".join(parts) or "same"
 
 
-def format_health_summary(seen: Observation, verdict: Health) -> str:
-    """The verdict in one sentence."""
-    if verdict.healthy:
-        led = []
-        for group in verdict.groups:
-            leader = _find_ordinal_by_raft_id(seen, group.leader)
-            led.append(f"{group.name} led by {leader} in term {group.term}")
-        return f"healthy: {len(seen.members)} members, {', '.join(led)}"
+def format_health_summary(observation: Observation, health: Health) -> str:
+    """Return one line with the raft leaders of a healthy cluster, or with the most important problem."""
+    if health.healthy:
+        leaders = []
+        for group in health.groups:
+            leader = _find_ordinal_by_raft_id(observation, group.leader)
+            leaders.append(f"{group.name} led by member {leader} in term {group.term}")
+        return f"healthy: {len(observation.members)} members, {', '.join(leaders)}"
 
-    first, *others = verdict.reasons
-    more = f" (and {len(others)} more)" if others else ""
-    return f"not healthy: {first.code}: {first.message}{more}"
+    first, *others = health.reasons
+    suffix = f" (and {len(others)} more)" if others else ""
+    return f"not healthy: {first.code}: {first.message}{suffix}"
 
 
-def format_reasons_with_hints(found: tuple[Reason, ...]) -> list[str]:
-    """Each finding, and once for each code what to do next."""
+def format_reasons_with_hints(reasons: tuple[Reason, ...]) -> list[str]:
+    """Return one line per finding, grouped by reason code. Each group ends with the hint for that code."""
     lines: list[str] = []
-    for code in dict.fromkeys(r.code for r in found):
-        lines += [f"{code}: {r.message}" for r in found if r.code == code]
-        next_step = get_rule(code).next
-        if next_step:
-            lines.append(f"    next: {next_step}")
+    for code in dict.fromkeys(reason.code for reason in reasons):
+        lines += [f"{code}: {reason.message}" for reason in reasons if reason.code == code]
+        hint = get_rule(code).next
+        if hint:
+            lines.append(f"    next: {hint}")
     return lines
 
 
-def _build_member_result(m: Member, seen: Observation, verdict: Health) -> dict[str, t.Any]:
-    raft = m.raft or {}
-    leaders = get_leader_views(seen, verdict)
-    usage = m.pvc.usage if m.pvc else None
+def _build_member_result(member: Member, observation: Observation, health: Health) -> dict[str, t.Any]:
+    views = member.raft or {}
+    leader_views = get_leader_views(observation, health)
+    usage = member.pvc.usage if member.pvc else None
 
     return {
-        "ordinal": m.ordinal,
-        "id": m.id,
-        "name": _format_member_name(m, seen),
-        **_build_pod_result(m.pod, seen),
-        "claim": m.pvc.name if m.pvc else None,
+        "ordinal": member.ordinal,
+        "id": member.id,
+        "name": _format_member_name(member, observation),
+        **_build_pod_result(member.pod, observation),
+        "claim": member.pvc.name if member.pvc else None,
         "disk": _build_disk_result(usage) if isinstance(usage, VolumeUsage) else None,
-        "roles": {name: v.state for name, v in raft.items() if v.state},
-        "terms": {name: v.term for name, v in raft.items()},
-        "votes": {name: v.vote for name, v in raft.items()},
-        "applied": {name: v.applied for name, v in raft.items()},
-        "lags": {name: compute_lag(v, leaders.get(name)) for name, v in raft.items()},
-        "content": _build_content_result((seen.content_comparisons or {}).get(m.ordinal)),
+        "roles": {group: view.state for group, view in views.items() if view.state},
+        "terms": {group: view.term for group, view in views.items()},
+        "votes": {group: view.vote for group, view in views.items()},
+        "applied": {group: view.applied for group, view in views.items()},
+        "lags": {group: compute_lag(view, leader_views.get(group)) for group, view in views.items()},
+        "content": _build_content_result((observation.content_comparisons or {}).get(member.ordinal)),
     }
 
 
-def _build_pod_result(pod: Pod | None, seen: Observation) -> dict[str, t.Any]:
+def _build_pod_result(pod: Pod | None, observation: Observation) -> dict[str, t.Any]:
     if pod is None:
-        unknown = ("age", "version", "image", "revision", "node", "node_ready")
+        unknown_keys = ("age", "version", "image", "revision", "node", "node_ready")
         return {
             "ready": False,
             "phase": "Missing",
-            **dict.fromkeys(unknown),
+            **dict.fromkeys(unknown_keys),
             "restarts": 0,
             "last_exit": "",
             "uid": None,
         }
 
-    node = seen.nodes.get(pod.node)
+    node = observation.nodes.get(pod.node)
     return {
         "ready": pod.ready,
         "phase": pod.phase,
-        "age": format_age(pod.created_at, seen.timestamp),
+        "age": format_age(pod.created_at, observation.timestamp),
         "version": parse_image_tag(pod.image),
         "image": pod.image,
         "revision": pod.revision,
@@ -214,104 +230,104 @@ def _build_pod_result(pod: Pod | None, seen: Observation) -> dict[str, t.Any]:
     }
 
 
-def _build_content_result(found: RecordComparison | None) -> dict[str, t.Any] | None:
-    if found is None or found.error:
+def _build_content_result(comparison: RecordComparison | None) -> dict[str, t.Any] | None:
+    if comparison is None or comparison.error:
         return None
     return {
-        "records": found.record_count,
-        "missing": found.missing,
-        "surplus": found.surplus,
-        "stale": found.stale,
+        "records": comparison.record_count,
+        "missing": comparison.missing,
+        "surplus": comparison.surplus,
+        "stale": comparison.stale,
     }
 
 
-def build_reason_result(r: Reason) -> dict[str, t.Any]:
-    """A finding as results have it, with what to do about it."""
-    return {**r.to_dict(), "next": get_rule(r.code).next}
+def build_reason_result(reason: Reason) -> dict[str, t.Any]:
+    """Return a finding for a module result, with its hint under the key ``next``."""
+    return {**reason.to_dict(), "next": get_rule(reason.code).next}
 
 
-def _build_event_result(e: Event) -> dict[str, t.Any]:
+def _build_event_result(event: Event) -> dict[str, t.Any]:
     return {
-        "object": e.involved_object,
-        "reason": e.reason,
-        "message": e.message,
-        "count": e.count,
-        "at": e.timestamp,
+        "object": event.involved_object,
+        "reason": event.reason,
+        "message": event.message,
+        "count": event.count,
+        "at": event.timestamp,
     }
 
 
-def _build_disk_result(u: VolumeUsage) -> dict[str, t.Any]:
+def _build_disk_result(usage: VolumeUsage) -> dict[str, t.Any]:
     return {
-        "capacity_bytes": u.capacity_bytes,
-        "free_bytes": u.free_bytes,
-        "inodes": u.inodes,
-        "inodes_free": u.inodes_free,
-        "free_percent": round(u.free_percent, 1),
-        "measured": u.measured_at,
+        "capacity_bytes": usage.capacity_bytes,
+        "free_bytes": usage.free_bytes,
+        "inodes": usage.inodes,
+        "inodes_free": usage.inodes_free,
+        "free_percent": round(usage.free_percent, 1),
+        "measured": usage.measured_at,
     }
 
 
-def _build_rollout_result(seen: Observation) -> dict[str, t.Any] | None:
-    s = seen.sts
-    if s is None:
+def _build_rollout_result(observation: Observation) -> dict[str, t.Any] | None:
+    sts = observation.sts
+    if sts is None:
         return None
     return {
-        "replicas": s.replicas,
-        "observed": s.generation_observed,
-        "partition": s.partition,
-        "current_revision": s.current_revision,
-        "update_revision": s.update_revision,
-        "image": s.image,
+        "replicas": sts.replicas,
+        "observed": sts.generation_observed,
+        "partition": sts.partition,
+        "current_revision": sts.current_revision,
+        "update_revision": sts.update_revision,
+        "image": sts.image,
     }
 
 
-def _format_member_name(m: Member, seen: Observation) -> str:
-    return f"{seen.sts.name}-{m.ordinal}" if seen.sts else str(m.ordinal)
+def _format_member_name(member: Member, observation: Observation) -> str:
+    return f"{observation.sts.name}-{member.ordinal}" if observation.sts else str(member.ordinal)
 
 
-def _format_pod_state(m: Member) -> str:
-    if m.pod is None:
-        return "waits for its turn"
-    if m.pod.terminating:
+def _format_pod_state(member: Member) -> str:
+    if member.pod is None:
+        return "pod not created yet"
+    if member.pod.terminating:
         return "Terminating"
-    if m.pod.ready:
+    if member.pod.ready:
         return "Ready"
-    return f"{m.pod.phase}{f' ({m.pod.message})' if m.pod.message else ''}, not Ready"
+    return f"{member.pod.phase}{f' ({member.pod.message})' if member.pod.message else ''}, not Ready"
 
 
-def _format_raft_role(m: Member, verdict: Health) -> str:
-    if not m.raft:
+def _format_raft_role(member: Member, health: Health) -> str:
+    if not member.raft:
         return ""
 
-    led = [g.name for g in verdict.groups if g.leader == m.id]
-    if led:
-        role = f"leads {', '.join(led)}"
-    elif any(m.id in g.voters for g in verdict.groups):
+    led_groups = [group.name for group in health.groups if group.leader == member.id]
+    if led_groups:
+        role = f"leads {', '.join(led_groups)}"
+    elif any(member.id in group.voters for group in health.groups):
         role = "voter"
     else:
         role = "not yet a voter"
 
-    terms = _format_distinct_values(v.term for v in m.raft.values())
+    terms = _format_distinct_values(view.term for view in member.raft.values())
     return f", {role}, term {terms}"
 
 
 def _format_distinct_values(values: t.Iterable[int | None]) -> str:
-    known = sorted({-1 if v is None else v for v in values})
-    said = ["?" if v < 0 else str(v) for v in known]
-    return "/".join(said) or "-"
+    distinct = sorted({-1 if value is None else value for value in values})
+    texts = ["?" if value < 0 else str(value) for value in distinct]
+    return "/".join(texts) or "-"
 
 
-def _find_ordinal_by_raft_id(seen: Observation, raft_id: int | None) -> int | None:
-    return next((m.ordinal for m in seen.members if m.id == raft_id), None)
+def _find_ordinal_by_raft_id(observation: Observation, raft_id: int | None) -> int | None:
+    return next((member.ordinal for member in observation.members if member.id == raft_id), None)
 
 
-def format_age(created: str, now: float) -> str:
-    """How long ago that was, in one unit; ``?`` where it cannot be told."""
-    since = parse_timestamp(created)
-    if since is None:
+def format_age(timestamp: str, now: float) -> str:
+    """Return the time since an RFC 3339 timestamp in one unit, such as ``5m``, or ``?`` if it is invalid."""
+    created_at = parse_timestamp(timestamp)
+    if created_at is None:
         return "?"
-    passed = max(0, int(now - since))
-    for size, unit in ((86400, "d"), (3600, "h"), (60, "m")):
-        if passed >= 2 * size:
-            return f"{passed // size}{unit}"
-    return f"{passed}s"
+    age_seconds = max(0, int(now - created_at))
+    for unit_seconds, unit in ((86400, "d"), (3600, "h"), (60, "m")):
+        if age_seconds >= 2 * unit_seconds:
+            return f"{age_seconds // unit_seconds}{unit}"
+    return f"{age_seconds}s"

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which messages a cluster loses when members lose their volumes. Pure.
+"""Determines which messages a cluster loses when members lose their volumes. Does no I/O.
 
 A shard has a leader and may have followers. The server hands the leadership to an in-sync follower only after
 the leader's heartbeat has been missing for 30 seconds. A leader that returns sooner without its messages
@@ -27,7 +27,7 @@ class ShardPlacement(t.NamedTuple):
     offsets: t.Mapping[tuple[int, Shard], Offsets] = {}  # by node id and shard; an absent entry is unknown
 
     def nodes_with_good_copy(self, shard: Shard) -> frozenset[int]:
-        """Return the ids of the leader and the in-sync followers, except followers seen to lack messages."""
+        """Return the ids of the leader and the in-sync followers, except followers known to lack messages."""
         leader = self.offsets.get((shard.leader, shard))
         followers = set(shard.in_sync_replicas)
         if leader:
@@ -46,9 +46,9 @@ NO_SHARDS = ShardPlacement(())
 
 
 class MessageLoss(t.NamedTuple):
-    """What an operation would lose. False if it loses nothing."""
+    """The messages that an operation would lose. An instance is falsy if nothing would be lost."""
 
-    ordinals: tuple[int, ...] = ()  # the members that the loss is on
+    ordinals: tuple[int, ...] = ()  # the members that store the affected shards
     only_copy_topics: tuple[str, ...] = ()  # topics with a shard that has no good copy elsewhere
     truncated_topics: tuple[str, ...] = ()  # topics whose followers would truncate their copies
     unknown: bool = False  # no member could list the shards
@@ -62,35 +62,41 @@ class MessageLoss(t.NamedTuple):
         return sorted({*self.only_copy_topics, *self.truncated_topics})[:MAX_TOPICS_RETURNED]
 
 
-def rank_shard_list_sources(seen: Observation, group: str, excluded: t.Container[int] = ()) -> list[Member]:
+def rank_shard_list_sources(
+    observation: Observation, group: str, excluded: t.Container[int] = ()
+) -> list[Member]:
     """Return the members whose list of shards can be trusted, the leader of the raft group first.
 
     A member that lacks raft records lists too few shards, which would make a loss look harmless.
 
-    :param excluded: ordinals that are not asked.
+    :param excluded: ordinals of members that must not be queried.
     """
-    views = {m.ordinal: m.raft[group] for m in seen.members if m.pod and m.raft and group in m.raft}
+    views = {
+        member.ordinal: member.raft[group]
+        for member in observation.members
+        if member.pod and member.raft and group in member.raft
+    }
     usable = [
-        m
-        for m in seen.members
-        if m.ordinal in views
-        and m.ordinal not in excluded
-        and not has_empty_log(views[m.ordinal])
-        and content.has_all_records(m, seen) is not False
+        member
+        for member in observation.members
+        if member.ordinal in views
+        and member.ordinal not in excluded
+        and not has_empty_log(views[member.ordinal])
+        and content.has_all_records(member, observation) is not False
     ]
 
-    def rank(m: Member) -> tuple[int, bool, int]:
-        view = views[m.ordinal]
+    def rank_member(member: Member) -> tuple[int, bool, int]:
+        view = views[member.ordinal]
         # A member that has bootstrapped a cluster of its own also leads, but knows fewer voters.
         return max(map(len, view.voters), default=0), view.state == "Leader", view.applied or 0
 
-    return sorted(usable, key=rank, reverse=True)
+    return sorted(usable, key=rank_member, reverse=True)
 
 
 def find_replacement_loss(
     placement: ShardPlacement | None, nodes: t.Mapping[int, int], hands_over: bool
 ) -> MessageLoss:
-    """Return what is lost if these members start without the shards that they store now.
+    """Return the messages that are lost if these members start without the shards that they store now.
 
     :param nodes: node id -> ordinal.
     :param hands_over: the members stay stopped until the server has moved the leadership of their shards.
@@ -110,11 +116,11 @@ def find_replacement_loss(
 
 
 def find_removal_loss(placement: ShardPlacement | None, nodes: t.Mapping[int, int]) -> MessageLoss:
-    """Return what is lost if these members leave for good, one after the other.
+    """Return the messages that are lost if these members are removed permanently, one after the other.
 
     An empty shard counts too: without a copy it stays unavailable, so its topic cannot be written. A shard
-    with several copies among the leaving members is copied to another node on the way, unless one of them
-    has an only copy (see ``membership/shard_moves``).
+    with several copies among the leaving members is copied to another node during the removal, unless one of
+    those members has the only copy of any shard (see ``membership/shard_moves``).
 
     :param nodes: node id -> ordinal.
     """
@@ -163,27 +169,30 @@ def format_pods(name: str, ordinals: t.Iterable[int]) -> str:
 
 
 def describe_loss(loss: MessageLoss, name: str) -> str:
-    """Return the loss as text for a message or a plan. :param name: the StatefulSet's."""
+    """Return the loss as a lower-case clause for a message or a plan.
+
+    :param name: the StatefulSet's name.
+    """
     pods = format_pods(name, loss.ordinals)
     if loss.unknown:
-        return f"it is unknown which topics lose messages with {pods}, because no member can list the shards"
+        return f"no member can list the shards, so it is unknown which topics store messages only on {pods}"
 
     parts = []
     if loss.only_copy_topics:
         parts.append(
-            f"the only good copy of shards of {_format_topic_count(loss.only_copy_topics)} is on {pods}"
+            f"shards of {_format_topic_count(loss.only_copy_topics)} have their only good copy on {pods}"
         )
     if loss.truncated_topics:
         parts.append(
-            f"followers would truncate their copies of {_format_topic_count(loss.truncated_topics)}, because the shard leader"
-            f" ({pods}) would start without its messages"
+            f"followers would truncate their copies of {_format_topic_count(loss.truncated_topics)},"
+            f" because the shard leader ({pods}) would start without its messages"
         )
     return "; ".join(parts)
 
 
 def format_plan_lines(loss: MessageLoss, name: str) -> list[str]:
-    """Return the line about the loss for a plan or a result, or nothing if there is no loss."""
-    return [f"message data is given up: {describe_loss(loss, name)}"] if loss else []
+    """Return the line about the loss for a plan or a result, or an empty list if there is no loss."""
+    return [f"messages will be discarded: {describe_loss(loss, name)}"] if loss else []
 
 
 def _format_topic_count(topics: t.Sequence[str]) -> str:
@@ -193,7 +202,7 @@ def _format_topic_count(topics: t.Sequence[str]) -> str:
 def check_confirmation(
     loss: MessageLoss, name: str, confirmed: t.Collection[int], action: str, remark: str = ""
 ) -> list[Reason]:
-    """Return the reason to refuse, or nothing if there is no loss or the user has confirmed all of it.
+    """Return a failed precondition, or an empty list if there is no loss or the user has accepted all of it.
 
     :param confirmed: the ordinals that ``pc_discard_messages`` names.
     :param action: what cannot be done, such as ``replace pc-1``.
@@ -205,23 +214,29 @@ def check_confirmation(
     sentences = [
         f"Cannot {action} without risking messages: {describe_loss(loss, name)}.",
         remark,
-        f"To accept the loss, set pc_discard_messages={pods}",
+        f"Set pc_discard_messages={pods} to accept the loss.",
     ]
     return [Reason("messages_at_risk", " ".join(filter(None, sentences)), loss.ordinals[0])]
 
 
-def find_single_copies(placement: ShardPlacement, seen: Observation) -> list[MessageLoss]:
-    """Return what the loss of each member's volume would cost, for the members where it costs anything."""
-    losses = [find_replacement_loss(placement, {m.id: m.ordinal}, hands_over=True) for m in seen.members]
+def find_single_copies(placement: ShardPlacement, observation: Observation) -> list[MessageLoss]:
+    """Return, for each member that has the only good copy of a shard, the messages lost with its volume."""
+    losses = [
+        find_replacement_loss(placement, {member.id: member.ordinal}, hands_over=True)
+        for member in observation.members
+    ]
     return [loss for loss in losses if loss]
 
 
 def build_single_copy_warning(loss: MessageLoss, name: str) -> Reason:
-    """Return the warning of ``status`` about one member."""
-    text = f"{describe_loss(loss, name)}: losing or replacing that volume loses the messages in those shards"
+    """Return the ``status`` warning about a member that has the only good copy of some shards."""
+    text = (
+        f"Messages are not replicated: {describe_loss(loss, name)}. If that pod's volume is lost or"
+        " replaced, the messages in those shards are lost."
+    )
     return Reason("single_copy_topics", text, loss.ordinals[0])
 
 
 def build_single_copy_row(loss: MessageLoss) -> Object:
-    """Return one member's entry in the result of ``pc_health``."""
+    """Return the ``pc_health`` result entry that lists the topics stored only on one member."""
     return {"member": loss.ordinals[0], "count": len(loss.only_copy_topics), "topics": loss.topics}

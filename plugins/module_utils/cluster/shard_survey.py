@@ -25,17 +25,17 @@ _ShardCopy: t.TypeAlias = tuple[int, Shard]  # node id and shard
 
 
 def read_placement(
-    observer: Observer, seen: Observation, distrusted: t.Container[int] = ()
+    observer: Observer, observation: Observation, distrusted: t.Container[int] = ()
 ) -> ShardPlacement | None:
     """Return the shards without offsets, or None if no member with complete raft data lists them.
 
-    :param distrusted: ordinals that are not asked.
+    :param distrusted: ordinals of members that must not be queried.
     """
     profile = observer.profile
     if not stores_messages(profile):
         return NO_SHARDS
-    for m in rank_shard_list_sources(seen, profile.kv_raft_group, distrusted):
-        shards = read_shards(observer.kube, observer.namespace, f"{observer.name}-{m.ordinal}", profile)
+    for member in rank_shard_list_sources(observation, profile.kv_raft_group, distrusted):
+        shards = read_shards(observer.kube, observer.namespace, f"{observer.name}-{member.ordinal}", profile)
         if shards is not None:
             return ShardPlacement(shards)
     return None
@@ -43,26 +43,34 @@ def read_placement(
 
 def survey_shards(
     observer: Observer,
-    seen: Observation,
+    observation: Observation,
     nodes: t.Container[int],
     distrusted: t.Container[int] = (),
     limit: int = MAX_SHARDS_MEASURED,
 ) -> ShardPlacement | None:
-    """Return the shards, with the offsets of those that these nodes lead. None: see ``read_placement``."""
-    placement = read_placement(observer, seen, distrusted)
+    """Return the shards, with the offsets of those that these nodes lead.
+
+    Return None if no member with complete raft data can list the shards.
+    """
+    placement = read_placement(observer, observation, distrusted)
     if placement is None:
         return None
 
     pods = {
-        m.id: m.pod.name for m in seen.members if m.pod and m.raft is not None and m.ordinal not in distrusted
+        member.id: member.pod.name
+        for member in observation.members
+        if member.pod and member.raft is not None and member.ordinal not in distrusted
     }
-    led = [shard for shard in placement.shards if shard.leader in nodes]
-    # Shards without a follower come first, because only being empty saves them. System topics begin with $.
-    led = sorted(led, key=lambda shard: (len(shard.in_sync_replicas) > 1, shard.topic))[:limit]
+    led_shards = [shard for shard in placement.shards if shard.leader in nodes]
+    # Shards without a follower come first, because they count as lost unless they are known to be empty.
+    # System topics begin with $, so they sort before other topics.
+    led_shards = sorted(led_shards, key=lambda shard: (len(shard.in_sync_replicas) > 1, shard.topic))[:limit]
 
     # Leaders are read first, so a follower that keeps up has reached at least the same offset.
-    offsets = _read_copy_offsets(observer, pods, [(shard.leader, shard) for shard in led])
-    followers = [(node, shard) for shard in led for node in shard.in_sync_replicas if node != shard.leader]
+    offsets = _read_copy_offsets(observer, pods, [(shard.leader, shard) for shard in led_shards])
+    followers = [
+        (node, shard) for shard in led_shards for node in shard.in_sync_replicas if node != shard.leader
+    ]
     offsets |= _read_copy_offsets(observer, pods, followers)
 
     placement = ShardPlacement(placement.shards, offsets)
@@ -78,10 +86,10 @@ def survey_shards(
 def _read_copy_offsets(
     observer: Observer, pods: t.Mapping[int, str], copies: list[_ShardCopy]
 ) -> dict[_ShardCopy, Offsets]:
-    """Return the offsets of the copies that are on these pods. A pod that fails is not asked again."""
+    """Return the offsets of the copies that are on these pods. A pod that fails is not queried again."""
     failed: set[int] = set()
 
-    def read(copy: _ShardCopy) -> Offsets | None:
+    def read_copy(copy: _ShardCopy) -> Offsets | None:
         node, shard = copy
         if node not in pods or node in failed:
             return None
@@ -92,4 +100,4 @@ def _read_copy_offsets(
             return None
 
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-        return {copy: offsets for copy, offsets in zip(copies, pool.map(read, copies)) if offsets}
+        return {copy: offsets for copy, offsets in zip(copies, pool.map(read_copy, copies)) if offsets}

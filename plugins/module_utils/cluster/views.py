@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Kubernetes' objects into the model. Pure; an absent field has the meaning that the API gives its
-absence.
+"""Parses Kubernetes API objects into the records of ``model``. Does no I/O.
+
+A missing field gets the default that the Kubernetes API defines for it.
 """
 
 from __future__ import annotations
@@ -32,21 +33,25 @@ _VOLUME_STATS_FIELDS = ("capacityBytes", "availableBytes", "inodes", "inodesFree
 
 
 def parse_volume_stats(summary: t.Mapping[str, t.Any], namespace: str) -> dict[str, VolumeUsage]:
-    """Claim name -> what its volume has, from one kubelet's ``/stats/summary``; a claim without whole figures
-    is left out.
-    """
-    found: dict[str, VolumeUsage] = {}
+    """Return the usage by PVC name from a kubelet's ``/stats/summary``, skipping incomplete entries."""
+    usage_by_pvc: dict[str, VolumeUsage] = {}
     for pod in _as_dict_list(summary.get("pods")):
         for volume in _as_dict_list(pod.get("volume")):
-            claim = volume.get("pvcRef")
-            figures = [n for n in map(volume.get, _VOLUME_STATS_FIELDS) if isinstance(n, int) and n >= 0]
-            if not isinstance(claim, dict) or claim.get("namespace") != namespace:
+            pvc_ref = volume.get("pvcRef")
+            values = [
+                value
+                for value in map(volume.get, _VOLUME_STATS_FIELDS)
+                if isinstance(value, int) and value >= 0
+            ]
+            if not isinstance(pvc_ref, dict) or pvc_ref.get("namespace") != namespace:
                 continue
-            if len(figures) == len(_VOLUME_STATS_FIELDS):
-                capacity, free, inodes, inodes_free = figures
-                measured = str(volume.get("time", ""))
-                found[str(claim.get("name"))] = VolumeUsage(capacity, free, inodes, inodes_free, measured)
-    return found
+            if len(values) == len(_VOLUME_STATS_FIELDS):
+                capacity, free, inodes, inodes_free = values
+                measured_at = str(volume.get("time", ""))
+                usage_by_pvc[str(pvc_ref.get("name"))] = VolumeUsage(
+                    capacity, free, inodes, inodes_free, measured_at
+                )
+    return usage_by_pvc
 
 
 def _as_dict_list(value: object) -> list[dict[str, t.Any]]:
@@ -58,7 +63,7 @@ NODE_PRESSURE_CONDITIONS = ("DiskPressure", "MemoryPressure", "PIDPressure")
 
 
 def parse_timestamp(text: str) -> float | None:
-    """RFC 3339 in UTC, with or without a fraction, as Unix seconds; None where it is none."""
+    """Return an RFC 3339 UTC timestamp as Unix seconds, or None if it is invalid. Fractions are dropped."""
     try:
         moment = datetime.fromisoformat(re.sub(r"\.\d+|Z$", "", text or ""))
     except ValueError:
@@ -66,58 +71,60 @@ def parse_timestamp(text: str) -> float | None:
     return moment.replace(tzinfo=UTC).timestamp()
 
 
-def list_desired_ordinals(view: StatefulSetView | None) -> range:
-    """The ordinals that the set is to have."""
-    return range(view.first_ordinal, view.first_ordinal + view.replicas) if view else range(0)
+def list_desired_ordinals(sts: StatefulSetView | None) -> range:
+    """Return the ordinals that the StatefulSet's spec asks for; empty if there is no StatefulSet."""
+    return range(sts.first_ordinal, sts.first_ordinal + sts.replicas) if sts else range(0)
 
 
-def find_owned_pods(pods: list[Object], sts: Object | None) -> dict[int, Object]:
-    """The set's pods by ordinal, known by owner and name."""
-    if not sts:
+def find_owned_pods(pods: list[Object], statefulset: Object | None) -> dict[int, Object]:
+    """Return the StatefulSet's pods by ordinal. Both the owner reference and the name must match."""
+    if not statefulset:
         return {}
-    meta = sts["metadata"]
-    member_name = re.compile(re.escape(meta["name"]) + r"-(\d+)")
-    found = {}
+    metadata = statefulset["metadata"]
+    pod_name_pattern = re.compile(re.escape(metadata["name"]) + r"-(\d+)")
+    owned = {}
     for pod in pods:
-        match = member_name.fullmatch(pod["metadata"]["name"])
-        if match and meta["uid"] in get_owner_uids(pod):
-            found[int(match[1])] = pod
-    return found
+        match = pod_name_pattern.fullmatch(pod["metadata"]["name"])
+        if match and metadata["uid"] in get_owner_uids(pod):
+            owned[int(match[1])] = pod
+    return owned
 
 
-def parse_statefulset(sts: Object, profile: Profile) -> StatefulSetView:
-    """A StatefulSet as the model has it; absent counters mean zero."""
-    spec, status = sts["spec"], sts.get("status", {})
+def parse_statefulset(statefulset: Object, profile: Profile) -> StatefulSetView:
+    """Return the view of a StatefulSet API object. Missing status counters count as zero."""
+    spec, status = statefulset["spec"], statefulset.get("status", {})
     return StatefulSetView(
-        name=sts["metadata"]["name"],
-        uid=sts["metadata"]["uid"],
+        name=statefulset["metadata"]["name"],
+        uid=statefulset["metadata"]["uid"],
         replicas=spec.get("replicas", 1),
         first_ordinal=spec.get("ordinals", {}).get("start", 0),
-        generation_observed=status.get("observedGeneration", 0) >= sts["metadata"].get("generation", 1),
+        generation_observed=status.get("observedGeneration", 0)
+        >= statefulset["metadata"].get("generation", 1),
         partition=spec.get("updateStrategy", {}).get("rollingUpdate", {}).get("partition", 0),
         current_revision=status.get("currentRevision", ""),
         update_revision=status.get("updateRevision", ""),
         image=find_server_container(spec["template"]["spec"], profile.container_name)["image"],
         strategy=spec.get("updateStrategy", {}).get("type", "RollingUpdate"),
         template_hash=hash_pod_template(spec["template"]),
-        annotations=read_statefulset_annotations(sts),
-        resource_version=sts["metadata"].get("resourceVersion", ""),
+        annotations=read_statefulset_annotations(statefulset),
+        resource_version=statefulset["metadata"].get("resourceVersion", ""),
         config_map=find_config_volume(spec["template"])["configMap"].get("name", ""),
-        pvc_template=find_data_pvc_template(sts),
+        pvc_template=find_data_pvc_template(statefulset),
         has_pvc_template=bool(spec.get("volumeClaimTemplates")),
-        pvc_deletion_triggers=list_pvc_deletion_triggers(sts),
-        terminating="deletionTimestamp" in sts["metadata"],
+        pvc_deletion_triggers=list_pvc_deletion_triggers(statefulset),
+        terminating="deletionTimestamp" in statefulset["metadata"],
         service_name=spec.get("serviceName", ""),
     )
 
 
 def find_config_volume(template: Object) -> Object:
-    """The volume with the configuration; one that names no ConfigMap where there is none."""
-    volumes = [v for v in template["spec"].get("volumes", []) if "configMap" in v]
-    found: Object = next(
-        (v for v in volumes if v["name"] == "config"), volumes[0] if volumes else {"configMap": {"name": ""}}
+    """Return the pod template's configuration volume, or a placeholder with an empty ConfigMap name."""
+    volumes = [volume for volume in template["spec"].get("volumes", []) if "configMap" in volume]
+    config_volume: Object = next(
+        (volume for volume in volumes if volume["name"] == "config"),
+        volumes[0] if volumes else {"configMap": {"name": ""}},
     )
-    return found
+    return config_volume
 
 
 def hash_pod_template(template: Object) -> str:
@@ -138,255 +145,270 @@ def _hash_json(template: Object) -> str:
     return hashlib.sha256(json.dumps(template, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def read_statefulset_annotations(sts: Object) -> dict[str, str]:
-    """Return a StatefulSet's annotations, with a legacy hash of its template replaced by ``digest``."""
-    found = dict(sts["metadata"].get("annotations") or {})
-    for key in found.keys() & {STAGED_ANNOTATION, FINISHED_ANNOTATION}:
-        if found[key] == hash_pod_template_legacy(sts["spec"]["template"]):
-            found[key] = hash_pod_template(sts["spec"]["template"])
-    return found
+def read_statefulset_annotations(statefulset: Object) -> dict[str, str]:
+    """Return a StatefulSet's annotations, with legacy hashes of its template replaced by the current hash."""
+    annotations = dict(statefulset["metadata"].get("annotations") or {})
+    for key in annotations.keys() & {STAGED_ANNOTATION, FINISHED_ANNOTATION}:
+        if annotations[key] == hash_pod_template_legacy(statefulset["spec"]["template"]):
+            annotations[key] = hash_pod_template(statefulset["spec"]["template"])
+    return annotations
 
 
-def is_template_staged(sts: Object) -> bool:
-    """Check whether the StatefulSet's pod template is the one that an upgrade or a rollback has staged."""
-    return read_statefulset_annotations(sts).get(STAGED_ANNOTATION) == hash_pod_template(
-        sts["spec"]["template"]
+def is_template_staged(statefulset: Object) -> bool:
+    """Return whether the StatefulSet's pod template is the one that an upgrade or a rollback has staged."""
+    return read_statefulset_annotations(statefulset).get(STAGED_ANNOTATION) == hash_pod_template(
+        statefulset["spec"]["template"]
     )
 
 
-def parse_pod(pod: Object, name: str) -> Pod:
-    """A pod as the model has it, with what keeps it from running in Kubernetes' own words."""
-    meta, spec, status = pod["metadata"], pod["spec"], pod.get("status", {})
-    conditions = {c["type"]: c for c in status.get("conditions", [])}
-    described = find_server_container(spec, name)
-    mine = get_container_status(pod, described["name"])
+def parse_pod(pod: Object, container_name: str) -> Pod:
+    """Return the view of a Pod API object, including the problem that keeps it from running, if any."""
+    metadata, spec, status = pod["metadata"], pod["spec"], pod.get("status", {})
+    conditions = {condition["type"]: condition for condition in status.get("conditions", [])}
+    container = find_server_container(spec, container_name)
+    container_status = get_container_status(pod, container["name"])
     ready = "Ready" in get_true_conditions(pod)
-    trouble, message = pod_diagnosis.diagnose_pod(pod, mine, ready)
+    problem_code, message = pod_diagnosis.diagnose_pod(pod, container_status, ready)
     return Pod(
-        name=meta["name"],
-        uid=meta["uid"],
+        name=metadata["name"],
+        uid=metadata["uid"],
         phase=status.get("phase", "Unknown"),
         ready=ready,
-        terminating="deletionTimestamp" in meta,
-        restart_count=mine.get("restartCount", 0),
-        image=described["image"],
-        revision=meta.get("labels", {}).get("controller-revision-hash", ""),
+        terminating="deletionTimestamp" in metadata,
+        restart_count=container_status.get("restartCount", 0),
+        image=container["image"],
+        revision=metadata.get("labels", {}).get("controller-revision-hash", ""),
         node=spec.get("nodeName", ""),
         ip=status.get("podIP", ""),
-        created_at=meta.get("creationTimestamp", ""),
-        container_running="running" in mine.get("state", {}),
-        problem_code=trouble,
+        created_at=metadata.get("creationTimestamp", ""),
+        container_running="running" in container_status.get("state", {}),
+        problem_code=problem_code,
         message=message,
-        started_at=mine.get("state", {}).get("running", {}).get("startedAt", ""),
-        last_exit=pod_diagnosis.format_termination(mine.get("lastState", {}).get("terminated")),
-        startup_grace_seconds=_compute_startup_grace_seconds(described, mine),
+        started_at=container_status.get("state", {}).get("running", {}).get("startedAt", ""),
+        last_exit=pod_diagnosis.format_termination(container_status.get("lastState", {}).get("terminated")),
+        startup_grace_seconds=_compute_startup_grace_seconds(container, container_status),
         sandbox_setup_seconds=_compute_seconds_between_conditions(
             conditions, "PodScheduled", "PodReadyToStartContainers"
         ),
-        seconds_to_ready=_compute_seconds_to_ready(described, mine, conditions.get("Ready", {})),
+        seconds_to_ready=_compute_seconds_to_ready(container, container_status, conditions.get("Ready", {})),
     )
 
 
-def _compute_seconds_to_ready(described: Object, status: Object, ready: Object) -> int | None:
-    """Whole seconds from a container's start until it was ready; None where it is not, or where its probes
-    look less often than each second.
+def _compute_seconds_to_ready(container: Object, status: Object, ready_condition: Object) -> int | None:
+    """Return the seconds from a container's start until its pod became Ready.
+
+    Return None if the pod is not Ready, or if its probes run less often than once a second.
     """
-    probes = [described[kind] for kind in ("startupProbe", "readinessProbe") if described.get(kind)]
-    if not probes or ready.get("status") != "True":
+    probes = [container[kind] for kind in ("startupProbe", "readinessProbe") if container.get(kind)]
+    if not probes or ready_condition.get("status") != "True":
         return None
     for probe in probes:
         if probe.get("initialDelaySeconds", 0) > 1 or probe.get("periodSeconds") != 1:
             return None
 
-    begun = parse_timestamp(status.get("state", {}).get("running", {}).get("startedAt", ""))
-    end = parse_timestamp(ready.get("lastTransitionTime", ""))
-    return None if begun is None or end is None else max(0, int(end - begun))
+    started_at = parse_timestamp(status.get("state", {}).get("running", {}).get("startedAt", ""))
+    ready_at = parse_timestamp(ready_condition.get("lastTransitionTime", ""))
+    return None if started_at is None or ready_at is None else max(0, int(ready_at - started_at))
 
 
 def _compute_seconds_between_conditions(
-    conditions: t.Mapping[str, Object], first: str, then: str
+    conditions: t.Mapping[str, Object], first_type: str, second_type: str
 ) -> int | None:
-    """Whole seconds from one condition of a pod to another; None where either does not hold, or is not told
-    by this Kubernetes.
-    """
-    times = []
-    for kind in (first, then):
-        condition = conditions.get(kind, {})
+    """Return the seconds between two pod conditions becoming true; None unless both are true."""
+    timestamps = []
+    for condition_type in (first_type, second_type):
+        condition = conditions.get(condition_type, {})
         if condition.get("status") != "True":
             return None
-        times.append(parse_timestamp(condition.get("lastTransitionTime", "")))
-    begin, end = times
-    return None if begin is None or end is None else max(0, int(end - begin))
+        timestamps.append(parse_timestamp(condition.get("lastTransitionTime", "")))
+    start, end = timestamps
+    return None if start is None or end is None else max(0, int(end - start))
 
 
-def _compute_startup_grace_seconds(described: Object, status: Object) -> int:
-    """Seconds that Kubernetes gives a container to start before it acts; 0 once its startup probe passed."""
-    startup = described.get("startupProbe")
-    if startup and status.get("started"):
+def _compute_startup_grace_seconds(container: Object, status: Object) -> int:
+    """Return how long the probes allow a container to start, or 0 once its startup probe has passed."""
+    startup_probe = container.get("startupProbe")
+    if startup_probe and status.get("started"):
         return 0
-    probe = startup or described.get("livenessProbe") or described.get("readinessProbe") or {}
-    periods = int(probe.get("periodSeconds", 10)) * int(probe.get("failureThreshold", 3))
-    return int(probe.get("initialDelaySeconds", 0)) + periods
+    probe = startup_probe or container.get("livenessProbe") or container.get("readinessProbe") or {}
+    retry_seconds = int(probe.get("periodSeconds", 10)) * int(probe.get("failureThreshold", 3))
+    return int(probe.get("initialDelaySeconds", 0)) + retry_seconds
 
 
-VolumeUsageByNode: t.TypeAlias = t.Mapping[
-    str, t.Mapping[str, VolumeUsage] | Reason
-]  # node -> ``usages``, or why not
+# node name -> usage by PVC name, or the Reason why the node's statistics could not be read
+VolumeUsageByNode: t.TypeAlias = t.Mapping[str, t.Mapping[str, VolumeUsage] | Reason]
 
 
 def parse_pvc(
-    claim: Object, ordinal: int, mounted: tuple[PvcMount, ...] = (), measured: VolumeUsageByNode | None = None
+    pvc: Object,
+    ordinal: int,
+    mounts: tuple[PvcMount, ...] = (),
+    usage_by_node: VolumeUsageByNode | None = None,
 ) -> Pvc:
-    """A claim as the model has it."""
-    meta, spec, status = claim["metadata"], claim["spec"], claim.get("status", {})
-    conditions = [c for c in status.get("conditions", []) if c.get("status") != "False"]
+    """Return the view of a PersistentVolumeClaim API object, with its mounts and its volume's usage."""
+    metadata, spec, status = pvc["metadata"], pvc["spec"], pvc.get("status", {})
+    conditions = [
+        condition for condition in status.get("conditions", []) if condition.get("status") != "False"
+    ]
 
     return Pvc(
-        name=meta["name"],
+        name=metadata["name"],
         ordinal=ordinal,
-        uid=meta["uid"],
+        uid=metadata["uid"],
         phase=status.get("phase", "Unknown"),
         requested_size=spec["resources"]["requests"]["storage"],
         capacity=status.get("capacity", {}).get("storage", ""),
         volume=spec.get("volumeName", ""),
         storage_class=spec.get("storageClassName"),
         modes=get_pvc_modes(spec),
-        labels=meta.get("labels", {}),
-        owners={o["uid"]: f"{o['kind']} {o['name']}" for o in meta.get("ownerReferences", [])},
-        resource_version=meta.get("resourceVersion", ""),
-        terminating="deletionTimestamp" in meta,
-        finalizers=tuple(meta.get("finalizers", ())),
-        conditions={c["type"]: c.get("message", "") for c in conditions},
+        labels=metadata.get("labels", {}),
+        owners={
+            owner["uid"]: f"{owner['kind']} {owner['name']}" for owner in metadata.get("ownerReferences", [])
+        },
+        resource_version=metadata.get("resourceVersion", ""),
+        terminating="deletionTimestamp" in metadata,
+        finalizers=tuple(metadata.get("finalizers", ())),
+        conditions={condition["type"]: condition.get("message", "") for condition in conditions},
         resize_status=status.get("allocatedResourceStatuses", {}).get("storage", ""),
-        mounts=mounted,
-        usage=find_pvc_usage(meta["name"], mounted, measured or {}),
+        mounts=mounts,
+        usage=find_pvc_usage(metadata["name"], mounts, usage_by_node or {}),
     )
 
 
 def get_pvc_modes(spec: Object) -> frozenset[str]:
-    """Access modes and volume mode of a claim or its template."""
+    """Return the access modes and the volume mode in the spec of a PVC or a volumeClaimTemplate."""
     return frozenset([*spec.get("accessModes", []), spec.get("volumeMode", "Filesystem")])
 
 
-def find_pvc_mounts(pods: list[Object], sts: Object | None) -> dict[str, tuple[PvcMount, ...]]:
-    """Claim name -> the pods that mount it; a pod that has ended mounts nothing."""
-    ordinals = {pod["metadata"]["name"]: ordinal for ordinal, pod in find_owned_pods(pods, sts).items()}
-    found: dict[str, tuple[PvcMount, ...]] = {}
+def find_pvc_mounts(pods: list[Object], statefulset: Object | None) -> dict[str, tuple[PvcMount, ...]]:
+    """Return the pods that mount each PVC, by PVC name. Pods that have succeeded or failed are ignored."""
+    ordinals = {
+        pod["metadata"]["name"]: ordinal for ordinal, pod in find_owned_pods(pods, statefulset).items()
+    }
+    mounts: dict[str, tuple[PvcMount, ...]] = {}
     for pod in pods:
         phase = pod.get("status", {}).get("phase")
         if phase in ("Succeeded", "Failed"):
             continue
 
         name, spec = pod["metadata"]["name"], pod["spec"]
-        since = pod.get("status", {}).get("startTime", "")
+        started_at = pod.get("status", {}).get("startTime", "")
         for volume in spec.get("volumes", []):
-            claim = volume.get("persistentVolumeClaim", {}).get("claimName")
-            if claim:
-                reads = _is_mounted_read_only(spec, volume)
-                mount = PvcMount(name, spec.get("nodeName", ""), ordinals.get(name), since, reads)
-                found[claim] = (*found.get(claim, ()), mount)
-    return found
+            pvc_name = volume.get("persistentVolumeClaim", {}).get("claimName")
+            if pvc_name:
+                read_only = _is_mounted_read_only(spec, volume)
+                mount = PvcMount(name, spec.get("nodeName", ""), ordinals.get(name), started_at, read_only)
+                mounts[pvc_name] = (*mounts.get(pvc_name, ()), mount)
+    return mounts
 
 
-def _is_mounted_read_only(spec: Object, volume: Object) -> bool:
-    """Can a pod write nothing to a volume, as one that backs it up?"""
+def _is_mounted_read_only(pod_spec: Object, volume: Object) -> bool:
+    """Return whether no container of the pod can write to the volume, as is typical of a backup pod."""
     if volume["persistentVolumeClaim"].get("readOnly"):
         return True
-    mounted = []
+    mounts = []
     for kind in ("initContainers", "containers", "ephemeralContainers"):
-        for each in spec.get(kind) or ():
-            mounted += [m for m in each.get("volumeMounts") or () if m["name"] == volume["name"]]
-    return bool(mounted) and all(mount.get("readOnly") for mount in mounted)
+        for container in pod_spec.get(kind) or ():
+            mounts += [
+                mount for mount in container.get("volumeMounts") or () if mount["name"] == volume["name"]
+            ]
+    return bool(mounts) and all(mount.get("readOnly") for mount in mounts)
 
 
-def list_foreign_writers(mounted: t.Iterable[PvcMount], ordinal: int) -> tuple[str, ...]:
-    """The pods that can write to a member's claim without being that member."""
-    return tuple(mount.pod for mount in mounted if mount.ordinal != ordinal and not mount.read_only)
+def list_foreign_writers(mounts: t.Iterable[PvcMount], ordinal: int) -> tuple[str, ...]:
+    """Return the names of the pods, other than the member's own, that can write to a member's PVC."""
+    return tuple(mount.pod for mount in mounts if mount.ordinal != ordinal and not mount.read_only)
 
 
 def find_pvc_usage(
-    claim: str, mounted: t.Iterable[PvcMount], measured: VolumeUsageByNode
+    pvc_name: str, mounts: t.Iterable[PvcMount], usage_by_node: VolumeUsageByNode
 ) -> VolumeUsage | Reason | None:
-    """What the nodes on which a claim is mounted say of its volume."""
-    answers = [measured[mount.node] for mount in mounted if mount.node in measured]
-    for answer in answers:
-        if not isinstance(answer, Reason) and claim in answer:
-            return answer[claim]
-    return next((answer for answer in answers if isinstance(answer, Reason)), None)
+    """Return a PVC's usage from a node that mounts it, else a node's read error, else None."""
+    results = [usage_by_node[mount.node] for mount in mounts if mount.node in usage_by_node]
+    for result in results:
+        if not isinstance(result, Reason) and pvc_name in result:
+            return result[pvc_name]
+    return next((result for result in results if isinstance(result, Reason)), None)
 
 
 HOST_PATH_HAS_NO_STATS = Reason(
-    "space_unmeasurable",
-    "its volume is a hostPath, of which a kubelet has no statistics: what it has left is unknown",
+    "space_unmeasurable", "The volume is a hostPath volume, and the kubelet reports no statistics for those."
 )
 
 
 def has_kubelet_stats(volume: Object) -> bool:
-    """Does a kubelet measure volumes of this kind?"""
+    """Return whether the kubelet reports usage statistics for this type of PersistentVolume."""
     return "hostPath" not in volume["spec"]
 
 
 def parse_node(name: str, node: Object | None) -> Node:
-    """A node as the model has it; one that does not exist is not ready."""
+    """Return the view of a Node API object. A node that does not exist counts as not Ready."""
     if node is None:
         return Node(name, False)
 
-    true = get_true_conditions(node)
+    conditions = get_true_conditions(node)
     return Node(
-        name, "Ready" in true, tuple(pressure for pressure in NODE_PRESSURE_CONDITIONS if pressure in true)
+        name,
+        "Ready" in conditions,
+        tuple(pressure for pressure in NODE_PRESSURE_CONDITIONS if pressure in conditions),
     )
 
 
-def parse_matching_pdbs(objects: list[Object], labels: t.Mapping[str, str]) -> tuple[DisruptionBudget, ...]:
-    """The budgets whose selector takes in pods with these labels."""
-    covering = [b for b in objects if matches_selector(b["spec"].get("selector"), labels)]
+def parse_matching_pdbs(pdbs: list[Object], labels: t.Mapping[str, str]) -> tuple[DisruptionBudget, ...]:
+    """Return the views of the PodDisruptionBudgets whose selector matches these pod labels."""
+    matching = [pdb for pdb in pdbs if matches_selector(pdb["spec"].get("selector"), labels)]
     return tuple(
         DisruptionBudget(
-            b["metadata"]["name"],
-            b.get("status", {}).get("disruptionsAllowed", 0),
-            is_blocking_evictions(b),
+            pdb["metadata"]["name"],
+            pdb.get("status", {}).get("disruptionsAllowed", 0),
+            is_blocking_evictions(pdb),
         )
-        for b in covering
+        for pdb in matching
     )
 
 
-def is_blocking_evictions(budget: Object) -> bool:
-    """Has an operation of ours closed it, and has nobody opened it since, as a tool does that keeps what it
-    has once applied?
+def is_blocking_evictions(pdb: Object) -> bool:
+    """Return whether an operation set the PodDisruptionBudget to block evictions, and it still does.
+
+    The annotation alone is not enough, because a GitOps tool may have reverted ``maxUnavailable``.
     """
-    notes = budget["metadata"].get("annotations") or {}
-    return EVICTIONS_BLOCKED_ANNOTATION in notes and budget["spec"].get("maxUnavailable") == 0
+    annotations = pdb["metadata"].get("annotations") or {}
+    return EVICTIONS_BLOCKED_ANNOTATION in annotations and pdb["spec"].get("maxUnavailable") == 0
 
 
 def parse_endpoint_slices(slices: list[Object], ready: bool) -> dict[str, frozenset[str]]:
-    """Service -> UIDs of the pods that it sends traffic to; or of those that it selects and sends none to."""
-    found: dict[str, set[str]] = {}
-    for piece in slices:
-        service = piece["metadata"].get("labels", {}).get("kubernetes.io/service-name", "")
-        uids = found.setdefault(service, set())
-        for endpoint in piece.get("endpoints") or []:
+    """Return the pod UIDs of each Service's ready endpoints, or of its unready ones if ``ready`` is False."""
+    uids_by_service: dict[str, set[str]] = {}
+    for endpoint_slice in slices:
+        service = endpoint_slice["metadata"].get("labels", {}).get("kubernetes.io/service-name", "")
+        uids = uids_by_service.setdefault(service, set())
+        for endpoint in endpoint_slice.get("endpoints") or []:
             conditions = endpoint.get("conditions") or {}
             if (conditions.get("ready") is not False) is ready:
                 target = endpoint.get("targetRef") or {}
                 uids.add(str(target.get("uid", "")))
 
-    return {service: frozenset(uids) for service, uids in found.items()}
+    return {service: frozenset(uids) for service, uids in uids_by_service.items()}
 
 
-def parse_recent_events(objects: list[Object], names: t.Collection[str], now: float) -> tuple[Event, ...]:
-    """Warnings of the last minutes about these names, the oldest first."""
-    found = []
-    for e in objects:
-        about, at = e["involvedObject"], parse_timestamp(get_event_timestamp(e))
-        if about.get("name") in names and (at is None or now - at <= RECENT_EVENT_SECONDS):
-            count = int(e.get("count") or (e.get("series") or {}).get("count") or 1)
-            found.append(
+def parse_recent_events(
+    events: list[Object], object_names: t.Collection[str], now: float
+) -> tuple[Event, ...]:
+    """Return the events of the last ``RECENT_EVENT_SECONDS`` about the named objects, oldest first."""
+    recent = []
+    for event in events:
+        involved, timestamp = event["involvedObject"], parse_timestamp(get_event_timestamp(event))
+        if involved.get("name") in object_names and (
+            timestamp is None or now - timestamp <= RECENT_EVENT_SECONDS
+        ):
+            count = int(event.get("count") or (event.get("series") or {}).get("count") or 1)
+            recent.append(
                 Event(
-                    f"{about.get('kind')}/{about.get('name')}",
-                    str(e.get("reason", "")),
-                    str(e.get("message", "")),
+                    f"{involved.get('kind')}/{involved.get('name')}",
+                    str(event.get("reason", "")),
+                    str(event.get("message", "")),
                     count,
-                    get_event_timestamp(e),
+                    get_event_timestamp(event),
                 )
             )
-    return tuple(sorted(found, key=lambda e: e.timestamp))
+    return tuple(sorted(recent, key=lambda event: event.timestamp))

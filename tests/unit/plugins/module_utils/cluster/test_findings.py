@@ -26,6 +26,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 from .test_verdict import FAULTS, LIMITS, SILENT, codes, three, usage
 
 Change = t.Callable[[Observation], Observation]
@@ -323,9 +325,8 @@ def test_a_restart_long_ago_is_no_news() -> None:
 
 def test_the_gate_on_free_space_can_be_switched_off_in_so_many_words() -> None:
     blind = claim(usage=NOT_ALLOWED[0])(three())
-    assert [r.message for r in cluster_verdict.evaluate_health(blind, LIMITS).reasons] == [
-        "data-pc-2: could not get Node"
-    ]
+    (reason,) = cluster_verdict.evaluate_health(blind, LIMITS).reasons
+    assert reason.code == "free_space_unknown" and mentions(reason.message, "data-pc-2", "could not get Node")
     assert cluster_verdict.evaluate_health(blind, HealthLimits(min_free_percent=0)).healthy
 
 

@@ -34,7 +34,7 @@ def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member
     seen = recorded("whole-leaders-split")
     verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     assert report.format_health_summary(seen, verdict).startswith(
-        "healthy: 3 members, data_0 led by 3 in term 2"
+        "healthy: 3 members, data_0 led by member 3 in term 2"
     )
     said, heading, *rows = [line["text"] for line in report.build_status_screen(seen, verdict)]
     rows, concerns = rows[:3], rows[3:]

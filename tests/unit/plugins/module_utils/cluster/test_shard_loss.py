@@ -15,6 +15,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Offsets, Shard
 
+from tests.messages import mentions
+
 from ..membership.looks import look, silent, well
 
 
@@ -100,7 +102,8 @@ def test_pending_handovers(placement: ShardPlacement, pending: bool) -> None:
 def test_a_confirmation_covers_only_the_pods_that_it_names(confirmed: tuple[int, ...], refused: bool) -> None:
     reasons = shard_loss.check_confirmation(MessageLoss((4, 5), ("orders",)), "pc", confirmed, "scale")
     assert [reason.code for reason in reasons] == ["messages_at_risk"] * refused
-    assert all("orders" in reason.message and reason.message.endswith("pc-4,pc-5") for reason in reasons)
+    pods = "pc-3,pc-4,pc-5" if 3 in confirmed else "pc-4,pc-5"
+    assert all(mentions(reason.message, "orders", f"pc_discard_messages={pods}") for reason in reasons)
 
 
 def test_only_members_with_all_raft_records_list_shards() -> None:

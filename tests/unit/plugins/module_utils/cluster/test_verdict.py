@@ -32,7 +32,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     StatefulSetView,
     VolumeUsage,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import (
+    HealthLimits,
+    evaluate_group_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
     ProbeResult,
@@ -227,10 +230,22 @@ def test_a_broken_cluster_says_what_is_broken_and_which_member_could_be_spared(
     assert {r.ordinal for r in verdict.restart_safety if r.is_safe} & answering == spare
 
 
+def test_a_raft_finding_names_the_members_ordinal_and_raft_id() -> None:
+    views = {
+        member.id: member.raft["metadata_0"]
+        for member in recorded("whole-leaders-split").members
+        if member.raft
+    }
+    views[1] = dataclasses.replace(views[1], running=False)
+    group = evaluate_group_health("metadata_0", views, {1, 2, 3}, LIMITS, {1: 0, 2: 1, 3: 2})
+    (stopped,) = (reason for reason in group.reasons if reason.code == "raft_stopped")
+    assert mentions(stopped.message, "metadata_0", "member 0", "raft id 1")
+
+
 def test_a_dead_leader_is_no_leader_although_two_members_name_it() -> None:
     verdict = cluster_verdict.evaluate_health(recorded("leader-dead-3s"), LIMITS)
     assert {r.group for r in verdict.reasons if r.code == "no_leader"} == {"data_0", "metadata_0", "offset_0"}
-    assert all(mentions(r.message, r.group, [1]) for r in verdict.reasons if r.code == "no_leader")
+    assert all(mentions(r.message, r.group, "raft id 1") for r in verdict.reasons if r.code == "no_leader")
 
 
 def test_only_the_groups_of_a_stopped_leader_are_without_one() -> None:
@@ -390,7 +405,7 @@ def test_leaders_apart_are_a_concern_until_they_stand_in_the_way(
 def test_leaders_apart_say_who_leads_what_and_what_it_forbids() -> None:
     verdict = cluster_verdict.evaluate_health(recorded("whole-leaders-split"), LIMITS)
     assert verdict.healthy and told(verdict).keys() == {"leaders_apart"}
-    assert re.search(r"metadata_0, offset_0\D+2\b.*data_0\D+3\b", told(verdict)["leaders_apart"])
+    assert re.search(r"\b2\D+metadata_0, offset_0\D+3\D+data_0", told(verdict)["leaders_apart"])
 
 
 CUT = {"m1": {"purged": 40}}
