@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Carries out a restore, action by action, until it is done or undone."""
+"""Carries out the actions of a restore, and connects the restore to the reconcile loop."""
 
 from __future__ import annotations
 
@@ -36,29 +36,29 @@ from .observe import RestoreObserver
 
 @dataclass
 class RestoreExecutor:
-    """Writes what was decided. ``wanted`` is the journal of a restore that has not begun."""
+    """Carries out the actions that ``decide`` returns."""
 
     kube: Kube
     observer: RestoreObserver
     volume_restorer: VolumeRestorer
-    planned_journal: Journal
+    planned_journal: Journal  # the journal to write if the restore has not started yet
     api_server_cidrs: tuple[str, ...]
     manifest: Object
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def act(self, action: model.Action, look: RestoreState) -> bool:
-        """True if it wrote."""
-        write = self._build_action_handlers().get(type(action))
-        if write is None:
+    def act(self, action: model.Action, state: RestoreState) -> bool:
+        """Carry out the action. Return False if it is not a write, or if the write hit a conflict."""
+        handler = self._build_action_handlers().get(type(action))
+        if handler is None:
             return False
         try:
-            write(look, action)
+            handler(state, action)
         except Conflict:
             return False
         return True
 
     def _build_action_handlers(self) -> dict[type, t.Callable[[RestoreState, t.Any], None]]:
-        """What carries out which action; to wait is none."""
+        """Return the handler for each type of write action."""
         return {
             model.WriteJournal: self._write_initial_journal,
             model.RetainVolume: self._retain_volume,
@@ -77,25 +77,24 @@ class RestoreExecutor:
             model.UnmarkCopy: self._remove_restore_labels,
             model.Discard: self._discard_volume,
             model.DeleteSet: self._delete_statefulset,
-            model.RecordRollback: lambda look, _action: self._update_journal(look, back=True),
-            model.RecordAdmission: lambda look, _action: self._update_journal(look, opened=True),
-            model.RecordEnd: lambda look, action: self._update_journal(look, ended=action.state),
+            model.RecordRollback: lambda state, _action: self._update_journal(state, back=True),
+            model.RecordAdmission: lambda state, _action: self._update_journal(state, opened=True),
+            model.RecordEnd: lambda state, action: self._update_journal(state, ended=action.state),
         }
 
-    # The journal
+    # Journal
 
-    def _write_initial_journal(self, look: RestoreState, _action: model.WriteJournal) -> None:
-        for name in (
+    def _write_initial_journal(self, state: RestoreState, _action: model.WriteJournal) -> None:
+        # Fail before anything is changed if an admission policy forbids deleting the members' PVCs.
+        for pvc_name in (
             set(map(self.planned_journal.member_pvc_name, self.planned_journal.ordinals))
             & self.observer.raw_objects.pvcs.keys()
         ):
-            pvc_writes.delete_pvc(
-                self.kube, self.observer.raw_objects.pvcs[name], dry_run=True
-            )  # a policy may forbid it
+            pvc_writes.delete_pvc(self.kube, self.observer.raw_objects.pvcs[pvc_name], dry_run=True)
 
-        before = look.journal
-        if before is not None and not before.ended:
-            self._save_journal(self.observer.build_initial_journal(before))
+        existing_journal = state.journal
+        if existing_journal is not None and not existing_journal.ended:
+            self._save_journal(self.observer.build_initial_journal(existing_journal))
             return
 
         journal = self.observer.build_initial_journal(self.planned_journal)
@@ -104,223 +103,243 @@ class RestoreExecutor:
         else:
             self._save_journal(journal)
 
-    def _record_stopping(self, look: RestoreState, _action: model.RecordStopping) -> None:
-        newest = _merge_highest_indexes(_require_journal(look).newest, look.last_log_indexes)
-        self._update_journal(look, stopped=True, newest=newest)
+    def _record_stopping(self, state: RestoreState, _action: model.RecordStopping) -> None:
+        highest_indexes = _merge_highest_indexes(_require_journal(state).newest, state.last_log_indexes)
+        self._update_journal(state, stopped=True, newest=highest_indexes)
 
-    def _update_journal(self, look: RestoreState, **changes: t.Any) -> None:
-        self._save_journal(replace(_require_journal(look), **changes))
+    def _update_journal(self, state: RestoreState, **changes: t.Any) -> None:
+        self._save_journal(replace(_require_journal(state), **changes))
 
     def _save_journal(self, journal: Journal) -> None:
-        meta = t.cast(Object, self.observer.raw_objects.journal_config_map)["metadata"]
+        metadata = t.cast(Object, self.observer.raw_objects.journal_config_map)["metadata"]
         patch = {
-            "metadata": {"resourceVersion": meta["resourceVersion"], "labels": journal.labels},
+            "metadata": {"resourceVersion": metadata["resourceVersion"], "labels": journal.labels},
             "data": self.observer.signer.build_signed_data(journal),
         }
         self.observer.raw_objects.journal_config_map = self.kube.merge_patch(
-            "ConfigMap", journal.namespace, meta["name"], patch
+            "ConfigMap", journal.namespace, metadata["name"], patch
         )
 
-    # The copy
+    # Restoring the data
 
-    def _restore_volumes(self, look: RestoreState, action: model.Copy) -> None:
-        journal = _require_journal(look)
-        places = self._build_spread_affinities(journal)
+    def _restore_volumes(self, state: RestoreState, action: model.Copy) -> None:
+        journal = _require_journal(state)
+        affinities = self._build_spread_affinities(journal)
         for ordinal in action.ordinals:
-            old = journal.old.get(ordinal)
-            place = (
-                self._build_affinity_from_volume(old.volume) if old and old.volume in look.volumes else None
+            original = journal.old.get(ordinal)
+            affinity = (
+                self._build_affinity_from_volume(original.volume)
+                if original and original.volume in state.volumes
+                else None
             )
-            if place:
-                places[ordinal] = place
+            if affinity:
+                affinities[ordinal] = affinity
 
-        def done(ordinal: int, volume: str) -> None:
+        def record_restored_volume(ordinal: int, volume_name: str) -> None:
             nonlocal journal
-            marked = {"metadata": {"labels": journal.labels}}  # a copy, which may be deleted
-            self._patch_cluster_volume(look, volume, marked)
-            with self._journal_lock:  # two volumes are filled at a time
-                journal = replace(journal, new={**journal.new, ordinal: volume})
+            label_patch = {"metadata": {"labels": journal.labels}}  # marks the volume as safe to delete
+            self._patch_cluster_volume(state, volume_name, label_patch)
+            with self._journal_lock:  # two volumes are restored in parallel
+                journal = replace(journal, new={**journal.new, ordinal: volume_name})
                 self._save_journal(journal)
 
-        self.volume_restorer.restore_volumes(journal, action.ordinals, places, done)
+        self.volume_restorer.restore_volumes(journal, action.ordinals, affinities, record_restored_volume)
 
     def _build_spread_affinities(self, journal: Journal) -> dict[int, Object]:
-        """Where volumes are made that have no predecessor: left to itself the scheduler may take one zone."""
-        sts = manifest_objects.find_statefulset(self.manifest)
+        """Return a node affinity for each ordinal, for members that have no original volume.
+
+        Without these affinities, the scheduler could put all new volumes into one zone.
+        """
+        statefulset = manifest_objects.find_statefulset(self.manifest)
         return (
             spread.assign_preferred_nodes(
-                sts["spec"]["template"], try_list_nodes(self.kube) or (), journal.ordinals
+                statefulset["spec"]["template"], try_list_nodes(self.kube) or (), journal.ordinals
             )
-            if sts
+            if statefulset
             else {}
         )
 
-    def _build_affinity_from_volume(self, volume: str) -> Object:
-        """Where the old volume could be mounted the new one has to be: members stay spread as they were."""
-        live = self.observer.raw_objects.volumes.get(volume, {})
-        required = live.get("spec", {}).get("nodeAffinity", {}).get("required")
-        if not required:
-            return {}
-        return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}
+    def _build_affinity_from_volume(self, volume_name: str) -> Object:
+        """Return a pod affinity for the nodes that can mount the original volume; empty if all nodes can.
 
-    def _delete_temporary_object(self, look: RestoreState, action: model.RemoveLeftover) -> None:
+        The restored volume is then provisioned in the same place, so the members stay spread as before.
+        """
+        volume = self.observer.raw_objects.volumes.get(volume_name, {})
+        node_selector = volume.get("spec", {}).get("nodeAffinity", {}).get("required")
+        if not node_selector:
+            return {}
+        return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": node_selector}}
+
+    def _delete_temporary_object(self, state: RestoreState, action: model.RemoveLeftover) -> None:
         kind, name = action.kind_and_name.split("/", 1)
         if kind == "Job":
             self.volume_restorer.job_runner.delete_job_and_wait(name)
             return
-        live = self.kube.get(kind, name, _require_journal(look).namespace)
-        if live is not None:
-            self.kube.delete({**live, "kind": kind})
+        leftover = self.kube.get(kind, name, _require_journal(state).namespace)
+        if leftover is not None:
+            self.kube.delete({**leftover, "kind": kind})
 
-    # Volumes and claims
+    # Volumes and PVCs
 
-    def _patch_cluster_volume(self, look: RestoreState, name: str, patch: Object) -> None:
-        journal = _require_journal(look)
+    def _patch_cluster_volume(self, state: RestoreState, volume_name: str, patch: Object) -> None:
+        journal = _require_journal(state)
         patch_owned_pv(
-            self.kube, name, patch, lambda ref: is_member_or_staging_pvc(journal, ref.namespace, ref.name)
+            self.kube,
+            volume_name,
+            patch,
+            lambda ref: is_member_or_staging_pvc(journal, ref.namespace, ref.name),
         )
 
-    def _retain_volume(self, look: RestoreState, action: model.RetainVolume) -> None:
-        live = look.volumes[action.volume]
+    def _retain_volume(self, state: RestoreState, action: model.RetainVolume) -> None:
+        volume = state.volumes[action.volume]
         self._patch_cluster_volume(
-            look, action.volume, build_reclaim_policy_patch("Retain", live.resource_version)
+            state, action.volume, build_reclaim_policy_patch("Retain", volume.resource_version)
         )
 
-    def _discard_volume(self, look: RestoreState, action: model.Discard) -> None:
-        live = look.volumes[action.volume]
+    def _discard_volume(self, state: RestoreState, action: model.Discard) -> None:
+        volume = state.volumes[action.volume]
         self._patch_cluster_volume(
-            look, action.volume, build_delete_with_pvc_patch(live.resource_version, live.pvc_uid)
+            state, action.volume, build_delete_with_pvc_patch(volume.resource_version, volume.pvc_uid)
         )
 
-    def _reserve_volume(self, look: RestoreState, action: model.ReserveVolume) -> None:
-        live = look.volumes[action.volume]
+    def _reserve_volume(self, state: RestoreState, action: model.ReserveVolume) -> None:
+        volume = state.volumes[action.volume]
         patch = build_reserve_for_pvc_patch(
-            live.resource_version, _require_journal(look).namespace, action.pvc
+            volume.resource_version, _require_journal(state).namespace, action.pvc
         )
-        self._patch_cluster_volume(look, action.volume, patch)
+        self._patch_cluster_volume(state, action.volume, patch)
 
-    def _label_retained_volume(self, look: RestoreState, action: model.LabelKeptVolume) -> None:
-        live = look.volumes[action.volume]
+    def _label_retained_volume(self, state: RestoreState, action: model.LabelKeptVolume) -> None:
+        volume = state.volumes[action.volume]
         patch = objects.build_retained_volume_patch(
-            live.resource_version, _require_journal(look), action.ordinal, action.is_retained
+            volume.resource_version, _require_journal(state), action.ordinal, action.is_retained
         )
-        self._patch_cluster_volume(look, action.volume, patch)
+        self._patch_cluster_volume(state, action.volume, patch)
 
-    def _remove_restore_labels(self, look: RestoreState, action: model.UnmarkCopy) -> None:
-        own = dict.fromkeys(_require_journal(look).labels)
-        version = look.volumes[action.volume].resource_version
+    def _remove_restore_labels(self, state: RestoreState, action: model.UnmarkCopy) -> None:
+        removed_labels = dict.fromkeys(_require_journal(state).labels)
+        resource_version = state.volumes[action.volume].resource_version
         self._patch_cluster_volume(
-            look, action.volume, {"metadata": {"resourceVersion": version, "labels": own}}
+            state,
+            action.volume,
+            {"metadata": {"resourceVersion": resource_version, "labels": removed_labels}},
         )
 
-    def _create_member_pvc(self, look: RestoreState, action: model.CreateClaim) -> None:
-        self.kube.create(objects.build_member_pvc(_require_journal(look), action.ordinal, action.volume))
+    def _create_member_pvc(self, state: RestoreState, action: model.CreateClaim) -> None:
+        self.kube.create(objects.build_member_pvc(_require_journal(state), action.ordinal, action.volume))
 
-    def _delete_pvc(self, _look: RestoreState, action: model.Remove) -> None:
+    def _delete_pvc(self, _state: RestoreState, action: model.Remove) -> None:
         pvc_writes.delete_pvc(self.kube, self.observer.raw_objects.pvcs[action.pvc])
 
-    # The set, and who reaches it
+    # StatefulSet and client access
 
-    def _scale_statefulset(self, look: RestoreState, action: model.Scale) -> None:
-        if look.sts is None:
+    def _scale_statefulset(self, state: RestoreState, action: model.Scale) -> None:
+        if state.sts is None:
             return
-        # Every member gets another volume, so a replacement that was given up has nothing left to do.
-        patch = names.build_replacement_patch(look.sts.resource_version, None)
+        # Every member gets a different volume, so the record of an abandoned replacement is obsolete.
+        patch = names.build_replacement_patch(state.sts.resource_version, None)
         patch["metadata"]["annotations"] |= dict.fromkeys(
             (names.HIBERNATION_ANNOTATION, names.SCALING_ANNOTATION)
         )
         patch["spec"] = {"replicas": action.replicas}
-        first = _require_journal(look).first if action.first_ordinal is None else action.first_ordinal
-        if first != look.sts.first_ordinal:
-            patch["spec"]["ordinals"] = {"start": first}
-            if (
-                names.PROFILE_ANNOTATION not in look.sts.annotations
-            ):  # its raft ids would move with the ordinals
-                own_first = self.observer.cluster_observer.profile.first_ordinal
-                patch["metadata"]["annotations"][names.FIRST_ORDINAL_ANNOTATION] = str(own_first)
+        first_ordinal = (
+            _require_journal(state).first if action.first_ordinal is None else action.first_ordinal
+        )
+        if first_ordinal != state.sts.first_ordinal:
+            patch["spec"]["ordinals"] = {"start": first_ordinal}
+            # Without a profile annotation, the raft IDs are derived from the start ordinal and would shift.
+            if names.PROFILE_ANNOTATION not in state.sts.annotations:
+                usual_first_ordinal = self.observer.cluster_observer.profile.first_ordinal
+                patch["metadata"]["annotations"][names.FIRST_ORDINAL_ANNOTATION] = str(usual_first_ordinal)
         if action.replicas:
             patch["metadata"]["annotations"] |= model.build_pvc_record_annotation(
-                look, _require_journal(look)
+                state, _require_journal(state)
             )
         self.kube.merge_patch("StatefulSet", self.planned_journal.namespace, self.planned_journal.name, patch)
 
-    def _delete_pod(self, _look: RestoreState, action: model.StopPod) -> None:
-        meta = {"name": action.pod.name, "namespace": self.planned_journal.namespace, "uid": action.pod.uid}
-        self.kube.delete({"kind": "Pod", "metadata": meta})
+    def _delete_pod(self, _state: RestoreState, action: model.StopPod) -> None:
+        metadata = {
+            "name": action.pod.name,
+            "namespace": self.planned_journal.namespace,
+            "uid": action.pod.uid,
+        }
+        self.kube.delete({"kind": "Pod", "metadata": metadata})
 
-    def _delete_statefulset(self, _look: RestoreState, _action: model.DeleteSet) -> None:
-        live = t.cast(Object, self.observer.raw_objects.statefulset)
-        self.kube.delete({**live, "kind": "StatefulSet"})
+    def _delete_statefulset(self, _state: RestoreState, _action: model.DeleteSet) -> None:
+        statefulset = t.cast(Object, self.observer.raw_objects.statefulset)
+        self.kube.delete({**statefulset, "kind": "StatefulSet"})
 
-    def _recreate_object(self, look: RestoreState, action: model.CreateObject) -> None:
-        wanted = manifest_objects.index_by_kind_and_name(self.manifest)[action.kind_and_name]
-        raise_first(manifest_objects.check_for_added_privileges(wanted))
+    def _recreate_object(self, state: RestoreState, action: model.CreateObject) -> None:
+        saved_object = manifest_objects.index_by_kind_and_name(self.manifest)[action.kind_and_name]
+        raise_first(manifest_objects.check_for_added_privileges(saved_object))
         self.kube.create(
-            manifest_objects.prepare_for_recreation(wanted, _require_journal(look), self.api_server_cidrs)
+            manifest_objects.prepare_for_recreation(
+                saved_object, _require_journal(state), self.api_server_cidrs
+            )
         )
 
-    def _isolate_clients(self, look: RestoreState, _action: model.IsolateClients) -> None:
-        journal = _require_journal(look)
-        live = self.observer.raw_objects.network_policies.get(self.planned_journal.name)
-        if live is None:
-            own = journal.like["labels"]
+    def _isolate_clients(self, state: RestoreState, _action: model.IsolateClients) -> None:
+        journal = _require_journal(state)
+        policy = self.observer.raw_objects.network_policies.get(self.planned_journal.name)
+        if policy is None:
+            member_labels = journal.like["labels"]
             self.kube.create(
-                client_isolation.build_temporary_network_policy(journal, own, self.api_server_cidrs)
+                client_isolation.build_temporary_network_policy(journal, member_labels, self.api_server_cidrs)
             )
         else:
             self._patch_network_policy(
                 journal,
-                live,
-                client_access.build_block_clients_patch(live, journal.backup, self.api_server_cidrs),
+                policy,
+                client_access.build_block_clients_patch(policy, journal.backup, self.api_server_cidrs),
             )
 
-    def _restore_client_access(self, look: RestoreState, _action: model.AdmitClients) -> None:
-        journal = _require_journal(look)
+    def _restore_client_access(self, state: RestoreState, _action: model.AdmitClients) -> None:
+        journal = _require_journal(state)
         policies = self.observer.raw_objects.network_policies
-        live = policies.get(journal.name)
-        if live is not None and client_access.is_blocking_clients(live):
+        policy = policies.get(journal.name)
+        if policy is not None and client_access.is_blocking_clients(policy):
             self._patch_network_policy(
-                journal, live, client_access.build_unblock_clients_patch(live, journal.policy)
+                journal, policy, client_access.build_unblock_clients_patch(policy, journal.policy)
             )
 
-        own = policies.get(names.restore_config_map_name(self.planned_journal.name))
-        if own is not None:
-            self.kube.delete({**own, "kind": "NetworkPolicy"})
+        temporary_policy = policies.get(names.restore_config_map_name(self.planned_journal.name))
+        if temporary_policy is not None:
+            self.kube.delete({**temporary_policy, "kind": "NetworkPolicy"})
 
     def describe_remaining_client_access(self) -> str:
-        """Who reaches the members while others are kept away, in words; empty where nobody does."""
+        """Return a warning about the clients that the restore cannot block; empty if it blocks all."""
         journal = self.planned_journal
-        found = (
+        exemptions = (
             [client_isolation.describe_allowed_cidrs(journal.policy, self.api_server_cidrs)]
             if journal.policy
             else []
         )
         try:
             policies = self.kube.list_objects("NetworkPolicy", journal.namespace).items
-            found.append(
+            exemptions.append(
                 client_isolation.describe_other_ingress_policies(
                     policies, journal.name, journal.like["labels"]
                 )
             )
         except Forbidden:
-            found.append("whom other network policies allow, which may not be listed")
-        said = ", and ".join(filter(None, found))
-        return f"while the cluster is restored, clients are kept away but for {said}" if said else ""
+            exemptions.append("any clients that other NetworkPolicies allow (this account may not list them)")
+        clients = ", and ".join(filter(None, exemptions))
+        return f"Clients are blocked during the restore, except for {clients}." if clients else ""
 
-    def _patch_network_policy(self, journal: Journal, live: Object, patch: Object) -> None:
-        """Under the version that was seen."""
-        patch["metadata"]["resourceVersion"] = live["metadata"]["resourceVersion"]
+    def _patch_network_policy(self, journal: Journal, policy: Object, patch: Object) -> None:
+        """Patch the NetworkPolicy, provided that it has not changed since it was observed."""
+        patch["metadata"]["resourceVersion"] = policy["metadata"]["resourceVersion"]
         self.kube.merge_patch("NetworkPolicy", journal.namespace, journal.name, patch)
 
 
-def _require_journal(look: RestoreState) -> Journal:
-    """Every action but the first stands on one."""
-    return t.cast(Journal, look.journal)
+def _require_journal(state: RestoreState) -> Journal:
+    """Return the observed journal. It exists for every action except the first ``WriteJournal``."""
+    return t.cast(Journal, state.journal)
 
 
-def _merge_highest_indexes(one: t.Mapping[str, int], two: t.Mapping[str, int]) -> dict[str, int]:
-    groups = {*one, *two}
-    return {group: max(one.get(group, 0), two.get(group, 0)) for group in groups}
+def _merge_highest_indexes(recorded: t.Mapping[str, int], observed: t.Mapping[str, int]) -> dict[str, int]:
+    groups = {*recorded, *observed}
+    return {group: max(recorded.get(group, 0), observed.get(group, 0)) for group in groups}
 
 
 POLL_INTERVAL_SECONDS = 0.5
@@ -328,45 +347,49 @@ POLL_INTERVAL_SECONDS = 0.5
 
 @dataclass
 class RestoreOperation(Operation[RestoreState]):
-    """A restore, as ``reconcile`` carries it out, until it is done, undone, or holds."""
+    """The restore as an operation of the reconcile loop. It runs until it finishes, rolls back or stops."""
 
     observer: RestoreObserver
     executor: RestoreExecutor
     options: RestoreRunOptions
-    rollback_on_failure: bool  # what cannot be gone on with is undone
-    last_logged_action: str = ""  # what was last said of it
+    rollback_on_failure: bool  # roll back instead of stopping if the restore cannot continue
+    last_logged_action: str = ""  # keeps the same wait from being logged repeatedly
     final_action_types = (Done,)
     poll_interval_seconds = POLL_INTERVAL_SECONDS
 
-    def observe(self, before: Iteration[RestoreState] | None) -> RestoreState:
-        """One look."""
-        memory = RestoreHistory()
-        if before is not None:
-            memory = update_history(before.state.history, before.state, before.action, before.did_write)
-        return self.observer.observe(memory)
+    def observe(self, previous: Iteration[RestoreState] | None) -> RestoreState:
+        """Observe the journal and the cluster, and carry over the history from the previous iteration."""
+        history = RestoreHistory()
+        if previous is not None:
+            history = update_history(
+                previous.state.history, previous.state, previous.action, previous.did_write
+            )
+        return self.observer.observe(history)
 
     def decide(self, state: RestoreState) -> Action:
-        """The next action."""
+        """Return the next action."""
         return decide(state, self.options)
 
     def format_progress_lines(self, state: RestoreState, action: Action) -> t.Iterable[str]:
-        """What is news about it."""
+        """Return the progress line for the action, or no line if there is nothing new to report."""
         line, self.last_logged_action = plan.format_progress_update(self.last_logged_action, state, action)
         return [line] if line else []
 
     def act(self, action: Action, state: RestoreState) -> bool:
-        """One action; many writes where it fills copies."""
+        """Carry out one action and return whether it wrote. Restoring the volumes takes many API writes."""
         return self.executor.act(action, state)
 
-    def wait_for_next_iteration(self, done: Iteration[RestoreState]) -> Iteration[RestoreState]:
-        """A restore waits for volumes, pods and the server."""
-        if not done.did_write:
+    def wait_for_next_iteration(self, iteration: Iteration[RestoreState]) -> Iteration[RestoreState]:
+        """Sleep for the poll interval, unless the iteration wrote something."""
+        if not iteration.did_write:
             time.sleep(POLL_INTERVAL_SECONDS)
-        return done
+        return iteration
 
     def start_rollback(self, state: RestoreState, failure: PcError) -> RestoreState | None:
-        """It is undone from here on, where that was asked for. Damage in the backup always is: nobody has
-        been stopped for it yet.
+        """Switch to a rollback after a failure. Return the state to continue with, or None to stop instead.
+
+        The restore is rolled back if the user chose ``on_failure: rollback``. It is always rolled back if the
+        backup is damaged or the quorum has returned, provided that no member has been stopped yet.
         """
         journal = state.journal
         if journal is None or journal.opened or journal.back or self.options.rollback:
@@ -380,6 +403,5 @@ class RestoreOperation(Operation[RestoreState]):
         ):
             return None
         self.options = replace(self.options, rollback=True)
-        return replace(
-            state, history=replace(state.history, stall=StallTracker())
-        )  # the way back has its own time
+        # The rollback gets a full step timeout of its own.
+        return replace(state, history=replace(state.history, stall=StallTracker()))

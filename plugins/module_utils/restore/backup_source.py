@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a restore brings back: the backup that is meant, what there is beside it, and its copy on new volumes.
+"""Finds the backup to restore, reads the state of the target cluster, and restores the data to new volumes.
 
-Every file is compared with the manifest, and each copy is made that of its own member. It may be killed
-anywhere and run again: a claim that is there is filled on, a Job that still runs is waited for, and nothing
-counts before every file was read back.
+Every restored file is compared with the backup manifest. If a member gets another member's data, the files
+that name the member (identity files) are rewritten.
+
+Restoring a volume can be killed at any point and repeated. The next run reuses an existing staging PVC and
+waits for a Job that is still running. A volume counts as restored only after every file was verified.
 """
 
 from __future__ import annotations
@@ -26,7 +28,7 @@ from ..copies.job_runner import JobRunner
 from ..copies.jobs import MoverConfig, MoverTask
 from ..copies.mover_options import build_mover_config
 from ..copies.mover_output import HashedFile
-from ..errors import Conflict, Refused
+from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..k8s.volumes import ClaimRef, patch_owned_pv
@@ -39,56 +41,66 @@ from .journal import Journal
 from .plan import RestoreTarget
 from .verify import MemberIdentity
 
-MAX_PARALLEL_VOLUMES = 2  # volumes
+MAX_PARALLEL_VOLUMES = 2
 FILE_SEPARATOR = "\n-- next file --\n"
 
 
 def find_backup(
-    job: ModuleContext, wanted: str, keys: SigningKeys | None, accept_unsigned: bool, progress: Progress
+    ctx: ModuleContext, backup_id: str, keys: SigningKeys | None, accept_unsigned: bool, progress: Progress
 ) -> tuple[StoredBackup, str]:
-    """The backup that is meant, and the code of what is wrong with it. ``latest`` is the newest with which
-    nothing is.
+    """Return the requested backup and the reason code of its problem, which is empty if it has none.
 
-    :raises Refused: there is none.
+    :param backup_id: an exact ID, or ``latest`` for the newest usable backup.
+    :raises Refused: there is no such backup.
     """
-    exact = wanted != "latest"
-    store = BackupStore(job.kube, job.namespace, job.name)
-    known = store.list_backups(keys)
-    if exact:
-        here = any(backup.id == wanted and not _has_untrusted_manifest(backup, keys) for backup in known)
+    is_exact_id = backup_id != "latest"
+    store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
+    backups = store.list_backups(keys)
+    if is_exact_id:
+        is_in_namespace = any(
+            backup.id == backup_id and not _has_untrusted_manifest(backup, keys) for backup in backups
+        )
     else:
-        here = any(backup.found_in == "cluster" for backup in known)
-    if job.params["repository"] and not here:
-        known = store.list_backups(keys, _build_read_only_runner(job, progress), wanted if exact else "")
+        is_in_namespace = any(backup.found_in == "cluster" for backup in backups)
+    if ctx.params["repository"] and not is_in_namespace:
+        backups = store.list_backups(
+            keys, _build_read_only_runner(ctx, progress), backup_id if is_exact_id else ""
+        )
 
-    tolerated = ("", "signature_unknown") if accept_unsigned else ("",)
-    clone = bool(job.params.get("clone"))  # nothing here stands for another cluster's snapshots
-    for backup in known:
-        wrong = catalog.find_problem_code(backup, keys)
-        gone = backup.is_data_lost and not clone
-        meant = backup.id == wanted if exact else wrong in tolerated and not gone
-        if meant:
-            if not exact and not manifests.restores_every_member(backup.manifest):
-                _mention_complete_backup(known, keys, progress)
-            return backup, wrong
-        if not exact:
-            why = wrong or "snapshot_gone"
-            progress.log(f"backup {backup.id} is newer and does not count: {why}")
+    accepted_codes = ("", "signature_unknown") if accept_unsigned else ("",)
+    # The snapshots of another Kubernetes cluster have no objects in this one, so they only appear to be lost.
+    is_clone = bool(ctx.params.get("clone"))
+    for backup in backups:
+        problem_code = catalog.find_problem_code(backup, keys)
+        is_data_lost = backup.is_data_lost and not is_clone
+        is_match = (
+            backup.id == backup_id if is_exact_id else problem_code in accepted_codes and not is_data_lost
+        )
+        if is_match:
+            if not is_exact_id and not manifests.restores_every_member(backup.manifest):
+                _mention_complete_backup(backups, keys, progress)
+            return backup, problem_code
+        if not is_exact_id:
+            skip_code = problem_code or "snapshot_gone"
+            progress.log(f"skipping the newer backup {backup.id}, which is not usable: {skip_code}")
 
-    told = {True: "snapshot_gone", False: "good"}
-    states = [
-        f"{backup.id} ({catalog.find_problem_code(backup, keys) or told[backup.is_data_lost]})"
-        for backup in known
+    status_by_data_lost = {True: "snapshot_gone", False: "good"}
+    descriptions = [
+        f"{backup.id} ({catalog.find_problem_code(backup, keys) or status_by_data_lost[backup.is_data_lost]})"
+        for backup in backups
     ]
-    there = ", ".join(states) or "none"
-    what = f"no backup {wanted}" if exact else "no backup that is finished, verified and signed"
-    raise Refused("backup_missing", f"there is {what} of {job.namespace}/{job.name}; known: {there}")
+    known_backups = ", ".join(descriptions) or "none"
+    requested = f"backup {backup_id}" if is_exact_id else "a finished, verified and signed backup"
+    raise Refused(
+        "backup_missing",
+        f"Cannot find {requested} of cluster {ctx.namespace}/{ctx.name}. Known backups: {known_backups}.",
+    )
 
 
 def _mention_complete_backup(
     backups: t.Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
 ) -> None:
-    """Name the newest backup that restores every member's messages, as an alternative to the latest."""
+    """Log the newest backup that restores every member's messages, as an alternative to the latest."""
     for backup in backups:
         if (
             not catalog.find_problem_code(backup, keys)
@@ -96,102 +108,111 @@ def _mention_complete_backup(
             and manifests.restores_every_member(backup.manifest)
         ):
             progress.log(
-                f"backup {backup.id} is older, but has every member's messages: pc_backup_id={backup.id}"
+                f"backup {backup.id} is older, but contains every member's messages; to use it, set"
+                f" pc_backup_id={backup.id}"
             )
             return
 
 
 def _has_untrusted_manifest(backup: StoredBackup, keys: SigningKeys | None) -> bool:
-    """Is its manifest no more as it was written? There may be another in the repository."""
+    """Return whether the backup's manifest cannot be trusted. The repository may have an intact copy."""
     return get_rule(catalog.find_problem_code(backup, keys)).manifest_untrusted
 
 
-def _build_read_only_runner(job: ModuleContext, progress: Progress, paper: Object | None = None) -> JobRunner:
-    """Runs the Jobs that only read; the next backup removes what a killed one leaves."""
-    mover = build_mover(job, manifests.build_backup_labels(job.name, "info"), paper)
-    return JobRunner(job.kube, mover, progress.log, Waiter(job.params["step_timeout"]))
+def _build_read_only_runner(
+    ctx: ModuleContext, progress: Progress, manifest: Object | None = None
+) -> JobRunner:
+    """Return a runner for Jobs that only read. The next backup deletes any Job that a killed run leaves."""
+    mover = build_mover(ctx, manifests.build_backup_labels(ctx.name, "info"), manifest)
+    return JobRunner(ctx.kube, mover, progress.log, Waiter(ctx.params["step_timeout"]))
 
 
-def build_mover(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | None) -> MoverConfig:
-    """Movers as the manifest would have them, if there is one: its user, and its repository unless another
-    was named.
+def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None) -> MoverConfig:
+    """Return the configuration for the restic and rclone Jobs.
+
+    If there is a manifest, the Jobs run as the user of its StatefulSet. They also use its repository, unless
+    the module options name another one.
     """
-    sts = manifest_objects.find_statefulset(paper) if paper else None
-    template = (sts or {}).get("spec", {}).get("template", {})
-    if sts:  # the set may be gone, and then what is made is dressed as it was
-        live = job.kube.get("StatefulSet", job.name, job.namespace)
-        job.object_defaults.inherit_from(live or sts)
+    saved_statefulset = manifest_objects.find_statefulset(manifest) if manifest else None
+    template = (saved_statefulset or {}).get("spec", {}).get("template", {})
+    if saved_statefulset:  # if the StatefulSet is gone, new objects inherit their defaults from the saved one
+        statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+        ctx.object_defaults.inherit_from(statefulset or saved_statefulset)
 
-    mover = build_mover_config(job, labels, template.get("spec", {}))
+    mover = build_mover_config(ctx, labels, template.get("spec", {}))
     if mover.repository:
         return mover
-    _method, where = manifests.read_storage_location(paper or {})
-    return replace(mover, repository=where.get("repository", ""))
+    _method, location = manifests.read_storage_location(manifest or {})
+    return replace(mover, repository=location.get("repository", ""))
 
 
 def read_restore_target(
-    job: ModuleContext, paper: Object, progress: Progress, going_on: bool
+    ctx: ModuleContext, manifest: Object, progress: Progress, is_resuming: bool
 ) -> RestoreTarget:
-    """Everything that the refusals stand on. :param going_on: a restore is under way, so what it has made is
-    there already.
+    """Read everything that the precondition checks of a restore need.
+
+    :param is_resuming: a restore is in progress. Its PVCs may already exist, so the quotas and the backup's
+        data are not checked again.
     """
-    kube = job.kube
-    reader = _build_read_only_runner(job, progress, paper)
-    method, _where = methods.find_method_and_location(paper)
-    sts = kube.get("StatefulSet", job.name, job.namespace)
-    described = sts or manifest_objects.find_statefulset(paper)
+    kube = ctx.kube
+    job_runner = _build_read_only_runner(ctx, progress, manifest)
+    method, _location = methods.find_method_and_location(manifest)
+    statefulset = kube.get("StatefulSet", ctx.name, ctx.namespace)
+    effective_statefulset = statefulset or manifest_objects.find_statefulset(manifest)
     class_name = (
-        objects.build_pvc_settings(paper, described, find_data_pvc_template(described))["class"]
-        if described
+        objects.build_pvc_settings(
+            manifest, effective_statefulset, find_data_pvc_template(effective_statefulset)
+        )["class"]
+        if effective_statefulset
         else ""
     )
-    secret = not method.NEEDS_SECRET or kube.exists("Secret", reader.mover.secret_name, job.namespace)
+    has_needed_secret = not method.NEEDS_SECRET or kube.exists(
+        "Secret", job_runner.mover.secret_name, ctx.namespace
+    )
 
-    namespace = kube.get("Namespace", job.namespace) or {}
-    system = kube.get("Namespace", "kube-system") or {}
+    namespace = kube.get("Namespace", ctx.namespace) or {}
+    kube_system = kube.get("Namespace", "kube-system") or {}
     storage_class = kube.get("StorageClass", class_name) if class_name else None
-    quotas = [] if going_on else kube.list_objects("ResourceQuota", job.namespace).items
-    snapshot = ""
-    if secret and not going_on:
-        snapshot = _explain_unusable_copy(reader, job.name, paper, job.params["clone"])
+    quotas = [] if is_resuming else kube.list_objects("ResourceQuota", ctx.namespace).items
+    snapshot_problem = ""
+    if has_needed_secret and not is_resuming:
+        snapshot_problem = _explain_unusable_copy(job_runner, ctx.name, manifest, ctx.params["clone"])
 
     return RestoreTarget(
-        namespace=job.namespace,
-        name=job.name,
+        namespace=ctx.namespace,
+        name=ctx.name,
         is_namespace_terminating=bool(namespace.get("metadata", {}).get("deletionTimestamp")),
-        cluster_uid=system.get("metadata", {}).get("uid", ""),
-        statefulset=sts,
+        cluster_uid=kube_system.get("metadata", {}).get("uid", ""),
+        statefulset=statefulset,
         storage_class=storage_class,
         quotas=tuple(quotas),
-        mover_secret_exists=secret,
-        snapshot_problem=snapshot,
-        is_resuming=going_on,
+        mover_secret_exists=has_needed_secret,
+        snapshot_problem=snapshot_problem,
+        is_resuming=is_resuming,
     )
 
 
-def _explain_unusable_copy(reader: JobRunner, name: str, paper: Object, clone: bool) -> str:
+def _explain_unusable_copy(job_runner: JobRunner, name: str, manifest: Object, is_clone: bool) -> str:
     """Return why one of the backup's volumes cannot be read, or an empty string if all can."""
-    ref = manifests.BackupRef(reader.mover.namespace, name, paper["id"])
+    backup_ref = manifests.BackupRef(job_runner.mover.namespace, name, manifest["id"])
 
-    def explain(volume: Object) -> str:
-        method, where = methods.find_method_and_location(volume)
-        problem = method.explain_unreadable_copy(reader, ref, where, clone)
-        if problem and manifests.has_all_volumes(paper):
-            return f"the copy of member {volume['source']['ordinal']}: {problem}"
+    def explain_volume(volume: Object) -> str:
+        method, location = methods.find_method_and_location(volume)
+        problem = end_sentence(method.explain_unreadable_copy(job_runner, backup_ref, location, is_clone))
+        if problem and manifests.has_all_volumes(manifest):
+            return f"Volume of member {volume['source']['ordinal']}: {problem}"
         return problem
 
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
-        return "; ".join(filter(None, pool.map(explain, manifests.list_volumes(paper))))
+        return " ".join(filter(None, pool.map(explain_volume, manifests.list_volumes(manifest))))
 
 
 @dataclass
 class VolumeRestorer:
-    """Fills the volumes of one restore. ``runner`` goes on with Jobs that are there; ``said`` is what its
-    lines begin with.
-    """
+    """Restores a backup to one new volume for each member, and verifies every file."""
 
     kube: Kube
-    job_runner: JobRunner
+    job_runner: JobRunner  # for a restore, it adopts the Jobs that a killed run left running
     manifest: Object
     profile: Profile
     log: t.Callable[[str], None]
@@ -202,204 +223,257 @@ class VolumeRestorer:
         self,
         journal: Journal,
         ordinals: t.Sequence[int],
-        places: t.Mapping[int, Object],
-        done: t.Callable[[int, str], None],
+        affinities: t.Mapping[int, Object],
+        on_restored: t.Callable[[int, str], None],
     ) -> None:
-        """Fill one volume for each ordinal, two at a time.
+        """Restore one volume for each ordinal, two at a time.
 
-        :param places: ordinal -> affinity of the pods by which its volume is made. :param done: told each
-            ordinal and its volume.
-        :raises Refused: a file differs, or a program failed.
+        :param affinities: ordinal -> affinity of the Job pods, which decides where the volume is provisioned.
+        :param on_restored: called with the ordinal and the volume's name once a volume is verified.
+        :raises Refused: a file differs from the manifest, or a Job failed.
         """
-        fillers = {
-            o: replace(self, manifest=manifests.find_volume_for_member(self.manifest, o)) for o in ordinals
+        restorers = {
+            ordinal: replace(self, manifest=manifests.find_volume_for_member(self.manifest, ordinal))
+            for ordinal in ordinals
         }
-        snapshots = {}
-        for ordinal, filler in fillers.items():
-            method, where = methods.find_method_and_location(filler.manifest)
-            snapshots[ordinal] = method.prepare_pvc_data_source(self.job_runner, journal.backup_ref, where)
+        snapshot_names = {}
+        for ordinal, restorer in restorers.items():
+            method, location = methods.find_method_and_location(restorer.manifest)
+            snapshot_names[ordinal] = method.prepare_pvc_data_source(
+                self.job_runner, journal.backup_ref, location
+            )
 
         with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
-            asked = [
-                pool.submit(fillers[o]._restore_volume, journal, o, snapshots[o], places.get(o), done)
-                for o in ordinals
+            futures = [
+                pool.submit(
+                    restorers[ordinal]._restore_volume,
+                    journal,
+                    ordinal,
+                    snapshot_names[ordinal],
+                    affinities.get(ordinal),
+                    on_restored,
+                )
+                for ordinal in ordinals
             ]
             try:
-                for each in asked:
-                    each.result()
+                for future in futures:
+                    future.result()
             except BaseException:
-                for each in asked:
-                    each.cancel()
+                for future in futures:
+                    future.cancel()
                 raise
 
     def _restore_volume(
         self,
         journal: Journal,
         ordinal: int,
-        snapshot: str,
-        place: Object | None,
-        done: t.Callable[[int, str], None],
+        snapshot_name: str,
+        affinity: Object | None,
+        on_restored: t.Callable[[int, str], None],
     ) -> None:
         self.job_runner.waiter.check()
-        claim = journal.staging_pvc_name(ordinal)
+        pvc_name = journal.staging_pvc_name(ordinal)
         with contextlib.suppress(Conflict):
-            self.kube.create(objects.build_staging_pvc(journal, ordinal, snapshot))
+            self.kube.create(objects.build_staging_pvc(journal, ordinal, snapshot_name))
 
-        method, where = methods.find_method_and_location(self.manifest)
-        method.restore_into_pvc(self.job_runner, journal.backup_ref, where, f"fill{ordinal}", claim, place)
-        hashing = jobs.build_hash_task(journal.backup_ref.object_name(f"hash{ordinal}"), claim)
-        files = self._hash_volume_files(hashing._replace(affinity=place))
-        self._verify_files_and_set_member_id(journal, ordinal, claim, files)
-
-        volume = self._retain_bound_volume(journal.namespace, claim)
-        self.log(
-            f"{journal.member_pvc_name(ordinal)}: the copy is on {volume}, {len(files)} files, each compared"
+        method, location = methods.find_method_and_location(self.manifest)
+        method.restore_into_pvc(
+            self.job_runner, journal.backup_ref, location, f"fill{ordinal}", pvc_name, affinity
         )
-        done(ordinal, volume)
+        hash_task = jobs.build_hash_task(journal.backup_ref.object_name(f"hash{ordinal}"), pvc_name)
+        files = self._hash_volume_files(hash_task._replace(affinity=affinity))
+        self._verify_files_and_set_member_id(journal, ordinal, pvc_name, files)
 
-        texts = self.kube.get("ConfigMap", journal.backup_ref.object_name(f"i{ordinal}"), journal.namespace)
-        if texts is not None:  # not before: without it nobody could tell what was written from damage
-            self.kube.delete({**texts, "kind": "ConfigMap"})
+        volume_name = self._retain_bound_volume(journal.namespace, pvc_name)
+        self.log(
+            f"restored the data for PVC {journal.member_pvc_name(ordinal)} to volume {volume_name} and"
+            f" verified all {len(files)} files"
+        )
+        on_restored(ordinal, volume_name)
 
-    def _retain_bound_volume(self, namespace: str, claim: str) -> str:
-        """The volume of a claim, which outlives it from now on."""
-        live = self.kube.get("PersistentVolumeClaim", claim, namespace) or {"spec": {}}
+        # The ConfigMap with the identity files must stay until the volume is recorded. Without it, a later
+        # run could not tell a rewritten identity file from a damaged one.
+        config_map = self.kube.get(
+            "ConfigMap", journal.backup_ref.object_name(f"i{ordinal}"), journal.namespace
+        )
+        if config_map is not None:
+            self.kube.delete({**config_map, "kind": "ConfigMap"})
+
+    def _retain_bound_volume(self, namespace: str, pvc_name: str) -> str:
+        """Set the reclaim policy of the PVC's volume to Retain, and return the volume's name."""
+        pvc = self.kube.get("PersistentVolumeClaim", pvc_name, namespace) or {"spec": {}}
         self.job_runner.waiter.check()
-        volume = str(live["spec"].get("volumeName", ""))
-        if not volume:
-            raise Refused("claim_pending", f"{claim} is not bound")
-        own = ClaimRef(namespace, claim, live["metadata"]["uid"])
-        patch_owned_pv(self.kube, volume, build_reclaim_policy_patch("Retain"), own.__eq__)
-        return volume
+        volume_name = str(pvc["spec"].get("volumeName", ""))
+        if not volume_name:
+            raise Refused("claim_pending", f"PVC {pvc_name} is not bound to a volume.")
+        claim_ref = ClaimRef(namespace, pvc_name, pvc["metadata"]["uid"])
+        patch_owned_pv(self.kube, volume_name, build_reclaim_policy_patch("Retain"), claim_ref.__eq__)
+        return volume_name
 
     def _hash_volume_files(self, task: MoverTask) -> tuple[HashedFile, ...]:
-        ended = self.job_runner.run_checked(task)
-        files = mover_output.parse_file_list(ended.log)
+        job_result = self.job_runner.run_checked(task)
+        files = mover_output.parse_file_list(job_result.log)
         if files is None:
             raise Refused(
                 "listing_incomplete",
-                f"{task.name}: the list of files was cut off",
+                f"Cannot verify the restored files: the file list in the log of Job {task.name}"
+                " is truncated.",
             )
         return files
 
-    # Whose copy it is
+    # Identity files
 
     def _verify_files_and_set_member_id(
-        self, journal: Journal, ordinal: int, claim: str, files: tuple[HashedFile, ...]
+        self, journal: Journal, ordinal: int, pvc_name: str, files: tuple[HashedFile, ...]
     ) -> None:
-        """Compare with the manifest; where the server would not take another's data, name this member in it
-        and compare again.
+        """Compare the restored files with the manifest, and rewrite the identity files if necessary.
+
+        Some server versions reject data that names another member. In that case the identity files are
+        rewritten for this member, and all files are compared again.
         """
         paths = verify.list_identity_file_paths(self.manifest, self.profile.identity_files)
-        own = self.profile.member_id(ordinal) == self.manifest["source"]["id"]
-        if own or not paths:
-            self._check_files_match_manifest(self.manifest, files, claim)
+        is_source_member = self.profile.member_id(ordinal) == self.manifest["source"]["id"]
+        if is_source_member or not paths:
+            self._check_files_match_manifest(self.manifest, files, pvc_name)
             return
 
-        self._check_files_match_manifest(self.manifest, files, claim, ignored_paths=paths)
-        name = journal.backup_ref.object_name(f"i{ordinal}")
-        texts = self._store_identity_files(journal, ordinal, name, claim, paths, files)
-        expected = verify.build_expected_file_list(self.manifest, texts)
+        self._check_files_match_manifest(self.manifest, files, pvc_name, ignored_paths=paths)
+        config_map_name = journal.backup_ref.object_name(f"i{ordinal}")
+        rewritten_files = self._store_identity_files(
+            journal, ordinal, config_map_name, pvc_name, paths, files
+        )
+        expected = verify.build_expected_file_list(self.manifest, rewritten_files)
         if not manifests.list_file_differences(expected, files):
             return
 
-        # A folder's time can only be set by its owner, whom a server that runs as root does not tell.
-        words = ("copy", jobs.CONFIGMAP_MOUNT, jobs.DATA_MOUNT, "--ignore-times", "--no-update-dir-modtime")
-        naming = jobs.build_rclone_task(journal.backup_ref.object_name(f"name{ordinal}"), *words, pvc=claim)
-        self.job_runner.run_checked(naming._replace(is_writable=True, configmap=name, configmap_paths=paths))
+        # Only a directory's owner can set its modification time. If the server runs as root, that owner is
+        # not known.
+        args = ("copy", jobs.CONFIGMAP_MOUNT, jobs.DATA_MOUNT, "--ignore-times", "--no-update-dir-modtime")
+        write_task = jobs.build_rclone_task(
+            journal.backup_ref.object_name(f"name{ordinal}"), *args, pvc=pvc_name
+        )
+        self.job_runner.run_checked(
+            write_task._replace(is_writable=True, configmap=config_map_name, configmap_paths=paths)
+        )
 
-        hashing = jobs.build_hash_task(journal.backup_ref.object_name(f"again{ordinal}"), claim)
-        again = self._hash_volume_files(hashing)
-        self._check_files_match_manifest(expected, again, claim)
+        hash_task = jobs.build_hash_task(journal.backup_ref.object_name(f"again{ordinal}"), pvc_name)
+        rehashed_files = self._hash_volume_files(hash_task)
+        self._check_files_match_manifest(expected, rehashed_files, pvc_name)
 
     def _check_files_match_manifest(
         self,
-        wanted: t.Mapping[str, t.Any],
+        manifest: t.Mapping[str, t.Any],
         files: t.Sequence[HashedFile],
-        claim: str,
+        pvc_name: str,
         ignored_paths: t.Collection[str] = (),
     ) -> None:
-        rows = [row for row in wanted["files"] if row["path"] not in ignored_paths]
-        found = [file for file in files if file.path not in ignored_paths]
-        wrong = manifests.list_file_differences({"files": rows}, found)
+        expected_files = [row for row in manifest["files"] if row["path"] not in ignored_paths]
+        actual_files = [file for file in files if file.path not in ignored_paths]
+        differences = manifests.list_file_differences({"files": expected_files}, actual_files)
 
-        if not wrong:
+        if not differences:
             return
-        more = f" and {len(wrong) - 1} more" if len(wrong) > 1 else ""
-        raise Refused("data_damaged", f"{claim} is not what was backed up: {wrong[0]}{more}")
+        others = f" (and {len(differences) - 1} more)" if len(differences) > 1 else ""
+        raise Refused(
+            "data_damaged",
+            f"The restored files on PVC {pvc_name} do not match the backup manifest:"
+            f" {differences[0]}{others}.",
+        )
 
     def _store_identity_files(
         self,
         journal: Journal,
         ordinal: int,
-        name: str,
-        claim: str,
+        config_map_name: str,
+        pvc_name: str,
         paths: tuple[str, ...],
         files: tuple[HashedFile, ...],
     ) -> dict[str, str]:
-        """The files that name a member, as this one's. They are kept, with those of the backup, where a run
-        after this one finds them, since the volume's own will be gone. It believes the backup's alone, by
-        their hashes, and makes the others anew.
+        """Rewrite the identity files for this member, store them in a ConfigMap, and return them by path.
+
+        The ConfigMap also stores the backup's original files, because they are about to be overwritten on the
+        volume. A later run trusts only those originals, which it checks against the manifest's hashes, and
+        rewrites them again.
         """
-        live = self.kube.get("ConfigMap", name, journal.namespace)
-        originals = (
-            verify.read_original_identity_files(live.get("data") or {}, self.manifest, paths)
-            if live
+        config_map = self.kube.get("ConfigMap", config_map_name, journal.namespace)
+        original_files = (
+            verify.read_original_identity_files(config_map.get("data") or {}, self.manifest, paths)
+            if config_map
             else None
         )
-        if originals is None:
-            if live and manifests.list_file_differences(self.manifest, files):
-                text = f"{claim} is written already, and ConfigMap {name} has not what the backup had there"
-                hint = "nothing was stopped: undo it with ``pc_restore_rollback: true``, and begin again"
-                raise Refused("identity_unknown", text, hint)
-            self._check_files_match_manifest(self.manifest, files, claim)
-            originals = self._read_identity_files(journal, ordinal, claim, paths)
+        if original_files is None:
+            if config_map and manifests.list_file_differences(self.manifest, files):
+                message = (
+                    f"Cannot verify PVC {pvc_name}: the files that contain the member ID were already"
+                    f" rewritten, and ConfigMap {config_map_name} does not contain the backup's originals."
+                )
+                hint = (
+                    "No member was stopped. Roll back the restore with ``pc_restore_rollback=true``, then"
+                    " start it again."
+                )
+                raise Refused("identity_unknown", message, hint)
+            self._check_files_match_manifest(self.manifest, files, pvc_name)
+            original_files = self._read_identity_files(journal, ordinal, pvc_name, paths)
 
-        found = self._rewrite_identity_files(ordinal, claim, originals)
-        data = verify.build_identity_config_map_data(found, originals)
-        if live is not None and live.get("data") != data:
-            self.kube.delete({**live, "kind": "ConfigMap"})
-            live = None
-        if live is None:
+        rewritten_files = self._rewrite_identity_files(ordinal, pvc_name, original_files)
+        data = verify.build_identity_config_map_data(rewritten_files, original_files)
+        if config_map is not None and config_map.get("data") != data:
+            self.kube.delete({**config_map, "kind": "ConfigMap"})
+            config_map = None
+        if config_map is None:
             labels = dict(self.job_runner.mover.labels)
-            meta = {"name": name, "namespace": journal.namespace, "labels": labels}
-            self.kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": data})
-        return found
+            metadata = {"name": config_map_name, "namespace": journal.namespace, "labels": labels}
+            self.kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
+        return rewritten_files
 
-    def _rewrite_identity_files(self, ordinal: int, claim: str, texts: t.Mapping[str, str]) -> dict[str, str]:
-        """The backup's files, as this member's. :raises Refused: nobody knows how."""
-        who = verify.read_member_identities(self.manifest)
+    def _rewrite_identity_files(
+        self, ordinal: int, pvc_name: str, original_files: t.Mapping[str, str]
+    ) -> dict[str, str]:
+        """Return the backup's identity files by path, rewritten to name this member.
+
+        :raises Refused: a file does not contain the source member's raft ID, or the manifest does not list
+            this member.
+        """
+        identities = verify.read_member_identities(self.manifest)
         source_id = self.manifest["source"]["id"]
-        source = who.get(source_id, MemberIdentity(0, ""))
-        target = who.get(self.profile.member_id(ordinal))
+        source = identities.get(source_id, MemberIdentity(0, ""))
+        target = identities.get(self.profile.member_id(ordinal))
 
-        found = {}
-        for path, text in texts.items():
-            own = verify.rewrite_identity_file(text, source, target) if target else None
-            if own is None:
-                raise Refused("identity_unknown", f"{claim}: {path} does not name member {source_id}")
-            found[path] = own
-        return found
+        rewritten_files = {}
+        for path, text in original_files.items():
+            rewritten_text = verify.rewrite_identity_file(text, source, target) if target else None
+            if rewritten_text is None:
+                raise Refused(
+                    "identity_unknown",
+                    f"Cannot set the member ID on PVC {pvc_name}: the file {path} does not contain the"
+                    f" expected raft ID {source_id}.",
+                )
+            rewritten_files[path] = rewritten_text
+        return rewritten_files
 
     def _read_identity_files(
-        self, journal: Journal, ordinal: int, claim: str, paths: tuple[str, ...]
+        self, journal: Journal, ordinal: int, pvc_name: str, paths: tuple[str, ...]
     ) -> dict[str, str]:
-        """They are the same in every copy, so one is read."""
+        """Return the backup's identity files by path. They are read once and then cached."""
         with self._cache_lock:
             if self._identity_file_cache:
                 return dict(self._identity_file_cache)
 
-            words = ["cat", jobs.DATA_MOUNT]
+            args = ["cat", jobs.DATA_MOUNT]
             for path in paths:
-                words += ["--include", f"/{path}"]
-            words += ["--separator", FILE_SEPARATOR]
-            reading = jobs.build_rclone_task(
-                journal.backup_ref.object_name(f"read{ordinal}"), *words, pvc=claim
+                args += ["--include", f"/{path}"]
+            args += ["--separator", FILE_SEPARATOR]
+            read_task = jobs.build_rclone_task(
+                journal.backup_ref.object_name(f"read{ordinal}"), *args, pvc=pvc_name
             )
-            ended = self.job_runner.run_checked(reading)
+            job_result = self.job_runner.run_checked(read_task)
 
-            texts = verify.split_log_into_files(ended.log, FILE_SEPARATOR, self.manifest, paths)
-            if texts is None:
-                raise Refused("identity_unknown", f"{claim}: {', '.join(paths)} could not be read")
-            self._identity_file_cache.update(texts)
+            texts_by_path = verify.split_log_into_files(job_result.log, FILE_SEPARATOR, self.manifest, paths)
+            if texts_by_path is None:
+                raise Refused(
+                    "identity_unknown",
+                    f"Cannot read the files that contain the member ID from PVC {pvc_name}:"
+                    f" {', '.join(paths)}.",
+                )
+            self._identity_file_cache.update(texts_by_path)
             return dict(self._identity_file_cache)

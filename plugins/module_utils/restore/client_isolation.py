@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps clients away while a cluster is restored, and tells who may get in all the same."""
+"""Builds the NetworkPolicy that blocks clients during a restore, and describes which clients it misses."""
 
 from __future__ import annotations
 
@@ -10,55 +10,58 @@ from ..aliases import Object
 from ..cluster.names import restore_config_map_name
 from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers, get_peer_cidr
 from ..k8s.selectors import matches_selector
-from .journal import Journal
-from .journal import build_restore_labels as journal_labels
+from .journal import Journal, build_restore_labels
 
 
 def build_temporary_network_policy(
-    journal: Journal, own: t.Mapping[str, str], api_servers: t.Iterable[str]
+    journal: Journal, member_labels: t.Mapping[str, str], api_server_cidrs: t.Iterable[str]
 ) -> Object:
-    """A policy for as long as the restore lasts, where the cluster has none."""
-    sources = [{"podSelector": {"matchLabels": dict(own)}}, *build_api_server_peers(api_servers)]
+    """Return a NetworkPolicy that admits only the members and the API server, for a cluster that has none."""
+    sources = [
+        {"podSelector": {"matchLabels": dict(member_labels)}},
+        *build_api_server_peers(api_server_cidrs),
+    ]
 
-    meta = {
+    metadata = {
         "name": restore_config_map_name(journal.name),
         "namespace": journal.namespace,
-        "labels": journal_labels(journal.name, journal.backup),
+        "labels": build_restore_labels(journal.name, journal.backup),
     }
     spec = {
-        "podSelector": {"matchLabels": dict(own)},
+        "podSelector": {"matchLabels": dict(member_labels)},
         "policyTypes": ["Ingress"],
         "ingress": [{"from": sources}],
     }
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
-        "metadata": meta,
+        "metadata": metadata,
         "spec": spec,
     }
 
 
-def describe_allowed_cidrs(policy: Object, servers: t.Container[str]) -> str:
-    """Who still gets in by a narrowed policy, in words: addresses of which nobody knows whose they are; empty
-    where there are none.
+def describe_allowed_cidrs(policy: Object, api_server_cidrs: t.Container[str]) -> str:
+    """Describe the CIDRs that stay allowed while clients are blocked, other than the API server's known ones.
+
+    They stay allowed because they might be the API server's. Return an empty string if there are none.
     """
-    cidrs = map(get_peer_cidr, find_api_server_peers(policy, servers))
-    unknown = [cidr for cidr in cidrs if cidr and cidr not in servers]
-    return f"whoever comes from {', '.join(unknown)}" if unknown else ""
+    cidrs = map(get_peer_cidr, find_api_server_peers(policy, api_server_cidrs))
+    unknown_cidrs = [cidr for cidr in cidrs if cidr and cidr not in api_server_cidrs]
+    return f"clients that connect from {', '.join(unknown_cidrs)}" if unknown_cidrs else ""
 
 
 def describe_other_ingress_policies(
-    policies: t.Iterable[Object], name: str, members: t.Mapping[str, str]
+    policies: t.Iterable[Object], cluster_name: str, member_labels: t.Mapping[str, str]
 ) -> str:
-    """Other policies that let somebody in to the members, in words: what one of them allows none forbids.
+    """Describe the other NetworkPolicies that admit clients to the members; empty if there are none.
 
-    :param members: their labels.
+    NetworkPolicies are additive, so the restore cannot block what another policy allows.
     """
-    found = []
-    for each in policies:
-        called, spec = each["metadata"]["name"], each["spec"]
-        if called in (name, restore_config_map_name(name)) or not spec.get("ingress"):
+    policy_names = []
+    for policy in policies:
+        name, spec = policy["metadata"]["name"], policy["spec"]
+        if name in (cluster_name, restore_config_map_name(cluster_name)) or not spec.get("ingress"):
             continue
-        if matches_selector(spec.get("podSelector") or {}, members):
-            found.append(called)
-    return f"whom NetworkPolicy {', '.join(sorted(found))} allows" if found else ""
+        if matches_selector(spec.get("podSelector") or {}, member_labels):
+            policy_names.append(name)
+    return f"clients allowed by NetworkPolicy {', '.join(sorted(policy_names))}" if policy_names else ""

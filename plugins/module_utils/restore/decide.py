@@ -1,10 +1,33 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides the next action of a restore, forward and back. Pure.
+"""Decides the next action of a restore or of its rollback. Pure.
 
-The copy is brought to new volumes and compared while the old members still serve. They are stopped only
-for the exchange of the claims; their volumes are never written to, and are there until somebody deletes
-them.
+A restore has these steps:
+
+1. Write the journal, which records the original PVCs and volumes (see ``journal.py``).
+2. Set the reclaim policy of the original volumes to Retain.
+3. Restore the backup to a new volume for each member, through a temporary staging PVC, and verify every
+   file. The original members keep serving.
+4. Block clients and stop the original members.
+5. Recreate each member's PVC, bound to its restored volume.
+6. Recreate missing objects, such as the StatefulSet, from the backup manifest.
+7. Start the restored members and verify them.
+8. Admit clients. Until this step, the restore can be rolled back.
+
+The original volumes are never written to, and they stay until an administrator deletes them.
+
+No run remembers which step it is in. Each call of ``decide`` goes through the steps from the top, compares
+the journal with a new observation of the cluster, and returns one action for the first step that is not
+done. A step function returns None if its step is done. A run that follows a killed run therefore needs no
+recovery code: it reads the same journal, skips the steps that are done, and continues at the same place.
+
+For example, a run is killed in step 5, just after it deleted the original PVC of member 1. The next run finds
+that the original volumes have the Retain policy, that the journal lists all restored volumes, that no member
+is running, and that member 0 has its new PVC. Member 1 has no PVC, so the run reserves that member's restored
+volume and creates the PVC.
+
+A killed run loses only its ``RestoreHistory``, so the timeouts and the stable window start again. A rollback
+has its own list of steps (``decide_rollback``) and is resumed in the same way.
 """
 
 from __future__ import annotations
@@ -48,31 +71,31 @@ from .model import (
 )
 
 
-def decide(look: RestoreState, goal: RestoreRunOptions) -> Action:
-    """The next action; a write only as long as writes gain anything."""
-    action = _choose_next_action(look, goal)
+def decide(state: RestoreState, options: RestoreRunOptions) -> Action:
+    """Return the next action, or a Hold instead of a write if earlier writes have made no progress."""
+    action = _choose_next_action(state, options)
     if isinstance(action, (Done, Hold, Wait)):
         return action
-    return model.check_for_stall(look.history.stall, goal.step_timeout + goal.stable_seconds) or action
+    return model.check_for_stall(state.history.stall, options.step_timeout + options.stable_seconds) or action
 
 
-def _choose_next_action(look: RestoreState, goal: RestoreRunOptions) -> Action:
-    journal = look.journal
-    if journal is not None and journal.ended and journal.run == goal.run_id:
+def _choose_next_action(state: RestoreState, options: RestoreRunOptions) -> Action:
+    journal = state.journal
+    if journal is not None and journal.ended and journal.run == options.run_id:
         return Done(journal.ended)
-    if journal is None or journal.ended:
+    if journal is None or journal.ended:  # an ended journal with another run ID is from an earlier restore
         return WriteJournal()
-    if journal.opened:
-        return _decide_finish_restore(look, journal)
-    foreign = check_for_foreign_volumes(look, goal.rollback or journal.back)
-    if foreign is not None:
-        return Hold.from_reasons(foreign)
+    if journal.opened:  # clients may have written, so the restore can only be finished
+        return _decide_finish_restore(state, journal)
+    foreign_volume_reason = check_for_foreign_volumes(state, options.rollback or journal.back)
+    if foreign_volume_reason is not None:
+        return Hold.from_reasons(foreign_volume_reason)
     if journal.back:
-        return decide_rollback(look, journal, goal)
-    if goal.rollback:
+        return decide_rollback(state, journal, options)
+    if options.rollback:  # recorded first, so that no later run continues a half-reverted restore
         return RecordRollback()
 
-    for part in (
+    for decide_step in (
         _decide_retain_old_volumes,
         _decide_restore_volumes,
         _decide_stop_old_members,
@@ -80,156 +103,197 @@ def _choose_next_action(look: RestoreState, goal: RestoreRunOptions) -> Action:
         _decide_recreate_missing_object,
         _decide_start_and_verify_members,
     ):
-        action = part(look, journal, goal)
+        action = decide_step(state, journal, options)
         if action is not None:
             return action
     return RecordAdmission()
 
 
-def _decide_finish_restore(look: RestoreState, journal: Journal) -> Action:
-    """Clients may write: what members live on is no copy any more that a restore could delete."""
-    if look.network_policy_state == POLICY_RESTRICTED:
+def _decide_finish_restore(state: RestoreState, journal: Journal) -> Action:
+    """Admit clients, remove the restore labels from the restored volumes, and end the journal.
+
+    The labels mark a volume as safe to delete. That is no longer true once clients can write to it.
+    """
+    if state.network_policy_state == POLICY_RESTRICTED:
         return AdmitClients()
-    marked = sorted(look.disposable_volumes.intersection(journal.new.values()))
-    return UnmarkCopy(marked[0]) if marked else RecordEnd(DONE)
+    labelled_volumes = sorted(state.disposable_volumes.intersection(journal.new.values()))
+    return UnmarkCopy(labelled_volumes[0]) if labelled_volumes else RecordEnd(DONE)
 
 
 def _decide_retain_old_volumes(
-    look: RestoreState, journal: Journal, _goal: RestoreRunOptions
+    state: RestoreState, journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    """The volumes of before come first: whatever happens, they stay."""
-    if not journal.stopped and not look.is_journal_current:
+    """Set the original volumes to Retain, so that they survive whatever happens later.
+
+    Until the members are stopped, the original PVCs, replica count and NetworkPolicy can still change, for
+    example between two runs. The journal is then updated first.
+    """
+    if not journal.stopped and not state.is_journal_current:
         return WriteJournal()
-    for old in journal.old.values():
-        found = look.volumes.get(old.volume)
-        if found is not None and found.reclaim_policy != "Retain":
-            return RetainVolume(old.volume)
+    for original in journal.old.values():
+        volume = state.volumes.get(original.volume)
+        if volume is not None and volume.reclaim_policy != "Retain":
+            return RetainVolume(original.volume)
     return None
 
 
-def _decide_restore_volumes(look: RestoreState, journal: Journal, _goal: RestoreRunOptions) -> Action | None:
-    todo = tuple(ordinal for ordinal in journal.ordinals if ordinal not in journal.new)
-    if todo:
-        return Copy(todo)
-    if look.temporary_objects:
-        return RemoveLeftover(look.temporary_objects[0])
+def _decide_restore_volumes(
+    state: RestoreState, journal: Journal, _options: RestoreRunOptions
+) -> Action | None:
+    """Restore the volumes that the journal does not list yet, then check that all exist and are retained.
 
-    for ordinal, volume in journal.new.items():
-        found = look.volumes.get(volume)
-        if found is None or found.terminating:
-            text = f"volume {volume}, which has the copy for {journal.member_pvc_name(ordinal)}, is gone"
-            return Hold.from_reasons(Reason("volume_gone", text, ordinal))
-        if found.reclaim_policy != "Retain":
-            return RetainVolume(volume)
+    Jobs and ConfigMaps that a killed run left behind are deleted only after all volumes are restored,
+    because an interrupted copy continues with them.
+    """
+    pending_ordinals = tuple(ordinal for ordinal in journal.ordinals if ordinal not in journal.new)
+    if pending_ordinals:
+        return Copy(pending_ordinals)
+    if state.temporary_objects:
+        return RemoveLeftover(state.temporary_objects[0])
+
+    for ordinal, volume_name in journal.new.items():
+        volume = state.volumes.get(volume_name)
+        if volume is None or volume.terminating:
+            message = (
+                f"PersistentVolume {volume_name}, which contains the restored data for PVC"
+                f" {journal.member_pvc_name(ordinal)}, no longer exists or is being deleted."
+            )
+            return Hold.from_reasons(Reason("volume_gone", message, ordinal))
+        if volume.reclaim_policy != "Retain":
+            return RetainVolume(volume_name)
     return None
 
 
-def _decide_stop_old_members(look: RestoreState, journal: Journal, goal: RestoreRunOptions) -> Action | None:
-    """Clients are kept away first, so that what the members tell last is the last that there is."""
-    if are_pvcs_bound_to(look, journal, journal.new):
+def _decide_stop_old_members(
+    state: RestoreState, journal: Journal, options: RestoreRunOptions
+) -> Action | None:
+    """Block clients, record the last raft log indexes, and stop the original members.
+
+    Clients are blocked first, so that the recorded indexes include every write that the restore discards.
+    """
+    if are_pvcs_bound_to(state, journal, journal.new):  # any running member is already a restored one
         return None
-    if goal.is_quorum_recovery and look.old_members_accept_writes and not journal.stopped:
-        return Hold.from_reasons(
-            Reason("quorum_lives", "the members take writes again, which the copy lacks")
+    if options.is_quorum_recovery and state.old_members_accept_writes and not journal.stopped:
+        message = (
+            "Cannot continue the recovery: the members accept writes again, and the backup does not contain"
+            " those writes."
         )
-    if has_pods_or_replicas(look) and goal.can_isolate_clients and look.network_policy_state == POLICY_OPEN:
+        return Hold.from_reasons(Reason("quorum_lives", message))
+    if (
+        has_pods_or_replicas(state)
+        and options.can_isolate_clients
+        and state.network_policy_state == POLICY_OPEN
+    ):
         return IsolateClients()
     if not journal.stopped:
         return RecordStopping()
 
-    # Where clients cannot be kept away there is always something newer: it is noted again once no more
-    # members are to be.
-    going = look.sts is not None and look.sts.replicas > 0
-    newer = any(last > journal.newest.get(group, 0) for group, last in look.last_log_indexes.items())
-    if newer and not going:
+    # If clients cannot be blocked, every observation shows newer indexes, and recording them each time would
+    # never end. They are therefore recorded again only after the StatefulSet is scaled to zero.
+    has_replicas = state.sts is not None and state.sts.replicas > 0
+    has_newer_indexes = any(
+        index > journal.newest.get(group, 0) for group, index in state.last_log_indexes.items()
+    )
+    if has_newer_indexes and not has_replicas:
         return RecordStopping()
-    return decide_stop_members(look, goal)
+    return decide_stop_members(state, options)
 
 
-def _decide_swap_all_pvcs(look: RestoreState, journal: Journal, goal: RestoreRunOptions) -> Action | None:
-    for ordinal, volume in journal.new.items():
-        action = _decide_swap_member_pvc(look, journal, goal, ordinal, volume)
+def _decide_swap_all_pvcs(state: RestoreState, journal: Journal, options: RestoreRunOptions) -> Action | None:
+    """Bind every member's PVC to its restored volume, then label the original volumes as retained."""
+    for ordinal, volume_name in journal.new.items():
+        action = _decide_swap_member_pvc(state, journal, options, ordinal, volume_name)
         if action is not None:
             return action
 
-    for ordinal, old in journal.old.items():
-        if old.volume in look.volumes and old.volume not in look.retained_volumes:
-            return LabelKeptVolume(old.volume, ordinal)
+    for ordinal, original in journal.old.items():
+        if original.volume in state.volumes and original.volume not in state.retained_volumes:
+            return LabelKeptVolume(original.volume, ordinal)
     return None
 
 
 def _decide_swap_member_pvc(
-    look: RestoreState, journal: Journal, goal: RestoreRunOptions, ordinal: int, volume: str
+    state: RestoreState, journal: Journal, options: RestoreRunOptions, ordinal: int, restored_volume: str
 ) -> Action | None:
-    """One member's claim: the copy's own claim goes, then the old one, then there is one for the volume."""
-    copy = journal.staging_pvc_name(ordinal)
-    if copy in look.pvcs:
-        return decide_delete_pvc(look, goal, copy, ordinal)
+    """Delete the member's staging PVC, then its original PVC, then create a PVC for its restored volume.
 
-    name = journal.member_pvc_name(ordinal)
-    claim = look.pvcs.get(name)
-    old = journal.old.get(ordinal)
-    if claim is not None and old is not None and claim.uid == old.uid:
-        return decide_delete_pvc(look, goal, name, ordinal)
-    return decide_bind_volume(look, goal, ordinal, name, volume)
+    The original PVC and the new PVC have the same name. The UID in the journal tells them apart.
+    """
+    staging_pvc_name = journal.staging_pvc_name(ordinal)
+    if staging_pvc_name in state.pvcs:
+        return decide_delete_pvc(state, options, staging_pvc_name, ordinal)
+
+    pvc_name = journal.member_pvc_name(ordinal)
+    pvc = state.pvcs.get(pvc_name)
+    original = journal.old.get(ordinal)
+    if pvc is not None and original is not None and pvc.uid == original.uid:
+        return decide_delete_pvc(state, options, pvc_name, ordinal)
+    return decide_bind_volume(state, options, ordinal, pvc_name, restored_volume)
 
 
 def _decide_recreate_missing_object(
-    look: RestoreState, _journal: Journal, _goal: RestoreRunOptions
+    state: RestoreState, _journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    return CreateObject(look.missing_objects[0]) if look.missing_objects else None
+    return CreateObject(state.missing_objects[0]) if state.missing_objects else None
 
 
 def _decide_start_and_verify_members(
-    look: RestoreState, journal: Journal, goal: RestoreRunOptions
+    state: RestoreState, journal: Journal, options: RestoreRunOptions
 ) -> Action | None:
-    """The restored members start among themselves, and are proven before anybody else may reach them."""
-    if look.sts is None:
-        return Hold.from_reasons(
-            Reason("set_missing", "the StatefulSet does not exist, and the manifest has none")
-        )
-    if look.sts.replicas not in (0, len(goal.start_first_ordinals), journal.replicas):
-        text = f"{journal.name} was scaled to {look.sts.replicas}, the copy knows {journal.replicas} members"
-        return Hold.from_reasons(Reason("scaled_back", text))
-    if goal.can_isolate_clients and look.network_policy_state == POLICY_OPEN:
-        return IsolateClients()
-    if look.sts.replicas != journal.replicas:
-        return _decide_start_first_members(look, look.sts, goal) or Scale(journal.replicas)
+    """Start the restored members with clients blocked, and wait until they pass verification.
 
-    if look.verification_failures is None:
-        return Wait((Reason("unknown_fact", "the restored members were not asked yet"),))
-    if any(r.code == verify.CONTENT_LOST_CODE for r in look.verification_failures):
-        return Hold(look.verification_failures)  # they have applied everything: no wait brings it
-    if look.verification_failures:
-        return wait_with_timeout(look, goal, *look.verification_failures)
-    proven = look.history.verified_seconds
-    if proven < goal.stable_seconds:
+    The step is done once the members have passed every check for ``stable_seconds`` without interruption.
+    """
+    if state.sts is None:
+        message = f"StatefulSet {journal.name} does not exist, and the backup manifest does not contain it."
+        return Hold.from_reasons(Reason("set_missing", message))
+    if state.sts.replicas not in (0, len(options.start_first_ordinals), journal.replicas):
+        message = (
+            f"StatefulSet {journal.name} was scaled to {state.sts.replicas} during the restore, but the"
+            f" backup needs a replica count of {journal.replicas}."
+        )
+        return Hold.from_reasons(Reason("scaled_back", message))
+    if options.can_isolate_clients and state.network_policy_state == POLICY_OPEN:
+        return IsolateClients()
+    if state.sts.replicas != journal.replicas:
+        return _decide_start_first_members(state, state.sts, options) or Scale(journal.replicas)
+
+    if state.verification_failures is None:
+        return Wait((Reason("unknown_fact", "The restored members have not been checked yet."),))
+    if any(failure.code == verify.CONTENT_LOST_CODE for failure in state.verification_failures):
+        # The members have applied their entire raft log, so waiting cannot bring the records back.
+        return Hold(state.verification_failures)
+    if state.verification_failures:
+        return wait_with_timeout(state, options, *state.verification_failures)
+    verified_seconds = state.history.verified_seconds
+    if verified_seconds < options.stable_seconds:
         return model.wait_for_stable_window(
-            look.history.stall, goal.step_timeout, proven, goal.stable_seconds, "proven"
+            state.history.stall, options.step_timeout, verified_seconds, options.stable_seconds, "verified"
         )
     return None
 
 
 def _decide_start_first_members(
-    look: RestoreState, statefulset: StatefulSetView, goal: RestoreRunOptions
+    state: RestoreState, sts: StatefulSetView, options: RestoreRunOptions
 ) -> Action | None:
-    """Run only the members that must start first, until they have caught up. None: all members may start."""
-    first = goal.start_first_ordinals
-    if not first:
+    """Run only the members that must start first, until they have caught up. Then return None."""
+    first_ordinals = options.start_first_ordinals
+    if not first_ordinals:
         return None
-    if (statefulset.replicas, statefulset.first_ordinal) != (len(first), first[0]):
-        return Scale(len(first), first[0])
-    if look.first_members_caught_up:
+    if (sts.replicas, sts.first_ordinal) != (len(first_ordinals), first_ordinals[0]):
+        return Scale(len(first_ordinals), first_ordinals[0])
+    if state.first_members_caught_up:
         return None
-    text = (
-        f"{format_member_list(first)} must have the longest restored raft log before the other members start"
+    message = (
+        f"The remaining members cannot start until {format_member_list(first_ordinals)} have caught up with"
+        " the longest restored raft log."
     )
-    return wait_with_timeout(look, goal, Reason("not_caught_up", text))
+    return wait_with_timeout(state, options, Reason("not_caught_up", message))
 
 
-def decide_rollback(look: RestoreState, journal: Journal, goal: RestoreRunOptions) -> Action:
-    """The next action."""
-    for part in (
+def decide_rollback(state: RestoreState, journal: Journal, options: RestoreRunOptions) -> Action:
+    """Return the action for the first rollback step that is not done, or end the journal if all are done."""
+    for decide_step in (
         _decide_delete_temporary_objects,
         _decide_delete_staging_pvcs,
         _decide_rebind_original_volumes,
@@ -237,102 +301,114 @@ def decide_rollback(look: RestoreState, journal: Journal, goal: RestoreRunOption
         _decide_remove_retained_labels,
         _decide_revert_statefulset,
     ):
-        action = part(look, journal, goal)
+        action = decide_step(state, journal, options)
         if action is not None:
             return action
     return RecordEnd(ROLLED_BACK)
 
 
 def _decide_delete_temporary_objects(
-    look: RestoreState, _journal: Journal, _goal: RestoreRunOptions
+    state: RestoreState, _journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    return RemoveLeftover(look.temporary_objects[0]) if look.temporary_objects else None
+    return RemoveLeftover(state.temporary_objects[0]) if state.temporary_objects else None
 
 
 def _decide_delete_staging_pvcs(
-    look: RestoreState, journal: Journal, goal: RestoreRunOptions
+    state: RestoreState, journal: Journal, options: RestoreRunOptions
 ) -> Action | None:
-    """Claims that only ever held a copy; no member mounts them."""
+    """Delete the staging PVCs with their volumes. No member mounts them, so no member has to stop."""
     for ordinal in journal.ordinals:
-        if journal.staging_pvc_name(ordinal) in look.pvcs:
-            return _decide_discard_restored_pvc(look, goal, journal.staging_pvc_name(ordinal), ordinal)
+        if journal.staging_pvc_name(ordinal) in state.pvcs:
+            return _decide_discard_restored_pvc(state, options, journal.staging_pvc_name(ordinal), ordinal)
     return None
 
 
 def _decide_discard_restored_pvc(
-    look: RestoreState, goal: RestoreRunOptions, name: str, ordinal: int
+    state: RestoreState, options: RestoreRunOptions, pvc_name: str, ordinal: int
 ) -> Action:
-    """The step by which a claim goes with its volume; one that is not known to have a copy alone stays."""
-    volume = look.pvcs[name].volume
-    found = look.volumes.get(volume)
-    wanted = "Delete" if volume in look.disposable_volumes else "Retain"
-    if found is not None and found.reclaim_policy != wanted:
-        return Discard(volume) if wanted == "Delete" else RetainVolume(volume)
-    return decide_delete_pvc(look, goal, name, ordinal)
+    """Delete a PVC. Its volume is deleted too only if it is known to contain nothing but backup data."""
+    volume_name = state.pvcs[pvc_name].volume
+    volume = state.volumes.get(volume_name)
+    desired_policy = "Delete" if volume_name in state.disposable_volumes else "Retain"
+    if volume is not None and volume.reclaim_policy != desired_policy:
+        return Discard(volume_name) if desired_policy == "Delete" else RetainVolume(volume_name)
+    return decide_delete_pvc(state, options, pvc_name, ordinal)
 
 
 def _decide_rebind_original_volumes(
-    look: RestoreState, journal: Journal, goal: RestoreRunOptions
+    state: RestoreState, journal: Journal, options: RestoreRunOptions
 ) -> Action | None:
-    """Members' claims; nothing is stopped where all are still those of before."""
-    before = _find_original_volumes(look, journal)
-    changed = []
-    for ordinal, copy in journal.new.items():
-        claim = look.pvcs.get(journal.member_pvc_name(ordinal))
-        if claim and claim.volume == copy:
-            changed.append(ordinal)
-    if are_pvcs_bound_to(look, journal, before) and not changed:
+    """Stop the members and bind their PVCs to the original volumes again.
+
+    No member is stopped if all PVCs are still bound to their original volumes.
+    """
+    original_volumes = _find_original_volumes(state, journal)
+    swapped_ordinals = []
+    for ordinal, restored_volume in journal.new.items():
+        pvc = state.pvcs.get(journal.member_pvc_name(ordinal))
+        if pvc and pvc.volume == restored_volume:
+            swapped_ordinals.append(ordinal)
+    if are_pvcs_bound_to(state, journal, original_volumes) and not swapped_ordinals:
         return None
 
-    action = decide_stop_members(look, goal)
+    action = decide_stop_members(state, options)
     if action is not None:
         return action
-    if changed:
-        return _decide_discard_restored_pvc(look, goal, journal.member_pvc_name(changed[0]), changed[0])
+    if swapped_ordinals:
+        return _decide_discard_restored_pvc(
+            state, options, journal.member_pvc_name(swapped_ordinals[0]), swapped_ordinals[0]
+        )
 
-    for ordinal, volume in sorted(before.items()):
-        name = journal.member_pvc_name(ordinal)
-        if name in look.pvcs and look.pvcs[name].terminating:
-            return decide_delete_pvc(look, goal, name, ordinal)
-        action = decide_bind_volume(look, goal, ordinal, name, volume)
+    for ordinal, volume_name in sorted(original_volumes.items()):
+        pvc_name = journal.member_pvc_name(ordinal)
+        if pvc_name in state.pvcs and state.pvcs[pvc_name].terminating:
+            return decide_delete_pvc(state, options, pvc_name, ordinal)
+        action = decide_bind_volume(state, options, ordinal, pvc_name, volume_name)
         if action is not None:
             return action
     return None
 
 
-def _find_original_volumes(look: RestoreState, journal: Journal) -> dict[int, str]:
-    """The volumes of before that are still there."""
-    return {o: old.volume for o, old in journal.old.items() if old.volume in look.volumes}
+def _find_original_volumes(state: RestoreState, journal: Journal) -> dict[int, str]:
+    """Return the names of the original volumes that still exist, by member ordinal."""
+    return {
+        ordinal: original.volume
+        for ordinal, original in journal.old.items()
+        if original.volume in state.volumes
+    }
 
 
 def _decide_discard_leftover_volumes(
-    look: RestoreState, _journal: Journal, _goal: RestoreRunOptions
+    state: RestoreState, _journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    """Volumes with a copy whose claim is gone already."""
-    for volume, found in look.volumes.items():
-        if volume in look.disposable_volumes and (found.reclaim_policy != "Delete" or not found.pvc_uid):
-            return Discard(volume)
+    """Delete the restored volumes that no longer have a PVC."""
+    for volume_name, volume in state.volumes.items():
+        if volume_name in state.disposable_volumes and (
+            volume.reclaim_policy != "Delete" or not volume.pvc_uid
+        ):
+            return Discard(volume_name)
     return None
 
 
 def _decide_remove_retained_labels(
-    look: RestoreState, journal: Journal, _goal: RestoreRunOptions
+    state: RestoreState, journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    for ordinal, old in journal.old.items():
-        if old.volume in look.retained_volumes:
-            return LabelKeptVolume(old.volume, ordinal, is_retained=False)
+    for ordinal, original in journal.old.items():
+        if original.volume in state.retained_volumes:
+            return LabelKeptVolume(original.volume, ordinal, is_retained=False)
     return None
 
 
 def _decide_revert_statefulset(
-    look: RestoreState, journal: Journal, _goal: RestoreRunOptions
+    state: RestoreState, journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    if journal.before is None and look.sts is not None:
+    """Delete the StatefulSet if the restore created it, or else scale it back up. Then admit clients."""
+    if journal.before is None and state.sts is not None:
         return DeleteSet()
 
-    # Where a volume of before is gone, a member would begin on an empty one.
-    there = _find_original_volumes(look, journal)
-    whole = all(journal.first + index in there for index in range(journal.before or 0))
-    if journal.before and whole and look.sts is not None and look.sts.replicas == 0:
+    # If an original volume is missing, the StatefulSet stays at zero: that member would start without data.
+    original_volumes = _find_original_volumes(state, journal)
+    has_all_volumes = all(journal.first + index in original_volumes for index in range(journal.before or 0))
+    if journal.before and has_all_volumes and state.sts is not None and state.sts.replicas == 0:
         return Scale(journal.before)
-    return AdmitClients() if look.network_policy_state == POLICY_RESTRICTED else None
+    return AdmitClients() if state.network_policy_state == POLICY_RESTRICTED else None

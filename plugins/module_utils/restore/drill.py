@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One drill: copies in a namespace of their own, proven. ``restore/sweep`` removes what it makes."""
+"""Runs a drill (restore test): starts test members from a backup in a separate namespace and verifies them.
+
+``drill_cleanup`` deletes the objects that a drill creates.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ from ..aliases import Object
 from ..backup import manifests
 from ..backup.gaps import format_member_list
 from ..backup.manifests import StoredBackup
-from ..cluster import evaluation as cluster_verdict
+from ..cluster import evaluation
 from ..cluster.model import Reason
 from ..cluster.names import find_data_pvc_template
 from ..cluster.observe import Observer
@@ -45,7 +48,7 @@ POLL_INTERVAL_SECONDS = 0.5
 
 @dataclass
 class RestoreTester:
-    """Proves one backup."""
+    """Restores one backup into a test cluster and verifies that cluster."""
 
     kube: Kube
     profile: Profile
@@ -57,284 +60,349 @@ class RestoreTester:
     waiter: Waiter
     stable_seconds: float
     volumes_by_ordinal: dict[int, str] = field(default_factory=dict)
-    records_verified: bool = False  # every copy has the records of the manifest
+    records_verified: bool = False  # every test member has the records that the manifest describes
 
     @property
     def scratch_namespace(self) -> str:
-        """The namespace of the copies."""
+        """The namespace in which the test members run."""
         return self.journal.scratch_namespace
 
     @property
     def drill_labels(self) -> dict[str, str]:
-        """The labels of all that is made."""
+        """The labels for the objects that this drill creates."""
         return self.journal.labels
 
-    def restore_and_verify(self, sts: Object) -> None:
-        """Restore it, and hold it against the manifest.
+    def restore_and_verify(self, statefulset: Object) -> None:
+        """Restore the backup, start the test members, and verify them against the manifest.
 
-        :raises PcError: it is no backup that a cluster comes back from, or that could not be found out.
+        :param statefulset: the StatefulSet from the backup manifest.
+        :raises PcError: the backup does not produce a healthy cluster, or the test could not be completed.
         """
         journal = self.journal
-        hosts = objects.read_member_hostnames(self.manifest, self.profile)
+        hostnames = objects.read_member_hostnames(self.manifest, self.profile)
         self.volume_restorer.restore_volumes(journal, list(journal.ordinals), {}, self._label_restored_volume)
 
         if not journal.prepared_namespace:
-            members = self.kube.get("Namespace", journal.namespace)
+            cluster_namespace = self.kube.get("Namespace", journal.namespace)
             self.kube.create(
-                objects.build_scratch_namespace(self.scratch_namespace, self.drill_labels, members)
+                objects.build_scratch_namespace(self.scratch_namespace, self.drill_labels, cluster_namespace)
             )
-        servers = read_api_server_peers(self.kube, journal.namespace, journal.name)
+        api_server_peers = read_api_server_peers(self.kube, journal.namespace, journal.name)
         self._create_with_drill_labels(
-            objects.build_drill_network_policy(self.scratch_namespace, self.drill_labels, servers)
+            objects.build_drill_network_policy(self.scratch_namespace, self.drill_labels, api_server_peers)
         )
-        first = manifests.read_layout(self.manifest).start_first or journal.ordinals
-        later = sorted(self.volumes_by_ordinal.keys() - set(first))
-        for ordinal, volume in sorted(self.volumes_by_ordinal.items()):
-            self._move_volume_to_member_pvc(ordinal, volume, delay_binding=ordinal in later)
+        first_ordinals = manifests.read_layout(self.manifest).start_first or journal.ordinals
+        delayed_ordinals = sorted(self.volumes_by_ordinal.keys() - set(first_ordinals))
+        for ordinal, volume_name in sorted(self.volumes_by_ordinal.items()):
+            self._move_volume_to_member_pvc(ordinal, volume_name, delay_binding=ordinal in delayed_ordinals)
 
-        for each in objects.build_drill_config_maps(self.manifest, self.scratch_namespace):
-            self._create_with_drill_labels(each)
-        where = ClusterSpec(
+        for config_map in objects.build_drill_config_maps(self.manifest, self.scratch_namespace):
+            self._create_with_drill_labels(config_map)
+        cluster_spec = ClusterSpec(
             self.scratch_namespace, journal.name, journal.replicas, "cluster.local", self.profile
         )
-        logins = admin_secret.build_throwaway_secrets(where, sts)
-        for each in logins:
-            self._create_with_drill_labels(each)
+        admin_secrets = admin_secret.build_throwaway_secrets(cluster_spec, statefulset)
+        for secret in admin_secrets:
+            self._create_with_drill_labels(secret)
 
-        addresses = {host: self._create_member_service(ordinal) for ordinal, host in sorted(hosts.items())}
-        copies = objects.build_drill_statefulset(sts, self.scratch_namespace, journal.replicas, addresses)
-        self._copy_pod_secrets(
-            self.kube.inject_defaults(copies), [each["metadata"]["name"] for each in logins]
+        service_ips = {
+            host: self._create_member_service(ordinal) for ordinal, host in sorted(hostnames.items())
+        }
+        drill_statefulset = objects.build_drill_statefulset(
+            statefulset, self.scratch_namespace, journal.replicas, service_ips
         )
-        self._create_with_drill_labels(copies)
+        self._copy_pod_secrets(
+            self.kube.inject_defaults(drill_statefulset),
+            [secret["metadata"]["name"] for secret in admin_secrets],
+        )
+        self._create_with_drill_labels(drill_statefulset)
         self.log(
-            f"{self.scratch_namespace}: {journal.replicas} members on the copy; the names that they know lead to"
-            " each other alone"
+            f"starting {journal.replicas} test members in namespace {self.scratch_namespace}; their peer"
+            " hostnames resolve only to each other"
         )
         if not manifests.read_record_digest(self.manifest):
             self.log(verify.CONTENT_NOT_RECORDED_MESSAGE)
-        if later:
+        if delayed_ordinals:
             self._wait_for_first_members()
-        for ordinal in later:
+        for ordinal in delayed_ordinals:
             self._reserve_volume(ordinal, self.volumes_by_ordinal[ordinal])
             self._delete_staging_pvc(ordinal)
         self._wait_for_verification()
 
     def _create_with_drill_labels(self, obj: Object) -> None:
-        """Labelled, since the namespace may stay, and other things in it."""
+        """Create the object with the drill labels, so that the cleanup finds it in a shared namespace."""
         self.kube.create(objects.add_drill_labels(obj, self.drill_labels))
 
-    def _copy_pod_secrets(self, copies: Object, there: t.Container[str]) -> None:
-        """What their pods name, for as long as the drill lasts: the image's login, and the server's own."""
-        for name, needed in objects.list_referenced_secrets(copies["spec"]["template"]).items():
-            if name in there:
+    def _copy_pod_secrets(self, drill_statefulset: Object, already_created: t.Container[str]) -> None:
+        """Copy the pods' Secrets, including image pull secrets, to the drill's namespace."""
+        for name, is_required in objects.list_referenced_secrets(
+            drill_statefulset["spec"]["template"]
+        ).items():
+            if name in already_created:
                 continue
             try:
-                found = self.kube.get("Secret", name, self.journal.namespace)
+                secret = self.kube.get("Secret", name, self.journal.namespace)
             except Forbidden:
-                if needed:
+                if is_required:
                     raise
-                self.log(f"Secret {name} may not be read: copies run without it, if their image is there")
+                self.log(
+                    f"this account may not read Secret {name}; the test members start without it, provided"
+                    " that their image is available"
+                )
                 continue
-            if found is not None:
-                self.kube.create(objects.build_drill_secret(found, self.scratch_namespace, self.drill_labels))
+            if secret is not None:
+                self.kube.create(
+                    objects.build_drill_secret(secret, self.scratch_namespace, self.drill_labels)
+                )
 
-    def _label_restored_volume(self, ordinal: int, volume: str) -> None:
-        ours = make_claim_ref_matcher(
+    def _label_restored_volume(self, ordinal: int, volume_name: str) -> None:
+        is_staging_pvc = make_claim_ref_matcher(
             ClaimRef(self.journal.namespace, self.journal.staging_pvc_name(ordinal))
         )
-        patch_owned_pv(self.kube, volume, {"metadata": {"labels": self.drill_labels}}, ours)
-        self.volumes_by_ordinal[ordinal] = volume
+        patch_owned_pv(self.kube, volume_name, {"metadata": {"labels": self.drill_labels}}, is_staging_pvc)
+        self.volumes_by_ordinal[ordinal] = volume_name
 
-    def _move_volume_to_member_pvc(self, ordinal: int, volume: str, delay_binding: bool = False) -> None:
-        """Move a volume from the PVC that filled it to the PVC that the copy mounts.
+    def _move_volume_to_member_pvc(self, ordinal: int, volume_name: str, delay_binding: bool = False) -> None:
+        """Move a restored volume from its staging PVC to the PVC that the test member mounts.
 
-        :param hold_back: only create the new PVC. Its pod stays Pending until the volume is reserved for it.
+        :param delay_binding: only create the new PVC. Its pod stays Pending until the volume is reserved.
         """
         if not delay_binding:
-            self._reserve_volume(ordinal, volume)
+            self._reserve_volume(ordinal, volume_name)
         self.kube.create(
-            objects.build_drill_member_pvc(self.scratch_namespace, self.journal, ordinal, volume)
+            objects.build_drill_member_pvc(self.scratch_namespace, self.journal, ordinal, volume_name)
         )
         if not delay_binding:
             self._delete_staging_pvc(ordinal)
 
-    def _reserve_volume(self, ordinal: int, volume: str) -> None:
-        filled = ClaimRef(self.journal.namespace, self.journal.staging_pvc_name(ordinal))
+    def _reserve_volume(self, ordinal: int, volume_name: str) -> None:
+        staging_ref = ClaimRef(self.journal.namespace, self.journal.staging_pvc_name(ordinal))
         patch = {
             "spec": build_reserve_for_pvc_patch(
                 "", self.scratch_namespace, self.journal.member_pvc_name(ordinal)
             )["spec"]
         }
-        retry_on_conflict(lambda: patch_owned_pv(self.kube, volume, patch, make_claim_ref_matcher(filled)))
+        retry_on_conflict(
+            lambda: patch_owned_pv(self.kube, volume_name, patch, make_claim_ref_matcher(staging_ref))
+        )
 
     def _delete_staging_pvc(self, ordinal: int) -> None:
-        """Call this once the other PVC exists: a user who may not list volumes finds them by their PVCs."""
-        live = self.kube.get(
+        """Delete the staging PVC.
+
+        Call this only after the test member's PVC exists: the cleanup finds volumes through their PVCs.
+        """
+        pvc = self.kube.get(
             "PersistentVolumeClaim", self.journal.staging_pvc_name(ordinal), self.journal.namespace
         )
-        if live is not None:
-            self.kube.delete({**live, "kind": "PersistentVolumeClaim"})
+        if pvc is not None:
+            self.kube.delete({**pvc, "kind": "PersistentVolumeClaim"})
 
     def _wait_for_first_members(self) -> None:
-        """:raises Refused: the members that start first do not catch up with each other."""
+        """Wait until the members that start first have caught up with each other.
+
+        :raises Refused: they have not caught up when the timeout expires.
+        """
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
             if have_first_members_caught_up(observer, self.manifest):
                 return
-        first = format_member_list(manifests.read_layout(self.manifest).start_first)
-        text = f"backup {self.journal.backup} gave no healthy cluster: {first} did not start or catch up"
-        raise Refused("drill_failed", text)
+        first_members = format_member_list(manifests.read_layout(self.manifest).start_first)
+        message = (
+            f"Backup {self.journal.backup} did not produce a healthy test cluster: {first_members} did not"
+            " start or did not catch up."
+        )
+        raise Refused("drill_failed", message)
 
     def _create_member_service(self, ordinal: int) -> str:
-        made = self.kube.create(
+        """Create the test member's Service and return its cluster IP."""
+        service = self.kube.create(
             objects.build_drill_member_service(
                 self.scratch_namespace, self.journal.name, ordinal, self.profile, self.drill_labels
             )
         )
-        return str(made["spec"]["clusterIP"])
+        return str(service["spec"]["clusterIP"])
 
     def _wait_for_verification(self) -> None:
-        """Healthy, whole, and with the mark that was written before the fence, for as long as the stable
-        window.
+        """Wait until the test members have passed every check for ``stable_seconds`` without interruption.
+
+        :raises Refused: the timeout expired, or a member is missing records of the backup.
         """
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
-        since = 0.0
-        told = ""
+        passing_since = 0.0
+        last_logged_code = ""
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
-            asked = time.monotonic()
-            doubts = self.waiter.retry(lambda: self._find_verification_failures(observer))
-            if doubts or time.monotonic() - asked > MAX_COUNTED_GAP_SECONDS:
-                since = 0.0
-            elif not since:
-                since = time.monotonic()
+            check_started_at = time.monotonic()
+            failures = self.waiter.retry(lambda: self._find_verification_failures(observer))
+            if failures or time.monotonic() - check_started_at > MAX_COUNTED_GAP_SECONDS:
+                passing_since = 0.0
+            elif not passing_since:
+                passing_since = time.monotonic()
 
-            if since and time.monotonic() - since >= self.stable_seconds:
-                self.log("every copy is healthy, and has all that the manifest says")
+            if passing_since and time.monotonic() - passing_since >= self.stable_seconds:
+                self.log("every test member is healthy and matches the backup manifest")
                 return
-            if doubts and doubts[0].code != told:
-                told = doubts[0].code
-                self.log(f"waits: {told}: {doubts[0].message}")
-            if told == verify.CONTENT_LOST_CODE:
+            if failures and failures[0].code != last_logged_code:
+                last_logged_code = failures[0].code
+                self.log(f"waiting: {last_logged_code}: {failures[0].message}")
+            if last_logged_code == verify.CONTENT_LOST_CODE:
                 break
 
-        first = doubts[0] if doubts else Reason("not_stable", "it comes and goes")
-        text = f"backup {self.journal.backup} gave no healthy cluster: {first.code}: {first.message}"
-        raise Refused("drill_failed", text)
+        cause = (
+            failures[0]
+            if failures
+            else Reason("not_stable", "The test members did not stay healthy long enough.")
+        )
+        message = (
+            f"Backup {self.journal.backup} did not produce a healthy test cluster: {cause.code}:"
+            f" {cause.message}"
+        )
+        raise Refused("drill_failed", message)
 
     def _find_verification_failures(self, observer: Observer) -> tuple[Reason, ...]:
-        """What the copies are not yet, at one look."""
-        seen = observer.observe()
-        pods = frozenset(m.pod.uid for m in seen.members if m.pod)
-        services = (seen.sts.name, seen.sts.service_name) if seen.sts else ()
-        seen = replace(seen, ready_endpoints=dict.fromkeys(services, pods))  # each copy has one to itself
+        """Verify the test members. Return the failures of the first check that fails; empty if all pass.
 
-        verdict = cluster_verdict.evaluate_health(seen, self.health_limits)
-        marks = verify.read_leader_log_indexes(seen, verdict)
-        unproven = verify.check_raft_state(self.manifest, seen, verdict, marks)
-        if unproven:
-            return unproven
-        canary = self.manifest.get("canary")  # a survivor's copy has none
+        The checks are, in order: the raft state, the marker that was written before the backup, and the
+        backup's records.
+        """
+        observation = observer.observe()
+        pod_uids = frozenset(member.pod.uid for member in observation.members if member.pod)
+        service_names = (observation.sts.name, observation.sts.service_name) if observation.sts else ()
+        # A drill has one Service per member instead of the usual Services, so treat those as complete.
+        observation = replace(observation, ready_endpoints=dict.fromkeys(service_names, pod_uids))
+
+        health = evaluation.evaluate_health(observation, self.health_limits)
+        target_indexes = verify.read_leader_log_indexes(observation, health)
+        raft_failures = verify.check_raft_state(self.manifest, observation, health, target_indexes)
+        if raft_failures:
+            return raft_failures
+        marker = self.manifest.get("canary")  # a backup made for a quorum recovery has no marker
         return (
-            verify.check_marker_values(canary, self._read_marker_values()) if canary else ()
+            verify.check_marker_values(marker, self._read_marker_values()) if marker else ()
         ) or self._check_for_missing_records()
 
     def _check_for_missing_records(self) -> tuple[Reason, ...]:
-        """Which copies lack records; asked until none does. Nobody else reaches them: nothing is new."""
-        wanted = manifests.read_record_digest(self.manifest)
-        if self.records_verified or not wanted:
+        """Return a failure for each test member that is missing records of the backup.
+
+        No client can write to the test members, so the check is not repeated once it has passed.
+        """
+        backup_digest = manifests.read_record_digest(self.manifest)
+        if self.records_verified or not backup_digest:
             return ()
-        said = {}
+        records_by_ordinal = {}
         for ordinal in self.journal.ordinals:
-            pod = f"{self.journal.name}-{ordinal}"
-            said[ordinal] = read_member_records(self.kube, self.scratch_namespace, pod, self.profile, wanted)
-        found = verify.check_for_missing_records(self.manifest, said, no_writes_since=True)
-        self.records_verified = not found
-        return found
+            pod_name = f"{self.journal.name}-{ordinal}"
+            records_by_ordinal[ordinal] = read_member_records(
+                self.kube, self.scratch_namespace, pod_name, self.profile, backup_digest
+            )
+        failures = verify.check_for_missing_records(self.manifest, records_by_ordinal, no_writes_since=True)
+        self.records_verified = not failures
+        return failures
 
     def _read_marker_values(self) -> dict[int, str | None]:
-        marker = KeyValueClient(self.kube, self.scratch_namespace, self.profile)
+        """Return each test member's value for the backup's marker key; None where the request failed."""
+        kv_client = KeyValueClient(self.kube, self.scratch_namespace, self.profile)
         key = self.manifest["canary"]["key"]
-        found: dict[int, str | None] = {}
+        values: dict[int, str | None] = {}
         for ordinal in self.journal.ordinals:
-            pod = f"{self.journal.name}-{ordinal}"
+            pod_name = f"{self.journal.name}-{ordinal}"
             try:
-                found[ordinal] = marker.get(pod, key)
+                values[ordinal] = kv_client.get(pod_name, key)
             except (PcError, MalformedReply):
-                found[ordinal] = None
+                values[ordinal] = None
 
-        return found
+        return values
 
 
-def check_scratch_namespace(job: ModuleContext, drills: DrillScope) -> None:
-    """:raises BadInput: the copies cannot run in the namespace that is given."""
-    if not drills.prepared_namespace:
+def check_scratch_namespace(ctx: ModuleContext, scope: DrillScope) -> None:
+    """Raise BadInput if the namespace that the user provides is the cluster's own, or does not exist."""
+    if not scope.prepared_namespace:
         return
-    if drills.prepared_namespace == job.namespace:
-        hint = "prepare a namespace for drills alone"
-        raise BadInput("scratch", drills.prepared_namespace, "is the cluster's own namespace", hint)
-    if job.kube.get("Namespace", drills.prepared_namespace) is None:
-        hint = "make it, or leave the option away: then each drill makes one"
-        raise BadInput("scratch", drills.prepared_namespace, "is no namespace that there is", hint)
+    if scope.prepared_namespace == ctx.namespace:
+        hint = "Set ``pc_drill_namespace`` to a namespace that is used only for drills."
+        raise BadInput(
+            "scratch", scope.prepared_namespace, "it must not be the cluster's own namespace.", hint
+        )
+    if ctx.kube.get("Namespace", scope.prepared_namespace) is None:
+        hint = (
+            "Create the namespace, or unset ``pc_drill_namespace`` so that each drill creates a"
+            " temporary one."
+        )
+        raise BadInput("scratch", scope.prepared_namespace, "the namespace does not exist.", hint)
 
 
-def check_snapshots_exist(job: ModuleContext, stored: StoredBackup) -> None:
-    """:raises Refused: one of the backup's VolumeSnapshots is gone."""
-    if stored.is_data_lost and manifests.has_all_volumes(stored.manifest):
-        text = f"Cannot test backup {stored.id} of {job.namespace}/{job.name}: one of its snapshots is gone"
-        raise Refused("snapshot_gone", text)
+def check_snapshots_exist(ctx: ModuleContext, backup: StoredBackup) -> None:
+    """Raise Refused if a backup of all volumes has lost one of its VolumeSnapshots."""
+    if backup.is_data_lost and manifests.has_all_volumes(backup.manifest):
+        message = (
+            f"Cannot test backup {backup.id} of cluster {ctx.namespace}/{ctx.name}: one of its"
+            " VolumeSnapshots no longer exists."
+        )
+        raise Refused("snapshot_gone", message)
 
 
-def check_drill_pod_privileges(job: ModuleContext, stored: StoredBackup) -> list[Refused]:
-    """Why no copies are started: their pods could do what the members cannot."""
-    sts = manifest_objects.find_statefulset(stored.manifest)
-    if sts is None:
+def check_drill_pod_privileges(ctx: ModuleContext, backup: StoredBackup) -> list[Refused]:
+    """Return a failed precondition if the test pods would have privileges that the current members do not."""
+    saved_statefulset = manifest_objects.find_statefulset(backup.manifest)
+    if saved_statefulset is None:
         return []
-    copies = objects.build_drill_statefulset(
-        sts, objects.build_scratch_namespace_name(job.name, stored.id), 0, {}
+    drill_statefulset = objects.build_drill_statefulset(
+        saved_statefulset, objects.build_scratch_namespace_name(ctx.name, backup.id), 0, {}
     )
     return manifest_objects.check_for_added_privileges(
-        copies, job.kube.get("StatefulSet", job.name, job.namespace)
+        drill_statefulset, ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     )
 
 
 def run_restore_test(
-    run: RunContext, drills: DrillScope, profile: Profile, stored: StoredBackup
+    run: RunContext, scope: DrillScope, profile: Profile, backup: StoredBackup
 ) -> tuple[str, list[str]]:
-    """When it was proven, and what had been left before; what was made is removed, however it ends."""
-    job = run.ctx
-    want, paper = job.params, stored.manifest
-    cleaned = drill_cleanup.delete_leftover_objects(job.kube, drills, want["step_timeout"])
-    sts = manifest_objects.find_statefulset(paper) or {}
-    template = find_data_pvc_template(sts)
+    """Test the backup, and delete the test objects afterwards, also if the test fails.
+
+    Return the time at which the test passed, and kind/name of each object that earlier drills had left.
+    """
+    ctx = run.ctx
+    params, manifest = ctx.params, backup.manifest
+    deleted_leftovers = drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
+    statefulset = manifest_objects.find_statefulset(manifest) or {}
+    template_name = find_data_pvc_template(statefulset)
     journal = objects.DrillJournal(
-        backup=stored.id,
+        backup=backup.id,
         run="drill",
-        began=paper["created"],
-        namespace=job.namespace,
-        name=job.name,
-        template=template,
-        first=get_desired_ordinals(sts).start,
-        replicas=paper["cluster"]["replicas"],
+        began=manifest["created"],
+        namespace=ctx.namespace,
+        name=ctx.name,
+        template=template_name,
+        first=get_desired_ordinals(statefulset).start,
+        replicas=manifest["cluster"]["replicas"],
         before=None,
-        like=objects.build_pvc_settings(paper, sts, template),
-        prepared_namespace=drills.prepared_namespace,
+        like=objects.build_pvc_settings(manifest, statefulset, template_name),
+        prepared_namespace=scope.prepared_namespace,
     )
-    mover = backup_source.build_mover(job, objects.build_drill_labels(job.namespace, job.name), paper)
-    filler = VolumeRestorer(
-        job.kube, JobRunner(job.kube, mover, run.log, run.waiter), paper, profile, run.log
+    mover = backup_source.build_mover(ctx, objects.build_drill_labels(ctx.namespace, ctx.name), manifest)
+    volume_restorer = VolumeRestorer(
+        ctx.kube, JobRunner(ctx.kube, mover, run.log, run.waiter), manifest, profile, run.log
     )
-    limits = job.health_limits(profile)
-    driller = RestoreTester(
-        job.kube, profile, paper, journal, filler, limits, run.log, run.waiter, want["stable_seconds"]
+    health_limits = ctx.health_limits(profile)
+    tester = RestoreTester(
+        ctx.kube,
+        profile,
+        manifest,
+        journal,
+        volume_restorer,
+        health_limits,
+        run.log,
+        run.waiter,
+        params["stable_seconds"],
     )
-    drill_dry_run.dry_run_drill_objects(job.kube, paper, profile, journal, mover, sts)
+    drill_dry_run.dry_run_drill_objects(ctx.kube, manifest, profile, journal, mover, statefulset)
     try:
-        driller.restore_and_verify(sts)
-        at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + job.kube.clock_offset_seconds()))
+        tester.restore_and_verify(statefulset)
+        passed_at = time.strftime(
+            "%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + ctx.kube.clock_offset_seconds())
+        )
     except BaseException:
         with contextlib.suppress(Exception):
-            drill_cleanup.delete_leftover_objects(job.kube, drills, want["step_timeout"])
+            drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
         raise
-    drill_cleanup.delete_leftover_objects(job.kube, drills, want["step_timeout"])
-    return at, cleaned
+    drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
+    return passed_at, deleted_leftovers

@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What drills have made, found and removed: after each, and before the next where one was killed.
+"""Finds and deletes the objects that drills (restore tests) create.
 
-A volume is found by the claim that names it, so that nobody needs to list those of the whole cluster.
+The cleanup runs after each drill, and also before it, in case an earlier drill was killed. Volumes are found
+through their PVCs, so the account needs no permission to list all PersistentVolumes.
 """
 
 from __future__ import annotations
@@ -21,168 +22,184 @@ from . import objects
 
 POLL_INTERVAL_SECONDS = 0.5
 PVC_KIND, PV_KIND, NETWORK_POLICY_KIND = "PersistentVolumeClaim", "PersistentVolume", "NetworkPolicy"
-KINDS_IN_CLUSTER_NAMESPACE = ("Job", "ConfigMap", PVC_KIND)  # in the cluster's own namespace, for a moment
-KINDS_IN_PREPARED_NAMESPACE = (
-    "StatefulSet",
-    "Service",
-    "ConfigMap",
-    "Secret",
-    PVC_KIND,
-    NETWORK_POLICY_KIND,
-)  # in a prepared one
+# What a drill creates in the cluster's own namespace while it restores the volumes.
+KINDS_IN_CLUSTER_NAMESPACE = ("Job", "ConfigMap", PVC_KIND)
+# What a drill creates in a namespace that the user provides.
+KINDS_IN_PREPARED_NAMESPACE = ("StatefulSet", "Service", "ConfigMap", "Secret", PVC_KIND, NETWORK_POLICY_KIND)
 
 
 class DrillScope(t.NamedTuple):
-    """All drills of one cluster."""
+    """Identifies the objects of all drills of one cluster."""
 
     namespace: str
     cluster_name: str
-    prepared_namespace: str = (
-        ""  # the operator's namespace for their copies, which stays; empty: each makes one
-    )
+    # A namespace that the user provides and that is never deleted. If empty, each drill creates its own.
+    prepared_namespace: str = ""
 
     @property
     def label_selector(self) -> str:
-        """The labels of all that they make."""
+        """The label selector that matches the objects of these drills."""
         return objects.build_drill_label_selector(self.namespace, self.cluster_name)
 
 
-def find_leftover_objects(kube: Kube, drills: DrillScope) -> list[Object]:
-    """All that drills of a cluster have left, volumes last. What no drill can have made is none of it,
-    whatever its labels say.
+def find_leftover_objects(kube: Kube, scope: DrillScope) -> list[Object]:
+    """Return the objects that this cluster's drills have left, with the PersistentVolumes last.
 
-    :raises Refused: somebody else lives in a namespace of a drill.
+    A namespace or volume that no drill could have created is ignored, even if it has the drill labels.
+
+    :raises Refused: a drill's namespace contains an unrelated StatefulSet.
     """
-    found: list[Object] = []
+    leftovers: list[Object] = []
     for kind in KINDS_IN_CLUSTER_NAMESPACE:
-        found += kube.list_objects(kind, drills.namespace, drills.label_selector).items
-    if drills.prepared_namespace:
+        leftovers += kube.list_objects(kind, scope.namespace, scope.label_selector).items
+    if scope.prepared_namespace:
         for kind in KINDS_IN_PREPARED_NAMESPACE:
-            found += kube.list_objects(kind, drills.prepared_namespace, drills.label_selector).items
-    claims = [each for each in found if each["kind"] == PVC_KIND]
+            leftovers += kube.list_objects(kind, scope.prepared_namespace, scope.label_selector).items
+    pvcs = [obj for obj in leftovers if obj["kind"] == PVC_KIND]
 
-    if not drills.prepared_namespace:
-        for each in _find_scratch_namespaces(kube, drills):
-            found.append(each)
-            namespace = each["metadata"]["name"]
-            claims += kube.list_objects(PVC_KIND, namespace, drills.label_selector).items
+    if not scope.prepared_namespace:
+        for namespace in _find_scratch_namespaces(kube, scope):
+            leftovers.append(namespace)
+            namespace_name = namespace["metadata"]["name"]
+            pvcs += kube.list_objects(PVC_KIND, namespace_name, scope.label_selector).items
 
-    named = dict.fromkeys(str(each["spec"].get("volumeName") or "") for each in claims)
-    for volume in filter(None, named):
-        live = kube.get(PV_KIND, volume)
-        if live is not None and _is_drill_volume(drills, live):
-            found.append({**live, "kind": PV_KIND})
-    return found
+    volume_names = dict.fromkeys(str(pvc["spec"].get("volumeName") or "") for pvc in pvcs)
+    for volume_name in filter(None, volume_names):
+        volume = kube.get(PV_KIND, volume_name)
+        if volume is not None and _is_drill_volume(scope, volume):
+            leftovers.append({**volume, "kind": PV_KIND})
+    return leftovers
 
 
-def _find_scratch_namespaces(kube: Kube, drills: DrillScope) -> t.Iterator[Object]:
-    for each in kube.list_objects("Namespace", label_selector=drills.label_selector).items:
+def _find_scratch_namespaces(kube: Kube, scope: DrillScope) -> t.Iterator[Object]:
+    for namespace in kube.list_objects("Namespace", label_selector=scope.label_selector).items:
         if (
-            manifests.parse_object_name_suffix(drills.cluster_name, each["metadata"]["name"])
+            manifests.parse_object_name_suffix(scope.cluster_name, namespace["metadata"]["name"])
             == objects.SCRATCH_NAMESPACE_SUFFIX
         ):
-            _check_no_other_statefulsets(kube, each["metadata"]["name"], drills.cluster_name)
-            yield each
+            _check_no_other_statefulsets(kube, namespace["metadata"]["name"], scope.cluster_name)
+            yield namespace
 
 
-def _is_drill_volume(drills: DrillScope, volume: Object) -> bool:
-    """Has a drill filled it? Many may write the labels of a claim, and few those of a volume."""
-    ref = get_claim_ref(volume)
-    if ref.namespace == drills.namespace:
-        return _can_be_drill_pvc(drills, ref)
-    own = objects.build_drill_labels(drills.namespace, drills.cluster_name)
+def _is_drill_volume(scope: DrillScope, volume: Object) -> bool:
+    """Return whether a drill created the PersistentVolume.
+
+    The volume's own claimRef and labels decide, because far more users can label a PVC than a volume.
+    """
+    claim_ref = get_claim_ref(volume)
+    if claim_ref.namespace == scope.namespace:
+        return _can_be_drill_pvc(scope, claim_ref)
+    drill_labels = objects.build_drill_labels(scope.namespace, scope.cluster_name)
     labels = volume["metadata"].get("labels", {})
-    marked = own.items() <= labels.items()
-    return marked and _can_be_drill_pvc(drills, ref)
+    has_drill_labels = drill_labels.items() <= labels.items()
+    return has_drill_labels and _can_be_drill_pvc(scope, claim_ref)
 
 
-def _can_be_drill_pvc(drills: DrillScope, ref: ClaimRef) -> bool:
-    """Can a drill have filled the volume of this claim?"""
-    if ref.namespace == drills.namespace:
-        return bool(manifests.parse_object_name_suffix(drills.cluster_name, ref.name))
-    if drills.prepared_namespace:
-        return ref.namespace == drills.prepared_namespace
+def _can_be_drill_pvc(scope: DrillScope, claim_ref: ClaimRef) -> bool:
+    """Return whether a drill could have created a PVC with this namespace and name."""
+    if claim_ref.namespace == scope.namespace:
+        return bool(manifests.parse_object_name_suffix(scope.cluster_name, claim_ref.name))
+    if scope.prepared_namespace:
+        return claim_ref.namespace == scope.prepared_namespace
     return (
-        manifests.parse_object_name_suffix(drills.cluster_name, ref.namespace)
+        manifests.parse_object_name_suffix(scope.cluster_name, claim_ref.namespace)
         == objects.SCRATCH_NAMESPACE_SUFFIX
     )
 
 
 def _find_statefulset_names(kube: Kube, namespace: str) -> set[str]:
-    """Return the names of the StatefulSets. An earlier release's Role can only find those that have a pod."""
+    """Return the names of the StatefulSets in the namespace.
+
+    The Role of an earlier release may not list StatefulSets. With it, only those that have a pod are found.
+    """
     try:
-        return {each["metadata"]["name"] for each in kube.list_objects("StatefulSet", namespace).items}
+        return {
+            statefulset["metadata"]["name"]
+            for statefulset in kube.list_objects("StatefulSet", namespace).items
+        }
     except Forbidden:
         pods = kube.list_objects("Pod", namespace).items
         owners = [owner for pod in pods for owner in pod["metadata"].get("ownerReferences") or ()]
         return {owner["name"] for owner in owners if owner["kind"] == "StatefulSet"}
 
 
-def _check_no_other_statefulsets(kube: Kube, scratch: str, name: str) -> None:
-    """:raises Refused: a StatefulSet is there that is no copy."""
-    others = sorted(_find_statefulset_names(kube, scratch) - {name})
-    if others:
-        text = f"namespace {scratch} is a drill's by name and labels, and has StatefulSet {', '.join(others)}"
-        hint = "take the labels off that namespace, or move what lives there; then run again"
-        raise Refused("namespace_in_use", text, hint)
+def _check_no_other_statefulsets(kube: Kube, namespace: str, cluster_name: str) -> None:
+    """Raise Refused if the drill's namespace contains a StatefulSet other than that of the test members."""
+    other_names = sorted(_find_statefulset_names(kube, namespace) - {cluster_name})
+    if other_names:
+        message = (
+            f"Cannot delete namespace {namespace}: it has the name and labels of a drill's namespace, but"
+            f" contains the unrelated StatefulSet {', '.join(other_names)}."
+        )
+        hint = "Remove the drill labels from that namespace, or move its workloads elsewhere. Then run again."
+        raise Refused("namespace_in_use", message, hint)
 
 
-def delete_leftover_objects(kube: Kube, drills: DrillScope, patience: float) -> list[str]:
-    """Remove it, and wait until it is gone; returns what there was.
+def delete_leftover_objects(kube: Kube, scope: DrillScope, timeout_seconds: float) -> list[str]:
+    """Delete the objects that drills have left, wait until they are gone, and return kind/name of each.
 
-    :raises TimedOut: something does not go.
+    :raises TimedOut: an object still exists when the timeout expires.
     """
-    there = find_leftover_objects(kube, drills)
-    end = time.monotonic() + patience
-    left = there
-    while left:
-        volumes = [each for each in left if each["kind"] == PV_KIND]
-        # First: once its claim is gone, nothing tells a later run of a volume that stays.
-        if all(_mark_volume_for_deletion(kube, each, drills) for each in volumes):
-            _delete_objects_policy_last(kube, [each for each in left if each["kind"] != PV_KIND])
+    leftovers = find_leftover_objects(kube, scope)
+    deadline = time.monotonic() + timeout_seconds
+    remaining = leftovers
+    while remaining:
+        volumes = [obj for obj in remaining if obj["kind"] == PV_KIND]
+        # Mark the volumes first. Once its PVC is deleted, a later run could not find a retained volume.
+        if all(_mark_volume_for_deletion(kube, volume, scope) for volume in volumes):
+            _delete_objects_policy_last(kube, [obj for obj in remaining if obj["kind"] != PV_KIND])
 
-        if time.monotonic() > end:
-            text = f"what a drill has made does not go: {', '.join(_format_object_names(left))}"
-            raise TimedOut(text, "see what holds it; the next drill removes it")
+        if time.monotonic() > deadline:
+            message = (
+                f"Timed out deleting these objects of a drill: {', '.join(_format_object_names(remaining))}."
+            )
+            raise TimedOut(
+                message,
+                "Check what blocks their deletion, for example a finalizer."
+                " The next drill deletes what is left.",
+            )
         time.sleep(POLL_INTERVAL_SECONDS)
-        left = find_leftover_objects(kube, drills)
-        left += _find_orphaned_volumes(kube, volumes, _format_object_names(left))
-    return _format_object_names(there)
+        remaining = find_leftover_objects(kube, scope)
+        remaining += _find_orphaned_volumes(kube, volumes, _format_object_names(remaining))
+    return _format_object_names(leftovers)
 
 
-def _delete_objects_policy_last(kube: Kube, found: t.Sequence[Object]) -> None:
-    """The policy goes when no copy is left that it holds back."""
-    others = [each for each in found if each["kind"] != NETWORK_POLICY_KIND]
-    for each in others or found:
-        if "deletionTimestamp" not in each["metadata"]:
-            kube.delete(each)
+def _delete_objects_policy_last(kube: Kube, leftovers: t.Sequence[Object]) -> None:
+    """Delete the objects, but keep the NetworkPolicy until it is the last one, so the pods stay isolated."""
+    non_policies = [obj for obj in leftovers if obj["kind"] != NETWORK_POLICY_KIND]
+    for obj in non_policies or leftovers:
+        if "deletionTimestamp" not in obj["metadata"]:
+            kube.delete(obj)
 
 
 def _find_orphaned_volumes(
-    kube: Kube, volumes: t.Iterable[Object], known: t.Collection[str]
+    kube: Kube, volumes: t.Iterable[Object], already_found: t.Collection[str]
 ) -> t.Iterator[Object]:
-    """Volumes whose claims have gone before them."""
-    for each in volumes:
-        if _format_object_names([each])[0] not in known:
-            live = kube.get(PV_KIND, each["metadata"]["name"])
-            if live is not None:
-                yield {**live, "kind": PV_KIND}
+    """Yield the volumes that still exist although their PVCs are already deleted."""
+    for volume in volumes:
+        if _format_object_names([volume])[0] not in already_found:
+            current_volume = kube.get(PV_KIND, volume["metadata"]["name"])
+            if current_volume is not None:
+                yield {**current_volume, "kind": PV_KIND}
 
 
-def _format_object_names(found: t.Iterable[Object]) -> list[str]:
-    return [f"{each['kind']}/{each['metadata']['name']}" for each in found]
+def _format_object_names(api_objects: t.Iterable[Object]) -> list[str]:
+    return [f"{obj['kind']}/{obj['metadata']['name']}" for obj in api_objects]
 
 
-def _mark_volume_for_deletion(kube: Kube, volume: Object, drills: DrillScope) -> bool:
-    """Let a volume go with its claim, whether that is there, was there, or was only aimed at; will it?"""
-    meta = volume["metadata"]
-    claim_uid = volume["spec"].get("claimRef", {}).get("uid", "")
-    goes = volume["spec"]["persistentVolumeReclaimPolicy"] == "Delete" and claim_uid
-    if goes or "deletionTimestamp" in meta:
+def _mark_volume_for_deletion(kube: Kube, volume: Object, scope: DrillScope) -> bool:
+    """Have Kubernetes delete the volume once its PVC is gone. Return False if the patch hit a conflict.
+
+    This works for a volume that is bound, released, or only reserved for a PVC.
+    """
+    metadata = volume["metadata"]
+    pvc_uid = volume["spec"].get("claimRef", {}).get("uid", "")
+    is_already_marked = volume["spec"]["persistentVolumeReclaimPolicy"] == "Delete" and pvc_uid
+    if is_already_marked or "deletionTimestamp" in metadata:
         return True
 
     with contextlib.suppress(Conflict):
-        patch = build_delete_with_pvc_patch(meta["resourceVersion"], claim_uid)
-        patch_owned_pv(kube, meta["name"], patch, lambda ref: _can_be_drill_pvc(drills, ref))
+        patch = build_delete_with_pvc_patch(metadata["resourceVersion"], pvc_uid)
+        patch_owned_pv(kube, metadata["name"], patch, lambda ref: _can_be_drill_pvc(scope, ref))
         return True
     return False

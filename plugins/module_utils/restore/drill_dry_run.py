@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All that a drill will make, tried before anything is copied: quotas, policies and webhooks speak first."""
+"""Sends the objects of a drill (restore test) as a server-side dry run, before any data is copied.
+
+A ResourceQuota, admission policy or webhook that rejects one of the objects then fails the drill early.
+"""
 
 from __future__ import annotations
 
@@ -18,91 +21,130 @@ from ..server.profiles import Profile
 from . import objects
 from .objects import DrillJournal
 
-PLACEHOLDER_SERVICE_IP = "127.0.0.1"  # in place of those that services are given
+PLACEHOLDER_SERVICE_IP = "127.0.0.1"  # replaces the IPs of the Services, which do not exist yet
 NAMESPACE_IN_USE_HINT = (
-    "wait where another cluster's drill runs there; else give a namespace without it: pc_drill_namespace"
+    "If a drill of another cluster is running in that namespace, wait until it ends. Otherwise set"
+    " ``pc_drill_namespace`` to a namespace that does not contain the conflicting object."
 )
 
 
 def dry_run_drill_objects(
-    kube: Kube, paper: Object, profile: Profile, journal: DrillJournal, mover: MoverConfig, sts: Object
+    kube: Kube,
+    manifest: Object,
+    profile: Profile,
+    journal: DrillJournal,
+    mover: MoverConfig,
+    statefulset: Object,
 ) -> None:
-    """Nothing of it is stored.
+    """Create the drill's objects as a server-side dry run, which stores nothing.
 
-    :raises PcError: something will be refused; in the words of whoever refuses it.
+    :raises PcError: an object would be rejected. The error contains the API server's message.
     """
     if not journal.prepared_namespace:
         kube.create(objects.build_scratch_namespace(journal.scratch_namespace, journal.labels), dry_run=True)
 
-    where = ClusterSpec(journal.scratch_namespace, journal.name, journal.replicas, "cluster.local", profile)
-    secrets = admin_secret.build_throwaway_secrets(where, sts)
-    _check_secrets_readable(kube, journal, sts, [each["metadata"]["name"] for each in secrets])
-    for each in [
-        *build_drill_objects(paper, profile, journal, sts),
-        *secrets,
-        *build_sample_job_and_pods(journal, mover, sts),
+    cluster_spec = ClusterSpec(
+        journal.scratch_namespace, journal.name, journal.replicas, "cluster.local", profile
+    )
+    admin_secrets = admin_secret.build_throwaway_secrets(cluster_spec, statefulset)
+    _check_secrets_readable(
+        kube, journal, statefulset, [secret["metadata"]["name"] for secret in admin_secrets]
+    )
+    for obj in [
+        *build_drill_objects(manifest, profile, journal, statefulset),
+        *admin_secrets,
+        *build_sample_job_and_pods(journal, mover, statefulset),
     ]:
         try:
-            kube.create(adapt_for_dry_run(each, journal), dry_run=True)
+            kube.create(adapt_for_dry_run(obj, journal), dry_run=True)
         except InvalidObject as exc:
-            if journal.prepared_namespace or not is_quota_error(exc):  # a new namespace has none of these
+            if journal.prepared_namespace or not is_quota_error(exc):  # a new namespace has no quota
                 raise
         except Conflict:
-            name = f"{each['kind']} {each['metadata']['name']}"
-            text = f"namespace {journal.scratch_namespace} has {name} already, which no drill of this cluster has made"
-            raise Refused("namespace_in_use", text, NAMESPACE_IN_USE_HINT) from None
+            kind_and_name = f"{obj['kind']} {obj['metadata']['name']}"
+            message = (
+                f"Cannot run the drill in namespace {journal.scratch_namespace}: {kind_and_name} already"
+                " exists there, and no drill of this cluster created it."
+            )
+            raise Refused("namespace_in_use", message, NAMESPACE_IN_USE_HINT) from None
         except Forbidden:
-            if each["kind"] != "Pod":  # those are made by controllers: few operators may
+            if (
+                obj["kind"] != "Pod"
+            ):  # controllers create the real pods, so the account need not be allowed to
                 raise
 
 
-def _check_secrets_readable(kube: Kube, journal: DrillJournal, sts: Object, made: t.Container[str]) -> None:
-    """:raises Forbidden: a Secret without which no copy starts may not be read. :raises Refused: it is not
-    there.
+def _check_secrets_readable(
+    kube: Kube, journal: DrillJournal, statefulset: Object, generated_names: t.Container[str]
+) -> None:
+    """Check that the Secrets which the test pods require can be copied from the cluster's namespace.
+
+    :param generated_names: the Secrets that the drill generates instead of copying them.
+    :raises Forbidden: the account may not read a required Secret.
+    :raises Refused: a required Secret does not exist.
     """
-    copies = objects.build_drill_statefulset(sts, journal.scratch_namespace, journal.replicas, {})
-    for name, needed in objects.list_referenced_secrets(copies["spec"]["template"]).items():
-        if needed and name not in made and kube.get("Secret", name, journal.namespace) is None:
-            text = f"the members' pod template names Secret {name}, which does not exist"
-            raise Refused("named_missing", text)
+    drill_statefulset = objects.build_drill_statefulset(
+        statefulset, journal.scratch_namespace, journal.replicas, {}
+    )
+    for name, is_required in objects.list_referenced_secrets(drill_statefulset["spec"]["template"]).items():
+        if (
+            is_required
+            and name not in generated_names
+            and kube.get("Secret", name, journal.namespace) is None
+        ):
+            message = (
+                f"Cannot run the drill: the members' pod template references Secret {name},"
+                " which does not exist."
+            )
+            raise Refused("named_missing", message)
 
 
 def adapt_for_dry_run(obj: Object, journal: DrillJournal) -> Object:
-    """An object where it can be tried: in a prepared namespace as it will be there, else in the cluster's
-    own, under a name that nothing has.
+    """Return the object with a namespace and a name under which it can be sent as a dry run.
+
+    An object for a namespace that the user provides keeps both. Every other object goes to the cluster's own
+    namespace under an unused name, because the drill's namespace does not exist yet.
     """
     if journal.prepared_namespace and obj["metadata"].get("namespace") == journal.prepared_namespace:
         return objects.add_drill_labels(obj, journal.labels)
-    meta = {"namespace": journal.namespace, "name": journal.backup_ref.object_name("try")}
-    return {**obj, "metadata": {**obj["metadata"], **meta}}
+    overrides = {"namespace": journal.namespace, "name": journal.backup_ref.object_name("try")}
+    return {**obj, "metadata": {**obj["metadata"], **overrides}}
 
 
-def build_drill_objects(paper: Object, profile: Profile, journal: DrillJournal, sts: Object) -> list[Object]:
-    """What will be made by this account, but for the namespace and its Secrets."""
-    scratch = journal.scratch_namespace
-    own = journal.labels
-    first = journal.first
-    hosts = dict.fromkeys(objects.read_member_hostnames(paper, profile).values(), PLACEHOLDER_SERVICE_IP)
+def build_drill_objects(
+    manifest: Object, profile: Profile, journal: DrillJournal, statefulset: Object
+) -> list[Object]:
+    """Return samples of the objects that the drill creates directly, except for its namespace and Secrets."""
+    namespace = journal.scratch_namespace
+    labels = journal.labels
+    ordinal = journal.first
+    service_ips = dict.fromkeys(
+        objects.read_member_hostnames(manifest, profile).values(), PLACEHOLDER_SERVICE_IP
+    )
     return [
-        objects.build_staging_pvc(journal, first, ""),
-        objects.build_drill_network_policy(scratch, own),
-        objects.build_drill_member_pvc(scratch, journal, first, "volume"),
-        *objects.build_drill_config_maps(paper, scratch),
-        objects.build_drill_member_service(scratch, journal.name, first, profile, own),
-        objects.build_drill_statefulset(sts, scratch, journal.replicas, hosts),
+        objects.build_staging_pvc(journal, ordinal, ""),
+        objects.build_drill_network_policy(namespace, labels),
+        objects.build_drill_member_pvc(namespace, journal, ordinal, "volume"),
+        *objects.build_drill_config_maps(manifest, namespace),
+        objects.build_drill_member_service(namespace, journal.name, ordinal, profile, labels),
+        objects.build_drill_statefulset(statefulset, namespace, journal.replicas, service_ips),
     ]
 
 
-def build_sample_job_and_pods(journal: DrillJournal, mover: MoverConfig, sts: Object) -> t.Iterator[Object]:
-    """The pods that controllers will make of it: a program's, and a copy's."""
+def build_sample_job_and_pods(
+    journal: DrillJournal, mover: MoverConfig, statefulset: Object
+) -> t.Iterator[Object]:
+    """Yield a sample Job, and the pods that controllers would create for that Job and for a test member."""
     name = journal.backup_ref.object_name("try")
-    hashing = jobs.build_hash_task(name, journal.staging_pvc_name(journal.first))
-    job = jobs.build_job(mover, hashing)
+    hash_task = jobs.build_hash_task(name, journal.staging_pvc_name(journal.first))
+    job = jobs.build_job(mover, hash_task)
     yield job
     template = job["spec"]["template"]
     yield {"apiVersion": "v1", "kind": "Pod", "metadata": template["metadata"], "spec": template["spec"]}
 
-    copies = objects.build_drill_statefulset(sts, journal.scratch_namespace, journal.replicas, {})
-    labels = sts["spec"]["template"].get("metadata", {}).get("labels", {})
-    claim = journal.member_pvc_name(journal.first)
-    yield verification.build_verification_pod(copies, journal.first, claim, name, labels)
+    drill_statefulset = objects.build_drill_statefulset(
+        statefulset, journal.scratch_namespace, journal.replicas, {}
+    )
+    labels = statefulset["spec"]["template"].get("metadata", {}).get("labels", {})
+    pvc_name = journal.member_pvc_name(journal.first)
+    yield verification.build_verification_pod(drill_statefulset, journal.first, pvc_name, name, labels)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_drill``: checks a backup, test-restores it and records the result."""
+"""Implements the ``pc_drill`` module: checks a backup, test-restores it and records the result."""
 
 from __future__ import annotations
 
@@ -17,45 +17,50 @@ from . import backup_source, drill, drill_cleanup, manifest_objects, objects, pl
 from .drill_cleanup import DrillScope
 
 
-def run_drill(job: ModuleContext) -> dict[str, t.Any]:
-    """Find the backup, refuse; then restore it elsewhere, prove it, remove it, sign it."""
-    drills = DrillScope(job.namespace, job.name, job.params["scratch"])
-    drill.check_scratch_namespace(job, drills)
-    progress, store = job.progress, BackupStore(job.kube, job.namespace, job.name)
-    known = store.read_signing_keys(job.params["signing_key_file"])
-    stored, wrong = backup_source.find_backup(job, job.params["backup_id"], known, False, progress)
-    profile = plan.resolve_profile(stored.manifest, job.params["profile"])
-    raise_first(plan.check_manifest_usable(stored.id, wrong, plan.RestoreOptions(profile)))
-    raise_first(plan.check_backup_profile(stored.manifest, profile))
-    raise_first(manifest_objects.check_for_foreign_objects(stored.manifest, job.name))
-    objects.read_member_hostnames(stored.manifest, profile)
-    raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
-    raise_first(drill.check_drill_pod_privileges(job, stored))
-    drill.check_snapshots_exist(job, stored)
-    facts: dict[str, t.Any] = {
-        "concerns": [warning.to_dict("code", "message") for warning in gaps.list_warnings(stored.manifest)],
-        "id": stored.id,
-        "scratch": drills.prepared_namespace or objects.build_scratch_namespace_name(job.name, stored.id),
+def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Test a backup by restoring it into a separate namespace, and return the module's result.
+
+    After a successful test, the test cluster is deleted and a signed record of the test is stored.
+    """
+    scope = DrillScope(ctx.namespace, ctx.name, ctx.params["scratch"])
+    drill.check_scratch_namespace(ctx, scope)
+    progress, store = ctx.progress, BackupStore(ctx.kube, ctx.namespace, ctx.name)
+    keys = store.read_signing_keys(ctx.params["signing_key_file"])
+    backup, problem_code = backup_source.find_backup(ctx, ctx.params["backup_id"], keys, False, progress)
+    profile = plan.resolve_profile(backup.manifest, ctx.params["profile"])
+    raise_first(plan.check_manifest_usable(backup.id, problem_code, plan.RestoreOptions(profile)))
+    raise_first(plan.check_backup_profile(backup.manifest, profile))
+    raise_first(manifest_objects.check_for_foreign_objects(backup.manifest, ctx.name))
+    objects.read_member_hostnames(backup.manifest, profile)
+    raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
+    raise_first(drill.check_drill_pod_privileges(ctx, backup))
+    drill.check_snapshots_exist(ctx, backup)
+    result: dict[str, t.Any] = {
+        "concerns": [warning.to_dict("code", "message") for warning in gaps.list_warnings(backup.manifest)],
+        "id": backup.id,
+        "scratch": scope.prepared_namespace or objects.build_scratch_namespace_name(ctx.name, backup.id),
     }
-    if job.check_mode:
-        left = [
-            f"{o['kind']}/{o['metadata']['name']}"
-            for o in drill_cleanup.find_leftover_objects(job.kube, drills)
+    if ctx.check_mode:
+        leftovers = [
+            f"{obj['kind']}/{obj['metadata']['name']}"
+            for obj in drill_cleanup.find_leftover_objects(ctx.kube, scope)
         ]
-        facts["summary"] = f"backup {stored.id} would be proven"
-        return {"changed": True, "state": "planned", "proven": "", "cleaned": left, **facts}
-    began = time.monotonic()
-    with run_with_lease(job, "drill", lease_scope=f"{job.name}-drill") as run:
-        proven, cleaned = drill.run_restore_test(run, drills, profile, stored)
-    if known:  # without one no backup is found
-        store.record_restore_test(stored, manifests.sign_restore_test_record(stored.id, proven, known[0]))
-    facts["summary"] = f"backup {stored.id} is proven: a cluster was restored from it, and is gone again"
-    progress.log(facts["summary"])
+        result["summary"] = f"Backup {backup.id} would be tested by restoring it into a test cluster."
+        return {"changed": True, "state": "planned", "proven": "", "cleaned": leftovers, **result}
+    started_at = time.monotonic()
+    with run_with_lease(ctx, "drill", lease_scope=f"{ctx.name}-drill") as run:
+        passed_at, deleted_leftovers = drill.run_restore_test(run, scope, profile, backup)
+    if keys:  # always true here: without a signing key, the backup was rejected above
+        store.record_restore_test(backup, manifests.sign_restore_test_record(backup.id, passed_at, keys[0]))
+    result["summary"] = (
+        f"Backup {backup.id} passed the restore test. The test cluster was deleted afterwards."
+    )
+    progress.log(result["summary"])
     return {
         "changed": True,
         "state": "done",
-        "proven": proven,
-        "cleaned": cleaned,
-        "seconds": round(time.monotonic() - began, 1),
-        **facts,
+        "proven": passed_at,
+        "cleaned": deleted_leftovers,
+        "seconds": round(time.monotonic() - started_at, 1),
+        **result,
     }

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks whether the members that a restore starts first have caught up. ``backup.layout`` says why."""
+"""Checks whether the members that a restore starts first have caught up.
+
+``backup.layout`` explains why some members must start before the others.
+"""
 
 from __future__ import annotations
 
@@ -9,11 +12,11 @@ from ..backup import layout, manifests
 from ..cluster.observe import Observer
 
 
-def have_first_members_caught_up(observer: Observer, backup: Object) -> bool:
-    """Return whether the remaining members may start."""
+def have_first_members_caught_up(observer: Observer, manifest: Object) -> bool:
+    """Return whether the first members have the longest restored raft log, so that the others may start."""
     log_ends = []
-    for ordinal in manifests.read_layout(backup).start_first:
+    for ordinal in manifests.read_layout(manifest).start_first:
         views, _failure = observer.read_raft_status(f"{observer.name}-{ordinal}")
         log_ends.append({group: view.last_log or 0 for group, view in views.items()} if views else None)
-    longest = {group: at_most for group, (_at_least, at_most) in backup["layout"]["longest"].items()}
+    longest = {group: at_most for group, (_at_least, at_most) in manifest["layout"]["longest"].items()}
     return layout.has_caught_up(log_ends, longest)

@@ -1,12 +1,24 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The note of a restore that outlives whoever does it: what was there before, what takes its place, and how
-far it is. Pure.
+"""The restore journal: the record that lets a later run continue or roll back a restore. Pure.
 
-It is written before anything is changed. Whoever runs next goes on from it and from what is to be seen.
+The journal is JSON in the ConfigMap NAME-restore. A restore writes it before it changes any volume, PVC or
+member. It holds only what a later run could not find out from the cluster, and is updated at these points:
 
-Many may edit a ConfigMap who may touch no volume. So a journal is signed where there is a key, is of this
-cluster alone, and moves no volume that is not the cluster's own (``owns``).
+1. At the start: the original PVCs and volumes (``old``), replica count (``before``) and NetworkPolicy
+   (``policy``). The restore deletes or overwrites these, and a rollback needs them.
+2. After each volume is restored and verified: ``new``. A volume that is not listed there is restored again.
+3. Before the original members are stopped: ``stopped``, and their last raft log indexes (``newest``).
+4. Before clients are admitted: ``opened``. From then on, a rollback would lose their writes and is rejected.
+5. Before the first step of a rollback: ``back``. From then on, the restore can only be rolled back.
+6. At the end: ``ended``.
+
+If a run is killed, the next run finds a journal without ``ended`` and adopts it instead of starting a new
+restore. ``decide.py`` then compares the journal with the cluster to find the first step that is not done.
+
+More users can edit a ConfigMap than a PersistentVolume, so the journal is not trusted blindly. It is signed
+if there is a signing key, it must name this cluster, and a restore changes only volumes whose claimRef
+points to one of this cluster's PVCs (``is_cluster_volume``).
 """
 
 from __future__ import annotations
@@ -21,193 +33,215 @@ from ..aliases import Object
 from ..backup import manifests
 from ..backup.manifests import BackupRef
 from ..cluster.names import JOURNAL_KEY, KEY_PREFIX, RESTORE_LABEL, format_pvc_name, restore_config_map_name
-from ..errors import Refused
+from ..errors import Refused, end_sentence
 from ..untrusted import has_typed_keys, parse_json_object
 
-RETAINED_ANNOTATION = (
-    f"{KEY_PREFIX}kept"  # annotation of a volume that was kept: since when, and whose it was
-)
-SIGNATURE_KEY = "journal.hmac"  # beside the journal's text
-DONE, ROLLED_BACK = "done", "rolled_back"
-# hints
+# Marks an original volume that a restore has retained. The value says since when, and which PVC used it.
+RETAINED_ANNOTATION = f"{KEY_PREFIX}kept"
+SIGNATURE_KEY = "journal.hmac"  # the ConfigMap key for the journal's signature
+DONE, ROLLED_BACK = "done", "rolled_back"  # the values of ``Journal.ended``
 FOREIGN_JOURNAL_HINT = (
-    "see who may write ConfigMaps here; if no restore of this cluster is under way, delete it"
+    "Check who can write ConfigMaps in this namespace. If no restore of this cluster is in progress, delete"
+    " the ConfigMap that contains the restore journal."
 )
 UNVERIFIED_JOURNAL_HINT = (
-    "give the key with which it was begun: ``signing_key_file`` (``pc_backup_signing_key_file``); if an"
-    " earlier version has begun it, read the plan, and say ``accept_unsigned: true``"
-    " (``pc_accept_unsigned=true``) if every volume in it is right"
+    "Set ``pc_backup_signing_key_file`` (module option ``signing_key_file``) to the key with which the"
+    " restore was started. If an earlier version of this collection started it, set"
+    " ``pc_accept_unsigned=true`` (module option ``accept_unsigned``) and read the plan first. Confirm the"
+    " restore only if every volume in the plan is correct."
 )
 
 
 class OriginalPvc(t.NamedTuple):
-    """A claim as it was before, and its volume; empty where it had none."""
+    """A member's PVC as it was before the restore."""
 
-    pvc: Object
-    volume: str
+    pvc: Object  # see ``objects.summarize_pvc_for_journal``
+    volume: str  # the name of its PersistentVolume; empty if it was not bound
 
     @property
     def uid(self) -> str:
-        """The claim's."""
+        """The UID of the original PVC, which distinguishes it from a new PVC with the same name."""
         return str(self.pvc["uid"])
 
 
 @dataclass(frozen=True)
 class Journal:
-    """One restore."""
+    """The stored state of one restore. The field names are the JSON keys, so they cannot be renamed."""
 
-    backup: str
-    run: str  # tells one restore of a backup from another
-    began: str  # RFC 3339
+    backup: str  # the ID of the backup that is restored
+    run: str  # a random ID that distinguishes two restores of one backup; a resumed restore keeps it
+    began: str  # the start time, in RFC 3339 format
     namespace: str
-    name: str
-    template: str  # of the claims
-    first: int  # ordinal
-    replicas: int  # that the restored set has
-    before: int | None  # that it had; None: there was no set
-    like: Object  # size, class, mode and labels of the new claims
-    old: t.Mapping[int, OriginalPvc] = field(default_factory=dict)
-    policy: Object = field(default_factory=dict)  # the network policy as it was; empty: there was none
-    # ordinal -> a volume with the copy, all of it compared
+    name: str  # the name of the StatefulSet
+    template: str  # the name of the volumeClaimTemplate for the members' data
+    first: int  # the lowest member ordinal
+    replicas: int  # the replica count after the restore
+    before: int | None  # the replica count before the restore; None if there was no StatefulSet
+    like: Object  # the size, StorageClass, access mode and labels for new PVCs
+    old: t.Mapping[int, OriginalPvc] = field(default_factory=dict)  # ordinal -> original PVC and volume
+    policy: Object = field(default_factory=dict)  # the original NetworkPolicy; empty if there was none
+    # ordinal -> the restored volume, once all of its files are verified
     new: t.Mapping[int, str] = field(default_factory=dict)
-    # raft group -> last log index that a member told before it was stopped
+    # raft group -> the highest log index that an original member reported before it was stopped
     newest: t.Mapping[str, int] = field(default_factory=dict)
-    stopped: bool = False  # the old members are not asked any more
-    back: bool = False  # it is being undone
-    opened: bool = False  # clients may have written: there is no way back
-    ended: str = ""
+    stopped: bool = False  # the original members may be stopped, so ``old`` and ``before`` are final
+    back: bool = False  # a rollback has started
+    opened: bool = False  # clients may have written to the restored members, so no rollback is possible
+    ended: str = ""  # DONE or ROLLED_BACK; empty while the restore is unfinished
 
     @property
     def backup_ref(self) -> BackupRef:
-        """The backup that is restored."""
+        """A reference to the backup that is restored."""
         return BackupRef(self.namespace, self.name, self.backup)
 
     @property
     def ordinals(self) -> range:
-        """Of the restored members."""
+        """The ordinals of the restored members."""
         return range(self.first, self.first + self.replicas)
 
     @property
     def labels(self) -> dict[str, str]:
-        """What all that it makes carries."""
+        """The labels for the objects that this restore creates."""
         return build_restore_labels(self.name, self.backup)
 
     def member_pvc_name(self, ordinal: int) -> str:
-        """The claim that a member mounts."""
+        """Return the name of the PVC that the member's pod mounts."""
         return format_pvc_name(self.name, ordinal, self.template)
 
     def staging_pvc_name(self, ordinal: int) -> str:
-        """The claim that the copy is brought to first."""
+        """Return the name of the temporary PVC into which the member's data is restored first."""
         return self.backup_ref.object_name(f"r{ordinal}")
 
 
-def build_restore_labels(name: str, backup: str) -> dict[str, str]:
-    """What all that a restore makes carries; never a backup's own label, by which backups are swept."""
-    return {manifests.STATEFULSET_LABEL: name, RESTORE_LABEL: backup}
+def build_restore_labels(name: str, backup_id: str) -> dict[str, str]:
+    """Return the labels for the objects that a restore creates.
+
+    They do not include the backup label, because the cleanup of backups deletes objects by that label.
+    """
+    return {manifests.STATEFULSET_LABEL: name, RESTORE_LABEL: backup_id}
 
 
 def is_cluster_volume(journal: Journal, volume: Object) -> bool:
-    """May its restore touch this PersistentVolume? It is or was a claim's of the cluster: whoever may write a
-    ConfigMap names any volume, and writes none.
+    """Return whether the PersistentVolume belongs to this cluster, so that the restore may change it.
+
+    The volume's claimRef decides. A user who can only edit ConfigMaps can put any volume into the journal,
+    but cannot change a claimRef.
     """
-    claim = volume["spec"].get("claimRef") or {}
-    return is_member_or_staging_pvc(journal, claim.get("namespace", ""), claim.get("name", ""))
+    claim_ref = volume["spec"].get("claimRef") or {}
+    return is_member_or_staging_pvc(journal, claim_ref.get("namespace", ""), claim_ref.get("name", ""))
 
 
 def is_disposable_volume(journal: Journal, volume: Object) -> bool:
-    """Has it nothing but a copy of the backup, so that it may be deleted? Such volumes are labelled until
-    clients are let in.
+    """Return whether the PersistentVolume contains only data from the backup, so that it may be deleted.
+
+    Such a volume belongs to a staging PVC, or has the restore's labels and is not a retained original. The
+    labels are removed when clients are admitted.
     """
     if not is_cluster_volume(journal, volume):
         return False
 
-    claim = volume["spec"]["claimRef"]["name"]
-    filled = claim in map(journal.staging_pvc_name, journal.ordinals)
+    pvc_name = volume["spec"]["claimRef"]["name"]
+    is_staging = pvc_name in map(journal.staging_pvc_name, journal.ordinals)
     labels = volume["metadata"].get("labels") or {}
-    marked = journal.labels.items() <= labels.items()
-    return filled or (marked and not is_marked_retained(volume))
+    has_restore_labels = journal.labels.items() <= labels.items()
+    return is_staging or (has_restore_labels and not is_marked_retained(volume))
 
 
 def is_member_or_staging_pvc(journal: Journal, namespace: str, name: str) -> bool:
-    """Is this claim a member's, or that of a copy for one?"""
-    claims = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
-    copies = {journal.staging_pvc_name(ordinal) for ordinal in journal.ordinals}
-    return namespace == journal.namespace and name in claims | copies
+    """Return whether the PVC is a member's PVC or one of this restore's staging PVCs."""
+    member_pvcs = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
+    staging_pvcs = {journal.staging_pvc_name(ordinal) for ordinal in journal.ordinals}
+    return namespace == journal.namespace and name in member_pvcs | staging_pvcs
 
 
 def is_marked_retained(volume: Object) -> bool:
-    """Is it marked as one of those of before?"""
+    """Return whether the PersistentVolume is annotated as an original volume that a restore has retained."""
     return RETAINED_ANNOTATION in (volume["metadata"].get("annotations") or {})
 
 
 @dataclass(frozen=True)
 class JournalSigner:
-    """What makes a journal one of this cluster's, and proves it."""
+    """Signs the restore journal of one cluster, and verifies a journal that is read back."""
 
     namespace: str
     name: str
-    signing_keys: tuple[
-        bytes, ...
-    ] = ()  # the first signs, each is accepted; without one nothing can be proven
-    accepted_unsigned_text: str = (
-        ""  # a text without a signature that the operator takes, as earlier versions wrote them
-    )
+    # The first key signs, and every key is accepted. Without a key, signatures are not checked.
+    signing_keys: tuple[bytes, ...] = ()
+    # The exact text of an unsigned journal that the user has accepted. Earlier versions did not sign.
+    accepted_unsigned_text: str = ""
 
     def build_signed_config_map(self, journal: Journal) -> Object:
-        """The ConfigMap that holds it."""
-        found = build_unsigned_config_map(journal)
-        found["data"] = {k: v for k, v in self.build_signed_data(journal).items() if v is not None}
-        return found
+        """Return the ConfigMap that stores the journal, with a signature if there is a key."""
+        config_map = build_unsigned_config_map(journal)
+        config_map["data"] = {k: v for k, v in self.build_signed_data(journal).items() if v is not None}
+        return config_map
 
     def build_signed_data(self, journal: Journal) -> dict[str, str | None]:
-        """Its text and signature, as a patch has them."""
-        found: dict[str, str | None] = {**serialize_journal(journal)}
-        signatures = self._compute_signatures(str(found[JOURNAL_KEY]))
-        found[SIGNATURE_KEY] = next(iter(signatures), None)
-        return found
+        """Return the journal and its signature as ConfigMap data for a merge patch.
 
-    def read_and_verify(self, found: Object) -> Journal:
-        """The journal in a ConfigMap. One that has ended makes nobody do anything, and is not asked for its
-        signature.
-
-        :raises Refused: it cannot be read, is another cluster's, or is not proven.
+        Without a key the signature is None, so the patch removes an old signature.
         """
-        where = f"ConfigMap {restore_config_map_name(self.name)}"
-        try:
-            journal = parse_journal(found)
-        except ValueError as exc:
-            raise Refused("journal_damaged", f"{where}: {exc}") from exc
+        data: dict[str, str | None] = {**serialize_journal(journal)}
+        signatures = self._compute_signatures(str(data[JOURNAL_KEY]))
+        data[SIGNATURE_KEY] = next(iter(signatures), None)
+        return data
 
-        own = (journal.namespace, journal.name) == (self.namespace, self.name)
-        if not own or not manifests.BACKUP_ID_PATTERN.fullmatch(journal.backup):
-            text = f"{where} tells of a restore that is none of {self.namespace}/{self.name}"
-            raise Refused("journal_foreign", text, FOREIGN_JOURNAL_HINT)
+    def read_and_verify(self, config_map: Object) -> Journal:
+        """Return the journal that the ConfigMap stores.
+
+        The signature of an ended journal is not checked, because such a journal causes no action.
+
+        :raises Refused: the journal is damaged, belongs to another cluster, or has no valid signature.
+        """
+        location = f"ConfigMap {restore_config_map_name(self.name)}"
+        try:
+            journal = parse_journal(config_map)
+        except ValueError as exc:
+            raise Refused("journal_damaged", end_sentence(f"Cannot read {location}: {exc}")) from exc
+
+        is_this_cluster = (journal.namespace, journal.name) == (self.namespace, self.name)
+        if not is_this_cluster or not manifests.BACKUP_ID_PATTERN.fullmatch(journal.backup):
+            message = (
+                f"Cannot use the restore journal in {location}: it does not describe a restore of cluster"
+                f" {self.namespace}/{self.name}."
+            )
+            raise Refused("journal_foreign", message, FOREIGN_JOURNAL_HINT)
         if not journal.ended:
-            self._verify_signature(where, found["data"])
+            self._verify_signature(location, config_map["data"])
         return journal
 
-    def _compute_signatures(self, text: str) -> list[str]:
-        """One of each key."""
-        words = f"restore {text}".encode()  # a manifest's begins otherwise: neither passes for the other
-        return [hmac.new(key, words, hashlib.sha256).hexdigest() for key in self.signing_keys]
+    def _compute_signatures(self, journal_text: str) -> list[str]:
+        """Return one HMAC of the journal for each signing key."""
+        # The prefix keeps a journal's signature from being valid for a backup manifest, and vice versa.
+        payload = f"restore {journal_text}".encode()
+        return [hmac.new(key, payload, hashlib.sha256).hexdigest() for key in self.signing_keys]
 
-    def _verify_signature(self, where: str, said: t.Mapping[str, str]) -> None:
-        text = said[JOURNAL_KEY]
-        signature = said.get(SIGNATURE_KEY)
-        if not self.signing_keys or (signature is None and text == self.accepted_unsigned_text):
+    def _verify_signature(self, location: str, data: t.Mapping[str, str]) -> None:
+        journal_text = data[JOURNAL_KEY]
+        signature = data.get(SIGNATURE_KEY)
+        if not self.signing_keys or (signature is None and journal_text == self.accepted_unsigned_text):
             return
         if signature is None:
-            text = f"{where} is not signed: an earlier version has written it, or somebody else"
-            raise Refused("journal_unproven", text, UNVERIFIED_JOURNAL_HINT)
-        found = str(signature).encode()
-        if not any(hmac.compare_digest(good.encode(), found) for good in self._compute_signatures(text)):
-            text = f"{where} was signed with another key, or changed since"
-            raise Refused("journal_unproven", text, UNVERIFIED_JOURNAL_HINT)
+            message = (
+                f"Cannot trust the restore journal in {location}: it is not signed. It was written by an"
+                " earlier version of this collection, or by another user or program."
+            )
+            raise Refused("journal_unproven", message, UNVERIFIED_JOURNAL_HINT)
+        actual = str(signature).encode()
+        if not any(
+            hmac.compare_digest(expected.encode(), actual)
+            for expected in self._compute_signatures(journal_text)
+        ):
+            message = (
+                f"Cannot trust the restore journal in {location}: it was signed with a different key, or"
+                " modified after it was signed."
+            )
+            raise Refused("journal_unproven", message, UNVERIFIED_JOURNAL_HINT)
 
 
 def build_unsigned_config_map(journal: Journal) -> Object:
-    """The ConfigMap that holds it, without a signature."""
-    meta = {
+    """Return the ConfigMap that stores the journal, without a signature."""
+    metadata = {
         "name": restore_config_map_name(journal.name),
         "namespace": journal.namespace,
         "labels": build_restore_labels(journal.name, journal.backup),
@@ -215,19 +249,19 @@ def build_unsigned_config_map(journal: Journal) -> Object:
     return {
         "apiVersion": "v1",
         "kind": "ConfigMap",
-        "metadata": meta,
+        "metadata": metadata,
         "data": serialize_journal(journal),
     }
 
 
 def serialize_journal(journal: Journal) -> dict[str, str]:
-    """Its text."""
-    told = asdict(journal)
-    told["old"] = {ordinal: [old.pvc, old.volume] for ordinal, old in journal.old.items()}
-    return {JOURNAL_KEY: json.dumps(told, sort_keys=True, indent=1)}
+    """Return ConfigMap data that contains the journal as JSON."""
+    fields = asdict(journal)
+    fields["old"] = {ordinal: [original.pvc, original.volume] for ordinal, original in journal.old.items()}
+    return {JOURNAL_KEY: json.dumps(fields, sort_keys=True, indent=1)}
 
 
-# What it has in any case; anybody who may edit a ConfigMap can write another.
+# The required keys of a journal. They are validated because anyone who can edit ConfigMaps can change them.
 _JOURNAL_FIELD_TYPES: t.Mapping[str, type] = {
     **dict.fromkeys(("backup", "run", "began", "namespace", "name", "template", "ended"), str),
     **dict.fromkeys(("first", "replicas"), int),
@@ -238,39 +272,41 @@ _PVC_SETTINGS_FIELD_TYPES: t.Mapping[str, type] = {"size": str, "mode": str, "la
 _ORIGINAL_PVC_FIELD_TYPES: t.Mapping[str, type] = {"uid": str, "spec": dict}
 
 
-def parse_journal(found: Object) -> Journal:
-    """The reverse of ``note``.
+def parse_journal(config_map: Object) -> Journal:
+    """Return the journal that the ConfigMap stores, without checking its signature.
 
-    :raises ValueError: it is none.
+    :raises ValueError: the ConfigMap does not contain a valid journal.
     """
     try:
-        said = parse_json_object(found["data"][JOURNAL_KEY])
-        _validate_journal_fields(said)
-        old = {}
-        for ordinal, (claim, volume) in said.pop("old").items():
-            if not has_typed_keys(claim, _ORIGINAL_PVC_FIELD_TYPES):
-                raise ValueError(f"old {ordinal} is no claim")
-            old[int(ordinal)] = OriginalPvc(claim, str(volume))
-        new = {int(ordinal): str(volume) for ordinal, volume in said.pop("new").items()}
-        return Journal(**said, old=old, new=new)
+        fields = parse_json_object(config_map["data"][JOURNAL_KEY])
+        _validate_journal_fields(fields)
+        original_pvcs = {}
+        for ordinal, (pvc, volume) in fields.pop("old").items():
+            if not has_typed_keys(pvc, _ORIGINAL_PVC_FIELD_TYPES):
+                raise ValueError(f"the key 'old' does not contain a valid PVC for member {ordinal}")
+            original_pvcs[int(ordinal)] = OriginalPvc(pvc, str(volume))
+        restored_volumes = {int(ordinal): str(volume) for ordinal, volume in fields.pop("new").items()}
+        return Journal(**fields, old=original_pvcs, new=restored_volumes)
     except (KeyError, TypeError, ValueError) as exc:
-        raise ValueError(f"it is no journal of a restore: {exc}") from exc
+        raise ValueError(f"the data is not a valid restore journal: {exc}") from exc
 
 
-def _validate_journal_fields(said: Object) -> None:
-    """:raises ValueError: a part is missing, of another type, or out of bounds."""
-    if not has_typed_keys(said, _JOURNAL_FIELD_TYPES):
-        wrong = [
-            part for part, kind in _JOURNAL_FIELD_TYPES.items() if not has_typed_keys(said, {part: kind})
+def _validate_journal_fields(fields: Object) -> None:
+    """Raise ValueError if a key of the journal is missing, has the wrong type, or is out of range."""
+    if not has_typed_keys(fields, _JOURNAL_FIELD_TYPES):
+        invalid_keys = [
+            key
+            for key, key_type in _JOURNAL_FIELD_TYPES.items()
+            if not has_typed_keys(fields, {key: key_type})
         ]
-        raise ValueError(f"wrong or missing: {', '.join(wrong)}")
+        raise ValueError(f"these keys are missing or have the wrong type: {', '.join(invalid_keys)}")
 
-    numbers = [said["first"], said["replicas"]]
-    if said.get("before") is not None:
-        numbers.append(said["before"])
+    numbers = [fields["first"], fields["replicas"]]
+    if fields.get("before") is not None:
+        numbers.append(fields["before"])
     if not all(isinstance(number, int) and 0 <= number <= manifests.MAX_MEMBERS for number in numbers):
-        raise ValueError(f"a number of members is not between 0 and {manifests.MAX_MEMBERS}")
-    if not all(isinstance(index, int) for index in said["newest"].values()):
-        raise ValueError("newest has more than numbers")
-    if not has_typed_keys(said["like"], _PVC_SETTINGS_FIELD_TYPES):
-        raise ValueError("like is no claim")
+        raise ValueError(f"the first ordinal or a replica count is not between 0 and {manifests.MAX_MEMBERS}")
+    if not all(isinstance(index, int) for index in fields["newest"].values()):
+        raise ValueError("the key 'newest' contains a raft log index that is not an integer")
+    if not has_typed_keys(fields["like"], _PVC_SETTINGS_FIELD_TYPES):
+        raise ValueError("the key 'like' does not contain valid PVC settings")

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The objects that a manifest has: which ones it may have, and which of them a restore makes. Pure.
+"""Validates the Kubernetes objects in a backup manifest, and prepares them to be recreated. Pure.
 
-A manifest is a text that others may have written. It makes what a backup of this cluster can have, in its
-namespace, and no pod that may do more to a node or the cluster than any other.
+A manifest could be forged. A restore therefore creates only the objects that a backup of this cluster can
+contain, only in the cluster's namespace, and no pod with extra privileges on a node or in Kubernetes.
 """
 
 from __future__ import annotations
@@ -21,9 +21,8 @@ from ..nodes import spread
 from ..operation.client_access import build_block_clients_patch
 from .journal import Journal
 
-# In which they are made.
 CREATION_ORDER = ("Secret", "ConfigMap", "Service", "PodDisruptionBudget", "NetworkPolicy", "StatefulSet")
-API_VERSIONS = {  # of all that a backup keeps
+API_VERSIONS = {  # for every kind that a backup stores
     "ConfigMap": "v1",
     "Service": "v1",
     "PodDisruptionBudget": "policy/v1",
@@ -32,163 +31,195 @@ API_VERSIONS = {  # of all that a backup keeps
 }
 
 
-TAMPERED_MANIFEST_HINT = "do not restore from it: somebody has written that manifest; take another backup"
+TAMPERED_MANIFEST_HINT = "Do not restore this backup: its manifest was tampered with. Use a different backup."
 
 
-def check_for_foreign_objects(paper: t.Mapping[str, t.Any], name: str) -> list[Refused]:
-    """Objects that no backup of cluster ``name`` has."""
-    if not all(map(_is_well_formed_object, paper["objects"])):
+def check_for_foreign_objects(manifest: t.Mapping[str, t.Any], cluster_name: str) -> list[Refused]:
+    """Return a failed precondition for each object that a backup of this cluster cannot contain."""
+    if not all(map(_is_well_formed_object, manifest["objects"])):
         return [
             Refused(
                 "object_foreign",
-                "its manifest has an object that is none of Kubernetes",
+                "Cannot use the backup: its manifest contains an invalid Kubernetes object.",
                 TAMPERED_MANIFEST_HINT,
             )
         ]
 
-    allowed = _list_allowed_names_by_kind(paper, name)
-    found = []
-    for each in paper["objects"]:
-        kind = str(each.get("kind"))
-        called = str(each["metadata"].get("name"))
-        if each.get("apiVersion") != API_VERSIONS.get(kind) or called not in allowed.get(kind, ()):
-            text = f"its manifest would make {kind} {called}, which no backup of {name} has"
-            found.append(Refused("object_foreign", text, TAMPERED_MANIFEST_HINT))
-    return found
+    allowed_names = _list_allowed_names_by_kind(manifest, cluster_name)
+    refusals = []
+    for obj in manifest["objects"]:
+        kind = str(obj.get("kind"))
+        name = str(obj["metadata"].get("name"))
+        if obj.get("apiVersion") != API_VERSIONS.get(kind) or name not in allowed_names.get(kind, ()):
+            message = (
+                f"Cannot use the backup: its manifest would create {kind} {name}, which a backup of cluster"
+                f" {cluster_name} never contains."
+            )
+            refusals.append(Refused("object_foreign", message, TAMPERED_MANIFEST_HINT))
+    return refusals
 
 
-def _is_well_formed_object(wanted: t.Any) -> bool:
-    """Has it the parts that are asked for here?"""
+def _is_well_formed_object(obj: t.Any) -> bool:
+    """Return whether the object has all the fields that this module reads."""
     try:
-        if wanted["kind"] == "StatefulSet":
-            list_pod_privileges(wanted["spec"]["template"])
-            find_config_references(wanted["spec"]["template"])
-            list_container_images(wanted)
-        return isinstance(wanted["metadata"], dict) and isinstance(wanted.get("spec") or {}, dict)
+        if obj["kind"] == "StatefulSet":
+            list_pod_privileges(obj["spec"]["template"])
+            find_config_references(obj["spec"]["template"])
+            list_container_images(obj)
+        return isinstance(obj["metadata"], dict) and isinstance(obj.get("spec") or {}, dict)
     except (AttributeError, KeyError, TypeError):
         return False
 
 
-def _list_allowed_names_by_kind(paper: t.Mapping[str, t.Any], name: str) -> dict[str, set[str]]:
-    """Kind -> the names that a backup takes along."""
-    maps = {f"{name}-config"}
-    services = {name}
-    for each in paper["objects"]:
-        spec = each.get("spec") or {}
-        is_its_set = (each.get("kind"), each["metadata"].get("name")) == ("StatefulSet", name)
-        if is_its_set and "template" in spec:
-            maps |= {
-                called for kind, called in find_config_references(spec["template"]) if kind == "ConfigMap"
+def _list_allowed_names_by_kind(manifest: t.Mapping[str, t.Any], cluster_name: str) -> dict[str, set[str]]:
+    """Return, for each kind, the names of the objects that a backup of this cluster can contain."""
+    config_map_names = {f"{cluster_name}-config"}
+    service_names = {cluster_name}
+    for obj in manifest["objects"]:
+        spec = obj.get("spec") or {}
+        is_cluster_statefulset = (obj.get("kind"), obj["metadata"].get("name")) == (
+            "StatefulSet",
+            cluster_name,
+        )
+        if is_cluster_statefulset and "template" in spec:
+            config_map_names |= {
+                name for kind, name in find_config_references(spec["template"]) if kind == "ConfigMap"
             }
-            services.add(str(spec.get("serviceName")))
+            service_names.add(str(spec.get("serviceName")))
 
-    alone = {kind: {name} for kind in ("PodDisruptionBudget", "NetworkPolicy", "StatefulSet")}
-    return {"ConfigMap": maps, "Service": services, **alone}
-
-
-def find_statefulset(paper: t.Mapping[str, t.Any]) -> Object | None:
-    """The StatefulSet that the manifest has."""
-    return next((o for o in paper["objects"] if o["kind"] == "StatefulSet"), None)
+    named_after_cluster = {
+        kind: {cluster_name} for kind in ("PodDisruptionBudget", "NetworkPolicy", "StatefulSet")
+    }
+    return {"ConfigMap": config_map_names, "Service": service_names, **named_after_cluster}
 
 
-def add_missing_services(paper: Object, where: ClusterSpec) -> Object:
-    """The paper with the services of this cluster that it lacks: one that somebody had deleted before the
-    backup would be missed for ever. Those of a set that was never deployed here are its owner's.
+def find_statefulset(manifest: t.Mapping[str, t.Any]) -> Object | None:
+    """Return the StatefulSet that the manifest contains, or None if it contains none."""
+    return next((obj for obj in manifest["objects"] if obj["kind"] == "StatefulSet"), None)
+
+
+def add_missing_services(manifest: Object, cluster_spec: ClusterSpec) -> Object:
+    """Return the manifest with the cluster's standard Services added where they are missing.
+
+    Otherwise a Service that was deleted before the backup would never be recreated. Nothing is added for a
+    StatefulSet that this collection did not deploy, because its owner manages the Services.
     """
-    sts = find_statefulset(paper)
-    if sts is None or names.PROFILE_ANNOTATION not in (sts["metadata"].get("annotations") or {}):
-        return paper
-    there = {each["metadata"]["name"] for each in paper["objects"] if each["kind"] == "Service"}
-    lacking = [each for each in network.build_services(where) if each["metadata"]["name"] not in there]
-    return {**paper, "objects": [*paper["objects"], *lacking]} if lacking else paper
+    statefulset = find_statefulset(manifest)
+    if statefulset is None or names.PROFILE_ANNOTATION not in (
+        statefulset["metadata"].get("annotations") or {}
+    ):
+        return manifest
+    saved_names = {obj["metadata"]["name"] for obj in manifest["objects"] if obj["kind"] == "Service"}
+    missing_services = [
+        service
+        for service in network.build_services(cluster_spec)
+        if service["metadata"]["name"] not in saved_names
+    ]
+    return (
+        {**manifest, "objects": [*manifest["objects"], *missing_services]} if missing_services else manifest
+    )
 
 
 def list_pod_privileges(template: Object) -> frozenset[str]:
-    """What pods of a template may do beyond their own containers, in words."""
+    """Return a description of each privilege that lets the template's pods reach beyond their containers."""
     spec = template["spec"]
-    found = {name for name in ("hostNetwork", "hostPID", "hostIPC") if spec.get(name)}
-    account = spec.get("serviceAccountName") or spec.get("serviceAccount") or "default"
-    if account != "default":
-        found.add(f"service account {account}")
+    privileges = {name for name in ("hostNetwork", "hostPID", "hostIPC") if spec.get(name)}
+    service_account = spec.get("serviceAccountName") or spec.get("serviceAccount") or "default"
+    if service_account != "default":
+        privileges.add(f"service account {service_account}")
     for volume in spec.get("volumes") or []:
         if "hostPath" in volume:
-            found.add(f"hostPath {(volume['hostPath'] or {}).get('path')}")
+            privileges.add(f"hostPath {(volume['hostPath'] or {}).get('path')}")
 
-    for kind in ("initContainers", "containers"):
-        for container in spec.get(kind) or []:
-            found.update(_list_container_privileges(container))
-    return frozenset(found)
+    for field_name in ("initContainers", "containers"):
+        for container in spec.get(field_name) or []:
+            privileges.update(_list_container_privileges(container))
+    return frozenset(privileges)
 
 
 def _list_container_privileges(container: Object) -> t.Iterator[str]:
-    security = container.get("securityContext") or {}
-    if security.get("privileged"):
+    security_context = container.get("securityContext") or {}
+    if security_context.get("privileged"):
         yield "a privileged container"
-    for capability in (security.get("capabilities") or {}).get("add") or []:
+    for capability in (security_context.get("capabilities") or {}).get("add") or []:
         yield f"capability {capability}"
-    if security.get("procMount", "Default") != "Default":
+    if security_context.get("procMount", "Default") != "Default":
         yield "an unmasked /proc"
 
 
-def check_for_added_privileges(wanted: Object, live: Object | None = None) -> list[Refused]:
-    """Why an object is not made: its pods would have privileges that those of the set which is there have
-    not.
+def check_for_added_privileges(obj: Object, current_statefulset: Object | None = None) -> list[Refused]:
+    """Return a failed precondition if the object is a StatefulSet whose pods would gain privileges.
+
+    :param current_statefulset: its pods' privileges are allowed. If None, no privilege is allowed.
     """
-    if wanted["kind"] != "StatefulSet":
+    if obj["kind"] != "StatefulSet":
         return []
-    had = list_pod_privileges(live["spec"]["template"]) if live else frozenset()
-    more = list_pod_privileges(wanted["spec"]["template"]) - had
-    if not more:
-        return []
-    name = wanted["metadata"]["name"]
-    text = f"pods of the manifest's StatefulSet {name} would have {', '.join(sorted(more))}"
-    hint = (
-        "if that is right, make the StatefulSet yourself, with no replicas, and run again: one that is there"
-        " is taken as it is"
+    current_privileges = (
+        list_pod_privileges(current_statefulset["spec"]["template"]) if current_statefulset else frozenset()
     )
-    return [Refused("pod_privileged", text, hint)]
+    added_privileges = list_pod_privileges(obj["spec"]["template"]) - current_privileges
+    if not added_privileges:
+        return []
+    name = obj["metadata"]["name"]
+    message = (
+        f"Cannot create StatefulSet {name} from the backup manifest, because its pods would get these"
+        f" privileges: {', '.join(sorted(added_privileges))}."
+    )
+    hint = (
+        "If these privileges are intended, create the StatefulSet yourself with 0 replicas and run again. An"
+        " existing StatefulSet is accepted as it is."
+    )
+    return [Refused("pod_privileged", message, hint)]
 
 
-def index_by_kind_and_name(paper: t.Mapping[str, t.Any]) -> dict[str, Object]:
-    """kind/name -> object that the manifest has, in the order in which they are made."""
-    found = {}
-    for each in sorted(paper["objects"], key=lambda wanted: CREATION_ORDER.index(wanted["kind"])):
-        name = each["metadata"]["name"]
-        found[f"{each['kind']}/{name}"] = each
-    return found
+def index_by_kind_and_name(manifest: t.Mapping[str, t.Any]) -> dict[str, Object]:
+    """Return the manifest's objects by kind/name, in the order in which they are created."""
+    index = {}
+    for obj in sorted(manifest["objects"], key=lambda obj: CREATION_ORDER.index(obj["kind"])):
+        name = obj["metadata"]["name"]
+        index[f"{obj['kind']}/{name}"] = obj
+    return index
 
 
-def list_required_objects(paper: t.Mapping[str, t.Any], live: Object | None) -> list[str]:
-    """Those that have to be there: all, or of ConfigMaps only those that the set which is there mounts."""
-    every = index_by_kind_and_name(paper)
-    if live is None:
-        return list(every)
-    mounted = find_config_references(live["spec"]["template"])
+def list_required_objects(manifest: t.Mapping[str, t.Any], current_statefulset: Object | None) -> list[str]:
+    """Return kind/name of the manifest's objects that must exist after the restore.
+
+    If the StatefulSet still exists, the ConfigMaps that it does not reference are left out.
+    """
+    saved_objects = index_by_kind_and_name(manifest)
+    if current_statefulset is None:
+        return list(saved_objects)
+    references = find_config_references(current_statefulset["spec"]["template"])
     return [
-        what
-        for what, wanted in every.items()
-        if wanted["kind"] != "ConfigMap" or ("ConfigMap", wanted["metadata"]["name"]) in mounted
+        kind_and_name
+        for kind_and_name, obj in saved_objects.items()
+        if obj["kind"] != "ConfigMap" or ("ConfigMap", obj["metadata"]["name"]) in references
     ]
 
 
-def list_container_images(wanted: Object) -> list[str]:
-    """What the pods of a set run."""
-    spec = wanted["spec"]["template"]["spec"]
-    every = [*(spec.get("initContainers") or []), *(spec.get("containers") or [])]
-    return [str(container.get("image")) for container in every]
+def list_container_images(statefulset: Object) -> list[str]:
+    """Return the images of the StatefulSet's init containers and containers."""
+    pod_spec = statefulset["spec"]["template"]["spec"]
+    containers = [*(pod_spec.get("initContainers") or []), *(pod_spec.get("containers") or [])]
+    return [str(container.get("image")) for container in containers]
 
 
-def prepare_for_recreation(wanted: Object, journal: Journal, servers: t.Sequence[str] = ()) -> Object:
-    """An object as it is made, in this namespace: a set without members, a policy for peers alone."""
-    found = copy.deepcopy(wanted)
-    found["metadata"]["namespace"] = journal.namespace
-    if found["kind"] == "StatefulSet":
-        found["spec"]["replicas"] = 0
-        template = found["spec"]["template"]
+def prepare_for_recreation(
+    saved_object: Object, journal: Journal, api_server_cidrs: t.Sequence[str] = ()
+) -> Object:
+    """Return a copy of a manifest's object that is ready to be created in the cluster's namespace.
+
+    A StatefulSet gets 0 replicas and relaxed spread constraints. A NetworkPolicy starts out blocking clients.
+    """
+    obj = copy.deepcopy(saved_object)
+    obj["metadata"]["namespace"] = journal.namespace
+    if obj["kind"] == "StatefulSet":
+        obj["spec"]["replicas"] = 0
+        template = obj["spec"]["template"]
         template["spec"] = spread.relax_spread_constraints(template["spec"])
-    if found["kind"] == "NetworkPolicy":
-        patch = build_block_clients_patch(found, journal.backup, servers)
-        found["spec"] |= patch["spec"]
-        meta = found["metadata"]
-        meta["annotations"] = {**meta.get("annotations", {}), **patch["metadata"]["annotations"]}
-    return found
+    if obj["kind"] == "NetworkPolicy":
+        patch = build_block_clients_patch(obj, journal.backup, api_server_cidrs)
+        obj["spec"] |= patch["spec"]
+        metadata = obj["metadata"]
+        metadata["annotations"] = {**metadata.get("annotations", {}), **patch["metadata"]["annotations"]}
+    return obj

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A restore's observation and its actions. Pure."""
+"""The state and the actions of a restore, and the decisions that restore and rollback share. Pure."""
 
 from __future__ import annotations
 
@@ -15,315 +15,345 @@ from ..timing import Timing
 from ..volumes.model import PersistentVolumeView
 from .journal import Journal
 
-# How a network policy stands: as the operator has it, for peers alone, or there is none.
+# The states of the members' NetworkPolicy: as the user configured it, blocking clients, or missing.
 POLICY_OPEN, POLICY_RESTRICTED, POLICY_MISSING = "open", "narrow", "none"
-# A look that lasted longer is one behind a copy, which is no waiting.
+# A longer gap between two observations was spent restoring volumes, so it does not count as stalled time.
 MAX_STALL_SECONDS_PER_POLL = 30.0
 
 
 @dataclass(frozen=True)
 class RestoreRunOptions(Timing):
-    """What this run is for; times in seconds."""
+    """The settings that the decisions of one restore run depend on."""
 
-    run_id: str
+    run_id: str  # equals ``Journal.run``
     rollback: bool = False
-    can_isolate_clients: bool = True  # clients can be kept away
-    is_quorum_recovery: bool = False  # it stands on a quorum that is lost
+    can_isolate_clients: bool = True  # clients can be blocked with a NetworkPolicy
+    is_quorum_recovery: bool = False  # the restore is valid only while the original members have no quorum
     start_first_ordinals: tuple[int, ...] = ()  # ordinals that must catch up before the other members start
 
 
 @dataclass(frozen=True)
 class RestoreHistory:
-    """What looks before this one have left."""
+    """What this run remembers from its earlier observations. It is not stored, so a new run starts empty."""
 
     observed_at: float | None = None
-    stall: model.StallTracker = field(default_factory=model.StallTracker)  # how long nothing was gained
-    verified_seconds: float = 0.0
-    scaled_to_zero: bool = False  # this run has scaled the set to zero
+    stall: model.StallTracker = field(default_factory=model.StallTracker)
+    verified_seconds: float = 0.0  # how long the restored members have passed every check without a break
+    scaled_to_zero: bool = False  # this run has scaled the StatefulSet to zero
 
 
 @dataclass(frozen=True)
 class RestoreState:
-    """One look."""
+    """One observation of the journal and the cluster, from which the next action is decided."""
 
-    at: float
+    at: float  # the Unix time of the observation
     journal: Journal | None
     sts: StatefulSetView | None = None
     pvcs: t.Mapping[str, Pvc] = field(default_factory=dict)
     volumes: t.Mapping[str, PersistentVolumeView] = field(default_factory=dict)
-    pod_names: tuple[str, ...] = ()  # of the set
-    pods_by_pvc: t.Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # claim -> pods
-    attached_volumes: frozenset[str] = frozenset()  # volumes
-    retained_volumes: frozenset[str] = frozenset()  # volumes that are marked as kept
-    disposable_volumes: frozenset[str] = (
-        frozenset()
-    )  # volumes that have nothing but a copy, and may be deleted
-    foreign_volumes: frozenset[str] = (
-        frozenset()
-    )  # volumes that the journal names and that are not this cluster's
-    temporary_objects: tuple[
-        str, ...
-    ] = ()  # kind/name of Jobs, and of what they read, that this restore has made
+    pod_names: tuple[str, ...] = ()  # the StatefulSet's pods
+    pods_by_pvc: t.Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # the pods that mount each PVC
+    attached_volumes: frozenset[str] = frozenset()  # volumes that have a VolumeAttachment
+    retained_volumes: frozenset[str] = frozenset()  # original volumes that are annotated as retained
+    disposable_volumes: frozenset[str] = frozenset()  # contain only backup data, and may be deleted
+    foreign_volumes: frozenset[str] = frozenset()  # are in the journal, but do not belong to this cluster
+    temporary_objects: tuple[str, ...] = ()  # kind/name of this restore's Jobs and their ConfigMaps
     network_policy_state: str = POLICY_MISSING
-    is_journal_current: bool = True  # the journal tells what was there before as it still is
-    missing_objects: tuple[str, ...] = ()  # kind/name of objects that are to be made again
-    # raft group -> last log index that a member tells
+    # The original PVCs, replica count and NetworkPolicy in the journal still match the cluster.
+    is_journal_current: bool = True
+    missing_objects: tuple[str, ...] = ()  # kind/name of the objects to recreate from the backup manifest
+    # raft group -> the highest log index that an original member reports
     last_log_indexes: t.Mapping[str, int] = field(default_factory=dict)
-    # why the restored members are not yet what they must be; None: they were not asked
+    # The checks that the restored members fail. Empty if they pass all; None if they were not checked.
     verification_failures: tuple[Reason, ...] | None = None
     history: RestoreHistory = RestoreHistory()
-    unready_pods: tuple[Pod, ...] = ()  # of the set, and not yet being deleted
+    unready_pods: tuple[Pod, ...] = ()  # the StatefulSet's pods that are neither Ready nor terminating
     first_members_caught_up: bool = False  # the members that start first have the longest restored logs
-    old_members_accept_writes: bool = False  # the members of before take writes, with all of them as voters
+    old_members_accept_writes: bool = False  # a raft group accepts writes and has every member as a voter
 
 
-def has_pods_or_replicas(look: RestoreState) -> bool:
-    """Is there a member, or is one to come?"""
-    return bool(look.pod_names) or (look.sts is not None and look.sts.replicas > 0)
+def has_pods_or_replicas(state: RestoreState) -> bool:
+    """Return whether a member pod exists, or the StatefulSet will create one."""
+    return bool(state.pod_names) or (state.sts is not None and state.sts.replicas > 0)
 
 
-def are_pvcs_bound_to(look: RestoreState, journal: Journal, volumes: t.Mapping[int, str]) -> bool:
-    """Has every one of these ordinals its claim, bound to that volume?"""
-    for ordinal, volume in volumes.items():
-        claim = look.pvcs.get(journal.member_pvc_name(ordinal))
-        if claim is None or claim.volume != volume or claim.phase != "Bound" or claim.terminating:
+def are_pvcs_bound_to(state: RestoreState, journal: Journal, volumes: t.Mapping[int, str]) -> bool:
+    """Return whether each given member's PVC is bound to the given volume and is not being deleted.
+
+    :param volumes: member ordinal -> volume name.
+    """
+    for ordinal, volume_name in volumes.items():
+        pvc = state.pvcs.get(journal.member_pvc_name(ordinal))
+        if pvc is None or pvc.volume != volume_name or pvc.phase != "Bound" or pvc.terminating:
             return False
     return True
 
 
-def restored_cluster_exists(look: RestoreState, journal: Journal) -> bool:
-    """Is the cluster there that a restore has made? Its journal outlives it where somebody deletes the
-    rest.
+def restored_cluster_exists(state: RestoreState, journal: Journal) -> bool:
+    """Return whether the StatefulSet and the PVCs of a finished restore still exist.
+
+    The journal alone does not show this, because it remains when the cluster is deleted.
     """
-    claims = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
-    return look.sts is not None and not look.sts.terminating and claims <= look.pvcs.keys()
+    pvc_names = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
+    return state.sts is not None and not state.sts.terminating and pvc_names <= state.pvcs.keys()
 
 
-def build_pvc_record_annotation(look: RestoreState, journal: Journal) -> dict[str, str]:
-    """The set's record of the members' claims, when they start: what is on their volumes was compared file by
-    file, or is what they had before.
+def build_pvc_record_annotation(state: RestoreState, journal: Journal) -> dict[str, str]:
+    """Return the StatefulSet annotation that records the current PVCs as the members' own.
+
+    It is written when the members start. At that point each volume is either verified file by file or is
+    the member's original volume.
     """
-    members = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
-    own = [claim for name, claim in look.pvcs.items() if name in members]
-    annotations = look.sts.annotations if look.sts else {}
-    return pvc_findings.build_pvc_record_annotation(annotations, pvc_findings.collect_pvc_bindings(own))
+    pvc_names = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
+    member_pvcs = [pvc for name, pvc in state.pvcs.items() if name in pvc_names]
+    annotations = state.sts.annotations if state.sts else {}
+    return pvc_findings.build_pvc_record_annotation(
+        annotations, pvc_findings.collect_pvc_bindings(member_pvcs)
+    )
 
 
-def check_for_foreign_volumes(look: RestoreState, back: bool) -> Reason | None:
-    """Why a journal is not followed: it would move a volume that somebody else has. One of before that was
-    given away is only missed on the way ``back``.
+def check_for_foreign_volumes(state: RestoreState, is_rollback: bool) -> Reason | None:
+    """Return a Reason if the journal would move a volume that does not belong to this cluster, else None.
+
+    The original volumes are checked only for a rollback, because a restore does not need them.
     """
-    journal = look.journal
+    journal = state.journal
     if journal is None or journal.ended or journal.opened:
         return None
-    named = set(journal.new.values())
-    if back:
-        named.update(old.volume for old in journal.old.values())
-    wrong = sorted(named & look.foreign_volumes)
-    if not wrong:
+    needed_volumes = set(journal.new.values())
+    if is_rollback:
+        needed_volumes.update(original.volume for original in journal.old.values())
+    foreign_volumes = sorted(needed_volumes & state.foreign_volumes)
+    if not foreign_volumes:
         return None
-    where = f"{journal.namespace}/{journal.name}"
-    text = f"the journal of the restore names {', '.join(wrong)}, which no claim of {where} has had"
-    return Reason("volume_foreign", text)
+    cluster = f"{journal.namespace}/{journal.name}"
+    message = (
+        "Cannot use the restore journal: it lists PersistentVolumes that do not belong to any PVC of cluster"
+        f" {cluster}: {', '.join(foreign_volumes)}."
+    )
+    return Reason("volume_foreign", message)
 
 
-def wait_with_timeout(look: RestoreState, goal: RestoreRunOptions, *reasons: Reason) -> Wait | Hold:
-    """Wait for it, not for ever."""
-    return model.wait_or_time_out(look.history.stall, goal.step_timeout, reasons)
+def wait_with_timeout(state: RestoreState, options: RestoreRunOptions, *reasons: Reason) -> Wait | Hold:
+    """Return a Wait for these reasons, or a Hold if there was no progress for the step timeout."""
+    return model.wait_or_time_out(state.history.stall, options.step_timeout, reasons)
 
 
-def decide_stop_members(look: RestoreState, goal: RestoreRunOptions) -> Action | None:
-    """Whatever runs has to stop, and to let go of its volumes, before claims are exchanged."""
-    if look.sts is not None and look.sts.replicas:
-        if not look.history.scaled_to_zero:
+def decide_stop_members(state: RestoreState, options: RestoreRunOptions) -> Action | None:
+    """Return the next action to stop all members, which must happen before their PVCs are swapped.
+
+    Return None once no member pod exists and no volume is mounted or attached.
+    """
+    if state.sts is not None and state.sts.replicas:
+        if not state.history.scaled_to_zero:
             return Scale(0)
-        name = look.journal.name if look.journal else "the set"
-        text = f"somebody has scaled {name} to {look.sts.replicas} while it is restored"
-        return Hold.from_reasons(Reason("scaled_back", text))
+        subject = f"StatefulSet {state.journal.name}" if state.journal else "the StatefulSet"
+        message = (
+            f"Another user or controller scaled {subject} up to {state.sts.replicas} during the restore."
+        )
+        return Hold.from_reasons(Reason("scaled_back", message))
 
-    if len(look.unready_pods) > 1 and look.sts is not None and look.sts.generation_observed:
-        return StopPod(look.unready_pods[-1])
-    if look.pod_names:
-        return wait_with_timeout(
-            look, goal, Reason("pod_terminating", f"{', '.join(look.pod_names)} still there")
-        )
-    if look.pods_by_pvc:
-        claim, pods = min(look.pods_by_pvc.items())
-        return wait_with_timeout(
-            look, goal, Reason("claim_mounted", f"{claim} is mounted by {', '.join(pods)}")
-        )
-    if look.attached_volumes:
-        text = f"volume {min(look.attached_volumes)} is still attached to a node"
-        return wait_with_timeout(look, goal, Reason("volume_attached", text))
+    if len(state.unready_pods) > 1 and state.sts is not None and state.sts.generation_observed:
+        return StopPod(state.unready_pods[-1])
+    if state.pod_names:
+        message = f"These member pods have not terminated yet: {', '.join(state.pod_names)}."
+        return wait_with_timeout(state, options, Reason("pod_terminating", message))
+    if state.pods_by_pvc:
+        pvc_name, pod_names = min(state.pods_by_pvc.items())
+        message = f"PVC {pvc_name} is still mounted by pod {', '.join(pod_names)}."
+        return wait_with_timeout(state, options, Reason("claim_mounted", message))
+    if state.attached_volumes:
+        message = f"PersistentVolume {min(state.attached_volumes)} is still attached to a node."
+        return wait_with_timeout(state, options, Reason("volume_attached", message))
     return None
 
 
-def decide_delete_pvc(look: RestoreState, goal: RestoreRunOptions, name: str, ordinal: int) -> Action:
-    """The step by which a claim that is there goes."""
-    claim = look.pvcs[name]
-    if claim.terminating and not names.has_collection_finalizer(claim.finalizers):
-        return wait_with_timeout(look, goal, Reason("claim_terminating", f"{name} is being deleted", ordinal))
-    return Remove(name)
+def decide_delete_pvc(state: RestoreState, options: RestoreRunOptions, pvc_name: str, ordinal: int) -> Action:
+    """Return the action that deletes an existing PVC, or wait if its deletion is already in progress."""
+    pvc = state.pvcs[pvc_name]
+    if pvc.terminating and not names.has_collection_finalizer(pvc.finalizers):
+        message = f"PVC {pvc_name} is still being deleted."
+        return wait_with_timeout(state, options, Reason("claim_terminating", message, ordinal))
+    return Remove(pvc_name)
 
 
 def decide_bind_volume(
-    look: RestoreState, goal: RestoreRunOptions, ordinal: int, name: str, volume: str
+    state: RestoreState, options: RestoreRunOptions, ordinal: int, pvc_name: str, volume_name: str
 ) -> Action | None:
-    """The steps by which a volume that has no claim any more becomes a member's."""
-    claim = look.pvcs.get(name)
-    if claim is not None:
-        if claim.volume != volume:
-            has = claim.volume or "nothing"
-            text = f"{name} is bound to {has}, which was neither there before nor has the copy"
-            return Hold.from_reasons(Reason("claim_unexpected", text, ordinal))
-        if claim.phase != "Bound":
-            text = f"{name} is not bound to {volume} yet"
-            return wait_with_timeout(look, goal, Reason("claim_pending", text, ordinal))
+    """Return the next action to bind a released volume to a member: reserve it, then create the PVC.
+
+    Return None once the PVC is bound to the volume.
+    """
+    pvc = state.pvcs.get(pvc_name)
+    if pvc is not None:
+        if pvc.volume != volume_name:
+            binding = f"PersistentVolume {pvc.volume}" if pvc.volume else "no volume"
+            message = (
+                f"PVC {pvc_name} is bound to {binding}. The restore expects either the member's original"
+                " volume or its restored volume."
+            )
+            return Hold.from_reasons(Reason("claim_unexpected", message, ordinal))
+        if pvc.phase != "Bound":
+            message = f"PVC {pvc_name} is not bound to PersistentVolume {volume_name} yet."
+            return wait_with_timeout(state, options, Reason("claim_pending", message, ordinal))
         return None
 
-    found = look.volumes.get(volume)
-    if found is None or found.terminating:
-        text = f"volume {volume}, which was for {name}, is gone"
-        return Hold.from_reasons(Reason("volume_gone", text, ordinal))
-    if (found.pvc, found.pvc_uid) != (name, ""):
-        return ReserveVolume(volume, name)
-    return CreateClaim(ordinal, volume)
+    volume = state.volumes.get(volume_name)
+    if volume is None or volume.terminating:
+        message = (
+            f"Cannot create PVC {pvc_name}: its PersistentVolume {volume_name} no longer exists or is being"
+            " deleted."
+        )
+        return Hold.from_reasons(Reason("volume_gone", message, ordinal))
+    if (volume.pvc, volume.pvc_uid) != (pvc_name, ""):
+        return ReserveVolume(volume_name, pvc_name)
+    return CreateClaim(ordinal, volume_name)
 
 
 def update_history(
-    before: RestoreHistory, look: RestoreState, action: Action, wrote: bool = False
+    previous: RestoreHistory, state: RestoreState, action: Action, did_write: bool = False
 ) -> RestoreHistory:
-    """The memory after a look and its action."""
-    passed = 0.0 if before.observed_at is None else look.at - before.observed_at
-    proven_for = 0.0
-    if look.verification_failures == () and not wrote:
-        proven_for = model.extend_observed_duration(before.verified_seconds, passed)
-    stopped = before.scaled_to_zero
-    if wrote and isinstance(action, Scale):
-        stopped = action.replicas == 0
+    """Return the history, updated with one observation and the action that followed it."""
+    elapsed_seconds = 0.0 if previous.observed_at is None else state.at - previous.observed_at
+    verified_seconds = 0.0
+    if state.verification_failures == () and not did_write:
+        verified_seconds = model.extend_observed_duration(previous.verified_seconds, elapsed_seconds)
+    scaled_to_zero = previous.scaled_to_zero
+    if did_write and isinstance(action, Scale):
+        scaled_to_zero = action.replicas == 0
 
-    gain = model.update_stall_tracker(
-        before.stall, _list_progress_facts(look), min(passed, MAX_STALL_SECONDS_PER_POLL), wrote
+    stall = model.update_stall_tracker(
+        previous.stall,
+        _list_progress_facts(state),
+        min(elapsed_seconds, MAX_STALL_SECONDS_PER_POLL),
+        did_write,
     )
-    return RestoreHistory(look.at, gain, proven_for, stopped)
+    return RestoreHistory(state.at, stall, verified_seconds, scaled_to_zero)
 
 
-def _list_progress_facts(look: RestoreState) -> t.Iterator[model.ProgressFact]:
-    """How far the restore is, in either direction; nothing here is a name or a number that is new at every
-    turn.
+def _list_progress_facts(state: RestoreState) -> t.Iterator[model.ProgressFact]:
+    """Yield facts that describe how far the restore or its rollback is. A new fact counts as progress.
+
+    A fact must not contain a generated name or a growing number. A restore that is stuck in a loop would
+    otherwise never time out.
     """
-    journal = look.journal
+    journal = state.journal
     if journal is None:
         return
-    way = (journal.back, journal.opened, journal.ended)
-    yield "journal", way, journal.stopped, len(journal.new), look.is_journal_current
-    replicas = look.sts.replicas if look.sts else None
-    yield "set", way, replicas, len(look.pod_names), look.network_policy_state
+    stage = (journal.back, journal.opened, journal.ended)
+    yield "journal", stage, journal.stopped, len(journal.new), state.is_journal_current
+    replicas = state.sts.replicas if state.sts else None
+    yield "statefulset", stage, replicas, len(state.pod_names), state.network_policy_state
     yield (
-        "left",
-        way,
-        len(look.temporary_objects),
-        len(look.missing_objects),
-        len(look.pods_by_pvc),
-        len(look.attached_volumes),
+        "remaining",
+        stage,
+        len(state.temporary_objects),
+        len(state.missing_objects),
+        len(state.pods_by_pvc),
+        len(state.attached_volumes),
     )
-    if look.verification_failures is not None:
-        yield "unproven", way, len(look.verification_failures)
+    if state.verification_failures is not None:
+        yield "verification_failures", stage, len(state.verification_failures)
 
-    copies = set(journal.new.values())
-    before = {old.volume for old in journal.old.values()}
+    restored_volumes = set(journal.new.values())
+    original_volumes = {original.volume for original in journal.old.values()}
     for ordinal in journal.ordinals:
         for name in (journal.member_pvc_name(ordinal), journal.staging_pvc_name(ordinal)):
-            claim = look.pvcs.get(name)
-            yield "claim", way, name, *_summarize_pvc(claim, copies, before)
+            pvc = state.pvcs.get(name)
+            yield "pvc", stage, name, *_summarize_pvc(pvc, restored_volumes, original_volumes)
 
-    for name in copies | before:
-        volume = look.volumes.get(name)
+    for name in restored_volumes | original_volumes:
+        volume = state.volumes.get(name)
         if volume is None:
-            yield "volume", way, name in copies, False
+            yield "volume", stage, name in restored_volumes, False
             continue
 
-        bound = volume.phase == "Bound"
-        state = (volume.reclaim_policy, bound, name in look.retained_volumes, volume.terminating)
-        yield "volume", way, name in copies, state
+        is_bound = volume.phase == "Bound"
+        status = (volume.reclaim_policy, is_bound, name in state.retained_volumes, volume.terminating)
+        yield "volume", stage, name in restored_volumes, status
 
-    policies = [volume.reclaim_policy for volume in look.volumes.values()]
-    for what in ("Retain", "Delete"):
-        yield what, way, policies.count(what)
-    yield "kept", way, len(look.retained_volumes), len(look.disposable_volumes)
+    reclaim_policies = [volume.reclaim_policy for volume in state.volumes.values()]
+    for policy in ("Retain", "Delete"):
+        yield policy, stage, reclaim_policies.count(policy)
+    yield "labelled_volumes", stage, len(state.retained_volumes), len(state.disposable_volumes)
 
 
-def _summarize_pvc(claim: Pvc | None, copies: set[str], before: set[str]) -> tuple[str, bool, bool]:
-    """What a claim holds, whether it has that, and whether it goes."""
-    if claim is None:
-        return "nothing", False, False
-    holds = "other"
-    if claim.volume in copies:
-        holds = "copy"
-    elif claim.volume in before:
-        holds = "before"
-    return holds, claim.phase == "Bound", claim.terminating
+def _summarize_pvc(
+    pvc: Pvc | None, restored_volumes: set[str], original_volumes: set[str]
+) -> tuple[str, bool, bool]:
+    """Return which kind of volume the PVC names, whether it is bound, and whether it is being deleted."""
+    if pvc is None:
+        return "missing", False, False
+    volume_kind = "other"
+    if pvc.volume in restored_volumes:
+        volume_kind = "restored"
+    elif pvc.volume in original_volumes:
+        volume_kind = "original"
+    return volume_kind, pvc.phase == "Bound", pvc.terminating
 
 
 class WriteJournal(t.NamedTuple):
-    """Write down what is there, before anything is changed; or write it down anew, while nothing was."""
+    """Record the cluster's original state in the journal, or update it before members are stopped."""
 
 
 class RetainVolume(t.NamedTuple):
-    """Let a volume outlive its claim."""
+    """Set a volume's reclaim policy to Retain, so that it survives the deletion of its PVC."""
 
     volume: str
 
 
 class Copy(t.NamedTuple):
-    """Bring the copy to new volumes, and compare every file."""
+    """Restore the backup to a new volume for each of these members, and verify every file."""
 
     ordinals: tuple[int, ...]
 
 
 class IsolateClients(t.NamedTuple):
-    """Keep clients away."""
+    """Block clients from reaching the members, with a NetworkPolicy."""
 
 
 class RecordStopping(t.NamedTuple):
-    """Note the newest that the old members told; the first of these is where their last word counts."""
+    """Record in the journal that the original members are being stopped, with their last raft log indexes."""
 
 
 class Scale(t.NamedTuple):
-    """Set the number of members."""
+    """Set the StatefulSet's replica count."""
 
     replicas: int
-    first_ordinal: int | None = None  # the lowest ordinal; None is the cluster's usual one
+    first_ordinal: int | None = None  # the lowest ordinal; None means the cluster's usual one
 
 
 class StopPod(t.NamedTuple):
-    """Delete a member's pod: the controller takes none that is not Ready while a lower one is not either."""
+    """Delete a member's pod.
+
+    The StatefulSet controller does not delete an unready pod while one with a lower ordinal is also unready.
+    """
 
     pod: Pod
 
 
 class Remove(t.NamedTuple):
-    """Delete a claim."""
+    """Delete a PVC."""
 
     pvc: str
 
 
 class ReserveVolume(t.NamedTuple):
-    """Let a volume be for this claim and no other."""
+    """Set a volume's claimRef, so that only this PVC can bind to it."""
 
     volume: str
     pvc: str
 
 
 class CreateClaim(t.NamedTuple):
-    """Make a member's claim for this volume."""
+    """Create a member's PVC for an existing volume."""
 
     ordinal: int
     volume: str
 
 
 class LabelKeptVolume(t.NamedTuple):
-    """Say on a volume that it was kept, or (``on`` false) that it no longer is."""
+    """Mark an original volume as retained, or remove that mark if ``is_retained`` is False."""
 
     volume: str
     ordinal: int
@@ -331,54 +361,54 @@ class LabelKeptVolume(t.NamedTuple):
 
 
 class CreateObject(t.NamedTuple):
-    """Make an object again."""
+    """Recreate a missing object from the backup manifest."""
 
     kind_and_name: str
 
 
 class RemoveLeftover(t.NamedTuple):
-    """Take away a tool that a run which was killed has left."""
+    """Delete a temporary Job or ConfigMap that a killed run left behind."""
 
     kind_and_name: str
 
 
 class UnmarkCopy(t.NamedTuple):
-    """Say on a volume with a copy no longer that it may be deleted: members live on it now."""
+    """Remove the labels that mark a restored volume as safe to delete, because it now holds live data."""
 
     volume: str
 
 
 class RecordRollback(t.NamedTuple):
-    """Note that it is being undone."""
+    """Record in the journal that a rollback has started."""
 
 
 class Discard(t.NamedTuple):
-    """Let a volume with a copy go with its claim, or at once where it has none."""
+    """Have Kubernetes delete a restored volume together with its PVC, or at once if it has no PVC."""
 
     volume: str
 
 
 class DeleteSet(t.NamedTuple):
-    """Delete the set that the restore has made."""
+    """Delete the StatefulSet that the restore created."""
 
 
 class RecordAdmission(t.NamedTuple):
-    """Note that clients are let in: from here on there is no way back."""
+    """Record in the journal that clients are about to be admitted. After this, no rollback is possible."""
 
 
 class AdmitClients(t.NamedTuple):
-    """Give the network policy back as it was."""
+    """Let clients connect again, by reverting the NetworkPolicy."""
 
 
 class RecordEnd(t.NamedTuple):
-    """Note how it ended."""
+    """Record in the journal whether the restore finished or was rolled back."""
 
     state: str
 
 
 @dataclass(frozen=True)
 class Done:
-    """It has ended."""
+    """The final action: the restore has finished or was rolled back."""
 
     state: str
 

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Objects that a restore and a drill make. Pure.
+"""Builds the Kubernetes objects that a restore and a drill (restore test) create. Pure.
 
-Raft's membership holds the members' own DNS names, those of production. So the copies know no DNS at all;
-what they know of those names is in their hosts file, and points into their own namespace. A network policy
-says the same once more.
+A drill's test members must never contact the production members, whose DNS names are stored in the restored
+raft membership. The test members therefore run without DNS. Their hosts file maps those names to Services in
+the drill's namespace. A NetworkPolicy enforces the same isolation a second time.
 """
 
 from __future__ import annotations
@@ -26,191 +26,222 @@ from ..k8s.volume_specs import build_pvc
 from ..server.profiles import Profile
 from ..volumes import data_annotations
 from . import verify
-from .journal import RETAINED_ANNOTATION, Journal
-from .journal import build_restore_labels as journal_labels
+from .journal import RETAINED_ANNOTATION, Journal, build_restore_labels
 
 
-def build_pvc_settings(paper: t.Mapping[str, t.Any], sts: Object, template: str) -> Object:
-    """What the new claims ask for: what the template does, and as much as the copy needs."""
-    source = paper["source"]
-    found: Object = {}
-    for each in sts["spec"]["volumeClaimTemplates"]:
-        if each["metadata"]["name"] == template:
-            found = each["spec"]
+def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, template_name: str) -> Object:
+    """Return the size, StorageClass, access mode and labels for the new PVCs.
+
+    They come from the volumeClaimTemplate. The size is raised if the backup needs more space.
+    """
+    source = manifest["source"]
+    template_spec: Object = {}
+    for template in statefulset["spec"]["volumeClaimTemplates"]:
+        if template["metadata"]["name"] == template_name:
+            template_spec = template["spec"]
             break
 
-    sizes = [found.get("resources", {}).get("requests", {}).get("storage", "0")]
-    for volume in manifests.list_volumes(paper):
-        _method, where = manifests.read_storage_location(volume)
+    sizes = [template_spec.get("resources", {}).get("requests", {}).get("storage", "0")]
+    for volume in manifests.list_volumes(manifest):
+        _method, location = manifests.read_storage_location(volume)
         pvc = volume["source"]
-        sizes += [pvc["size"], pvc.get("capacity") or "0", str(where.get("size") or 0)]
-    modes = found.get("accessModes") or [source["mode"] or "ReadWriteOnce"]
+        sizes += [pvc["size"], pvc.get("capacity") or "0", str(location.get("size") or 0)]
+    access_modes = template_spec.get("accessModes") or [source["mode"] or "ReadWriteOnce"]
     return {
         "size": max(sizes, key=parse_quantity),
-        "class": found.get("storageClassName", source["class"]),
-        "mode": modes[0],
-        "labels": sts["spec"]["selector"].get("matchLabels", {}),
+        "class": template_spec.get("storageClassName", source["class"]),
+        "mode": access_modes[0],
+        "labels": statefulset["spec"]["selector"].get("matchLabels", {}),
     }
 
 
-def build_staging_pvc(journal: Journal, ordinal: int, snapshot: str) -> Object:
-    """The claim that the copy is brought to: of a snapshot, or empty."""
+def build_staging_pvc(journal: Journal, ordinal: int, snapshot_name: str) -> Object:
+    """Return the temporary PVC into which a member's data is restored.
+
+    :param snapshot_name: the VolumeSnapshot to use as the data source; empty for an empty volume.
+    """
     return build_pvc(
-        journal.namespace, journal.staging_pvc_name(ordinal), journal.labels, journal.like, snapshot
+        journal.namespace, journal.staging_pvc_name(ordinal), journal.labels, journal.like, snapshot_name
     )
 
 
-def build_member_pvc(journal: Journal, ordinal: int, volume: str) -> Object:
-    """A member's own claim for a volume that is there."""
-    name = journal.member_pvc_name(ordinal)
-    found = build_pvc(journal.namespace, name, journal.like["labels"], journal.like)
-    old = journal.old.get(ordinal)
-    if old is not None and old.volume == volume:
-        found["spec"] = {k: v for k, v in old.pvc["spec"].items() if k not in ("dataSource", "dataSourceRef")}
-        found["metadata"]["labels"] = old.pvc.get("labels", {})
-        if old.pvc.get("wrote"):
-            found["metadata"]["annotations"] = {data_annotations.DATA_ANNOTATION_KEY: str(old.pvc["wrote"])}
-    found["spec"]["volumeName"] = volume
-    return found
+def build_member_pvc(journal: Journal, ordinal: int, volume_name: str) -> Object:
+    """Return a member's PVC for an existing volume.
+
+    For the member's original volume, the PVC gets the original spec, labels and data annotation back.
+    """
+    pvc_name = journal.member_pvc_name(ordinal)
+    pvc = build_pvc(journal.namespace, pvc_name, journal.like["labels"], journal.like)
+    original = journal.old.get(ordinal)
+    if original is not None and original.volume == volume_name:
+        pvc["spec"] = {
+            k: v for k, v in original.pvc["spec"].items() if k not in ("dataSource", "dataSourceRef")
+        }
+        pvc["metadata"]["labels"] = original.pvc.get("labels", {})
+        if original.pvc.get("wrote"):
+            pvc["metadata"]["annotations"] = {
+                data_annotations.DATA_ANNOTATION_KEY: str(original.pvc["wrote"])
+            }
+    pvc["spec"]["volumeName"] = volume_name
+    return pvc
 
 
-def summarize_pvc_for_journal(live: Object) -> Object:
-    """A claim as the journal keeps it."""
-    meta = live["metadata"]
-    wrote = (meta.get("annotations") or {}).get(data_annotations.DATA_ANNOTATION_KEY, "")
-    return {"uid": meta["uid"], "labels": meta.get("labels", {}), "wrote": wrote, "spec": live["spec"]}
+def summarize_pvc_for_journal(pvc: Object) -> Object:
+    """Return the parts of a PVC that the journal stores, so that a rollback can recreate the PVC."""
+    metadata = pvc["metadata"]
+    data_annotation = (metadata.get("annotations") or {}).get(data_annotations.DATA_ANNOTATION_KEY, "")
+    return {
+        "uid": metadata["uid"],
+        "labels": metadata.get("labels", {}),
+        "wrote": data_annotation,
+        "spec": pvc["spec"],
+    }
 
 
-def build_retained_volume_patch(version: str, journal: Journal, ordinal: int, on: bool) -> Object:
-    """The patch by which a volume says that it was kept, or no longer does."""
-    claim = f"{journal.namespace}/{journal.member_pvc_name(ordinal)}"
-    own: Object = dict(journal_labels(journal.name, journal.backup))
-    notes: Object = {RETAINED_ANNOTATION: json.dumps({"since": journal.began, "claim": claim})}
-    if not on:
-        own = dict.fromkeys(own)
-        notes = dict.fromkeys(notes)
-    return {"metadata": {"resourceVersion": version, "labels": own, "annotations": notes}}
+def build_retained_volume_patch(
+    resource_version: str, journal: Journal, ordinal: int, is_retained: bool
+) -> Object:
+    """Return the patch that marks an original volume as retained, or that removes the mark."""
+    qualified_pvc_name = f"{journal.namespace}/{journal.member_pvc_name(ordinal)}"
+    labels: Object = dict(build_restore_labels(journal.name, journal.backup))
+    annotations: Object = {
+        RETAINED_ANNOTATION: json.dumps({"since": journal.began, "claim": qualified_pvc_name})
+    }
+    if not is_retained:
+        labels = dict.fromkeys(labels)
+        annotations = dict.fromkeys(annotations)
+    return {"metadata": {"resourceVersion": resource_version, "labels": labels, "annotations": annotations}}
 
 
-DRILL_LABEL = f"{KEY_PREFIX}drill"  # label of all that a drill makes; the namespace that it is a drill of
-SCRATCH_NAMESPACE_SUFFIX = "drill"  # part that names the namespace of the copies
+DRILL_LABEL = f"{KEY_PREFIX}drill"  # on every object of a drill; the value is the tested cluster's namespace
+SCRATCH_NAMESPACE_SUFFIX = "drill"  # ends the name of a namespace that a drill creates
 POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 
 
 @dataclass(frozen=True)
 class DrillJournal(Journal):
-    """What the copies are brought to: volumes like a restore's, under names of their own."""
+    """An in-memory journal that lets a drill reuse the restore code, with its own PVC names and labels."""
 
-    prepared_namespace: str = ""  # the operator's namespace for them; empty: one is made
+    prepared_namespace: str = ""  # a namespace that the user provides; if empty, the drill creates one
 
     @property
     def scratch_namespace(self) -> str:
-        """The namespace in which the copies run."""
+        """The namespace in which the test members run."""
         return self.prepared_namespace or build_scratch_namespace_name(self.name, self.backup)
 
     @property
     def labels(self) -> dict[str, str]:
-        """What all that it makes carries."""
+        """The labels for the objects that this drill creates."""
         return build_drill_labels(self.namespace, self.name)
 
     def staging_pvc_name(self, ordinal: int) -> str:
-        """The claim that the copy is brought to first."""
+        """Return the name of the temporary PVC into which the test member's data is restored first."""
         return self.backup_ref.object_name(f"d{ordinal}")
 
 
 def build_drill_labels(namespace: str, name: str) -> dict[str, str]:
-    """What all that it makes carries; never a backup's or a restore's own label."""
+    """Return the labels for the objects that a drill creates. They include no backup or restore label."""
     return {manifests.STATEFULSET_LABEL: name, DRILL_LABEL: namespace}
 
 
 def build_drill_label_selector(namespace: str, name: str) -> str:
-    """All of it."""
+    """Return the label selector that matches the objects of all drills of this cluster."""
     return ",".join(f"{key}={value}" for key, value in build_drill_labels(namespace, name).items())
 
 
-def build_scratch_namespace_name(name: str, backup: str) -> str:
-    """The namespace that a drill makes."""
-    return manifests.build_object_name(name, backup, SCRATCH_NAMESPACE_SUFFIX)
+def build_scratch_namespace_name(name: str, backup_id: str) -> str:
+    """Return the name of the temporary namespace that a drill creates."""
+    return manifests.build_object_name(name, backup_id, SCRATCH_NAMESPACE_SUFFIX)
 
 
-def read_member_hostnames(paper: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:
-    """Ordinal -> the name under which raft knows a member.
+def read_member_hostnames(manifest: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:
+    """Return each member's hostname in the backup's raft membership, by ordinal.
 
-    :raises Refused: an address is no name, or a port differs: nothing in a hosts file could lead it
-        elsewhere.
+    :raises Refused: a member's address has no hostname or an unexpected port, so a hosts file cannot
+        redirect it.
     """
-    found = {}
-    for number, who in verify.read_member_identities(paper).items():
-        host, _colon, port = who.address.rpartition(":")
+    hostnames = {}
+    for raft_id, identity in verify.read_member_identities(manifest).items():
+        host, _colon, port = identity.address.rpartition(":")
         if not host or port != str(profile.grpc_port) or isolation.parse_ip_address(host):
-            text = f"raft knows member {number} as {who.address}, which cannot be made to mean a copy"
-            raise Refused("drill_impossible", text)
-        found[number + profile.first_ordinal - 1] = host
+            message = (
+                f"Cannot test the backup: raft node {raft_id} has the address {identity.address}. Only a"
+                f" hostname with port {profile.grpc_port} can be redirected to a test member."
+            )
+            raise Refused("drill_impossible", message)
+        hostnames[raft_id + profile.first_ordinal - 1] = host
 
-    return found
-
-
-POD_SECURITY_LABEL_PREFIX = "pod-security.kubernetes.io/"  # labels by which a namespace refuses pods
-OPENSHIFT_SCC_ANNOTATION_PREFIX = (
-    "openshift.io/sa.scc."  # annotations: as whom an OpenShift project has its pods run
-)
+    return hostnames
 
 
-def build_scratch_namespace(scratch: str, own: t.Mapping[str, str], members: Object | None = None) -> Object:
-    """Where the copies live. It takes and refuses the pods that the members' namespace does, so that whoever
-    writes a manifest starts no others here than there, and copies run as the members' user.
+POD_SECURITY_LABEL_PREFIX = "pod-security.kubernetes.io/"  # namespace labels for Pod Security admission
+# These annotations set the user and group IDs for the pods of an OpenShift project.
+OPENSHIFT_SCC_ANNOTATION_PREFIX = "openshift.io/sa.scc."
+
+
+def build_scratch_namespace(
+    name: str, drill_labels: t.Mapping[str, str], cluster_namespace: Object | None = None
+) -> Object:
+    """Return the Namespace for the test members, with the pod security settings of the cluster's namespace.
+
+    A forged backup manifest therefore cannot start a pod that the cluster's namespace would reject, and the
+    test members run as the same user as the production members.
     """
-    given = (members or {}).get("metadata") or {}
-    standard = {
-        name: v
-        for name, v in (given.get("labels") or {}).items()
-        if name.startswith(POD_SECURITY_LABEL_PREFIX)
+    cluster_metadata = (cluster_namespace or {}).get("metadata") or {}
+    security_labels = {
+        key: value
+        for key, value in (cluster_metadata.get("labels") or {}).items()
+        if key.startswith(POD_SECURITY_LABEL_PREFIX)
     }
-    project = {
-        name: v
-        for name, v in (given.get("annotations") or {}).items()
-        if name.startswith(OPENSHIFT_SCC_ANNOTATION_PREFIX)
+    scc_annotations = {
+        key: value
+        for key, value in (cluster_metadata.get("annotations") or {}).items()
+        if key.startswith(OPENSHIFT_SCC_ANNOTATION_PREFIX)
     }
-    meta = {"name": scratch, "labels": {**standard, **own}, **({"annotations": project} if project else {})}
-    return {"apiVersion": "v1", "kind": "Namespace", "metadata": meta}
+    metadata = {
+        "name": name,
+        "labels": {**security_labels, **drill_labels},
+        **({"annotations": scc_annotations} if scc_annotations else {}),
+    }
+    return {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}
 
 
-def add_drill_labels(obj: Object, own: t.Mapping[str, str]) -> Object:
-    """With the labels of a drill, on the pods of a set too."""
-    meta = obj["metadata"]
-    labels = {**meta.get("labels", {}), **own}
-    found = {**obj, "metadata": {**meta, "labels": labels}}
+def add_drill_labels(obj: Object, drill_labels: t.Mapping[str, str]) -> Object:
+    """Return a copy of the object with the drill labels. A StatefulSet's pod template gets them too."""
+    metadata = obj["metadata"]
+    labels = {**metadata.get("labels", {}), **drill_labels}
+    labelled = {**obj, "metadata": {**metadata, "labels": labels}}
     if obj["kind"] == "StatefulSet":
         spec = obj["spec"]
-        pods = add_drill_labels({"kind": "", "metadata": {}, **spec["template"]}, own)
-        template = {**spec["template"], "metadata": pods["metadata"]}
-        found["spec"] = {**spec, "template": template}
-    return found
+        labelled_pod = add_drill_labels({"kind": "", "metadata": {}, **spec["template"]}, drill_labels)
+        template = {**spec["template"], "metadata": labelled_pod["metadata"]}
+        labelled["spec"] = {**spec, "template": template}
+    return labelled
 
 
 def build_drill_network_policy(
-    scratch: str, own: t.Mapping[str, str], asking: t.Sequence[Object] = ()
+    namespace: str, drill_labels: t.Mapping[str, str], api_server_peers: t.Sequence[Object] = ()
 ) -> Object:
-    """Copies speak to copies alone, and nobody but the API server to them. Others that live in a prepared
-    namespace are let alone.
+    """Return the NetworkPolicy that isolates the test members.
 
-    :param asking: where the API server comes from.
+    They can connect only to each other, and only the API server can reach them from outside. Other pods in a
+    namespace that the user provides are not affected.
     """
-    copies = {"podSelector": {"matchLabels": dict(own)}}
+    test_members = {"podSelector": {"matchLabels": dict(drill_labels)}}
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
-        "metadata": {"name": "no-way-out", "namespace": scratch, "labels": dict(own)},
-        "spec": isolation.build_network_policy_spec(own, [copies], asking),
+        "metadata": {"name": "no-way-out", "namespace": namespace, "labels": dict(drill_labels)},
+        "spec": isolation.build_network_policy_spec(drill_labels, [test_members], api_server_peers),
     }
 
 
 def build_drill_member_service(
-    scratch: str, name: str, ordinal: int, profile: Profile, own: t.Mapping[str, str]
+    namespace: str, name: str, ordinal: int, profile: Profile, drill_labels: t.Mapping[str, str]
 ) -> Object:
-    """One copy's own address, whether it is ready or not."""
-    member = f"{name}-{ordinal}"
-    grpc = {
+    """Return the Service that gives one test member a fixed address, even while its pod is not Ready."""
+    pod_name = f"{name}-{ordinal}"
+    grpc_port = {
         "name": "grpc",
         "port": profile.grpc_port,
         "targetPort": profile.grpc_port,
@@ -219,54 +250,61 @@ def build_drill_member_service(
     return {
         "apiVersion": "v1",
         "kind": "Service",
-        "metadata": {"name": member, "namespace": scratch, "labels": dict(own)},
+        "metadata": {"name": pod_name, "namespace": namespace, "labels": dict(drill_labels)},
         "spec": {
-            "selector": {POD_NAME_LABEL: member},
+            "selector": {POD_NAME_LABEL: pod_name},
             "publishNotReadyAddresses": True,
-            "ports": [grpc],
+            "ports": [grpc_port],
         },
     }
 
 
 def list_referenced_secrets(template: Object) -> dict[str, bool]:
-    """Names of the Secrets that a template's pods are made with; False for those that they can do without."""
-    pulls = template["spec"].get("imagePullSecrets") or ()
-    named = {
-        name: needed for (kind, name), needed in find_config_references(template).items() if kind == "Secret"
+    """Return the name of each Secret that the pod template references, mapped to whether it is required."""
+    pull_secrets = template["spec"].get("imagePullSecrets") or ()
+    config_secrets = {
+        name: is_required
+        for (kind, name), is_required in find_config_references(template).items()
+        if kind == "Secret"
     }
-    return {each["name"]: False for each in pulls} | named
+    return {secret["name"]: False for secret in pull_secrets} | config_secrets
 
 
-def build_drill_secret(live: Object, scratch: str, own: t.Mapping[str, str]) -> Object:
-    """A Secret of the members for their copies."""
-    meta = {"name": live["metadata"]["name"], "namespace": scratch, "labels": dict(own)}
-    text: Object = {key: live[key] for key in ("type", "data") if key in live}
-    return {"apiVersion": "v1", "kind": "Secret", "metadata": meta, **text}
+def build_drill_secret(secret: Object, namespace: str, drill_labels: t.Mapping[str, str]) -> Object:
+    """Return a copy of one of the members' Secrets for the drill's namespace."""
+    metadata = {"name": secret["metadata"]["name"], "namespace": namespace, "labels": dict(drill_labels)}
+    content: Object = {key: secret[key] for key in ("type", "data") if key in secret}
+    return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, **content}
 
 
-def build_drill_config_maps(paper: t.Mapping[str, t.Any], scratch: str) -> list[Object]:
-    """The configuration, word for word: it names the members as production does."""
-    found = [copy.deepcopy(o) for o in paper["objects"] if o["kind"] == "ConfigMap"]
-    for each in found:
-        each["metadata"]["namespace"] = scratch
-    return found
+def build_drill_config_maps(manifest: t.Mapping[str, t.Any], namespace: str) -> list[Object]:
+    """Return the backup's ConfigMaps for the drill's namespace. They keep the production hostnames."""
+    config_maps = [copy.deepcopy(obj) for obj in manifest["objects"] if obj["kind"] == "ConfigMap"]
+    for config_map in config_maps:
+        config_map["metadata"]["namespace"] = namespace
+    return config_maps
 
 
 def build_drill_statefulset(
-    sts: Object, scratch: str, replicas: int, addresses: t.Mapping[str, str]
+    statefulset: Object, namespace: str, replicas: int, service_ips: t.Mapping[str, str]
 ) -> Object:
-    """The copies. :param addresses: host name -> where that is in here."""
-    found = copy.deepcopy(sts)
-    found["metadata"]["namespace"] = scratch
-    spec = found["spec"]
-    pod = isolation.strip_sidecars(spec["template"]["spec"])
-    meta = isolation.disable_mesh_injection(spec["template"].get("metadata") or {})
-    spec["template"] = {"metadata": meta, "spec": pod}
-    data = find_data_pvc_template(sts)
-    pod["volumes"] += isolation.build_placeholder_volumes(sts, data)
-    claims = spec.get("volumeClaimTemplates") or ()
-    spec["volumeClaimTemplates"] = [each for each in claims if each["metadata"]["name"] == data]
-    # All at once: each has its data, and a name that has an address is waited for.
+    """Return the StatefulSet that runs the test members, derived from the backup's StatefulSet.
+
+    :param service_ips: production hostname -> IP address of the test member's Service.
+    """
+    drill_statefulset = copy.deepcopy(statefulset)
+    drill_statefulset["metadata"]["namespace"] = namespace
+    spec = drill_statefulset["spec"]
+    pod_spec = isolation.strip_sidecars(spec["template"]["spec"])
+    pod_metadata = isolation.disable_mesh_injection(spec["template"].get("metadata") or {})
+    spec["template"] = {"metadata": pod_metadata, "spec": pod_spec}
+    data_template_name = find_data_pvc_template(statefulset)
+    pod_spec["volumes"] += isolation.build_placeholder_volumes(statefulset, data_template_name)
+    pvc_templates = spec.get("volumeClaimTemplates") or ()
+    spec["volumeClaimTemplates"] = [
+        template for template in pvc_templates if template["metadata"]["name"] == data_template_name
+    ]
+    # Start all pods in parallel: each already has its data, and a member waits for peers whose names resolve.
     spec |= {
         "replicas": replicas,
         "podManagementPolicy": "Parallel",
@@ -274,23 +312,23 @@ def build_drill_statefulset(
     }
     spec.pop("persistentVolumeClaimRetentionPolicy", None)
 
-    for gone in (
+    for field_name in (
         "topologySpreadConstraints",
         "affinity",
         "hostNetwork",
         "serviceAccountName",
         "serviceAccount",
     ):
-        pod.pop(gone, None)
+        pod_spec.pop(field_name, None)
 
-    pod |= copy.deepcopy(DISABLED_DNS_SETTINGS)
-    pod["hostAliases"] = [{"ip": address, "hostnames": [host]} for host, address in sorted(addresses.items())]
-    return found
+    pod_spec |= copy.deepcopy(DISABLED_DNS_SETTINGS)
+    pod_spec["hostAliases"] = [{"ip": ip, "hostnames": [host]} for host, ip in sorted(service_ips.items())]
+    return drill_statefulset
 
 
-def build_drill_member_pvc(scratch: str, journal: Journal, ordinal: int, volume: str) -> Object:
-    """The claim that a copy mounts."""
-    own = build_drill_labels(journal.namespace, journal.name)
-    found = build_pvc(scratch, journal.member_pvc_name(ordinal), own, journal.like)
-    found["spec"]["volumeName"] = volume
-    return found
+def build_drill_member_pvc(namespace: str, journal: Journal, ordinal: int, volume_name: str) -> Object:
+    """Return the PVC through which a test member mounts its restored volume."""
+    labels = build_drill_labels(journal.namespace, journal.name)
+    pvc = build_pvc(namespace, journal.member_pvc_name(ordinal), labels, journal.like)
+    pvc["spec"]["volumeName"] = volume_name
+    return pvc

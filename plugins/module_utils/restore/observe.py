@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One look of a restore: journal, set, claims, volumes and, where they are asked, the members. No
-decision.
-"""
+"""Observes the journal, StatefulSet, PVCs, volumes and members during a restore. Makes no decisions."""
 
 from __future__ import annotations
 
@@ -13,9 +11,8 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..backup import manifests
-from ..cluster import evaluation as cluster_verdict
+from ..cluster import evaluation, views
 from ..cluster import names as cluster_names
-from ..cluster import views
 from ..cluster.model import Reason
 from ..cluster.names import RESTORE_LABEL
 from ..cluster.observe import Observer
@@ -40,26 +37,24 @@ from .model import (
     are_pvcs_bound_to,
 )
 
-TEST_WRITE_KEY = "placement-center-restore"  # the first write that restored members take
+TEST_WRITE_KEY = "placement-center-restore"  # written to check that the restored members accept writes
 LISTED_KINDS = ("PersistentVolumeClaim", "PersistentVolume", "VolumeAttachment", "Pod")
 
 
 @dataclass
 class RawApiObjects:
-    """The objects that a look stands on: what an action needs for its precondition. ``claims`` are all of the
-    namespace, ``volumes`` all that there are.
-    """
+    """The API objects of the last observation. Writes use their UIDs and versions as preconditions."""
 
     journal_config_map: Object | None = None
     statefulset: Object | None = None
-    pvcs: dict[str, Object] = field(default_factory=dict)
-    volumes: dict[str, Object] = field(default_factory=dict)
+    pvcs: dict[str, Object] = field(default_factory=dict)  # all PVCs in the namespace
+    volumes: dict[str, Object] = field(default_factory=dict)  # all PersistentVolumes
     network_policies: dict[str, Object] = field(default_factory=dict)
 
 
 @dataclass
 class RestoreObserver:
-    """Looks at one restore."""
+    """Builds the ``RestoreState`` of one restore from the API server and the members."""
 
     kube: Kube
     cluster_observer: Observer
@@ -71,271 +66,315 @@ class RestoreObserver:
     _target_log_indexes: dict[str, int] = field(default_factory=dict)
     _test_write_value: str = ""
 
-    def observe(self, memory: RestoreHistory | None = None) -> RestoreState:
-        """One pass.
+    def observe(self, history: RestoreHistory | None = None) -> RestoreState:
+        """Read the journal and the cluster once, and return their state.
 
-        :raises PcError: something could not be read; what is not known is never acted on.
+        :raises PcError: an object could not be read. A restore never acts on an incomplete observation.
         """
         kube = self.kube
         namespace = self.cluster_observer.namespace
         name = self.cluster_observer.name
-        note_name = cluster_names.restore_config_map_name(name)
+        journal_name = cluster_names.restore_config_map_name(name)
 
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            note = pool.submit(kube.get, "ConfigMap", note_name, namespace)
-            sts = pool.submit(kube.get, "StatefulSet", name, namespace)
-            lists = {kind: pool.submit(kube.list_objects, kind, namespace) for kind in LISTED_KINDS}
-            tools = [
+            journal_future = pool.submit(kube.get, "ConfigMap", journal_name, namespace)
+            statefulset_future = pool.submit(kube.get, "StatefulSet", name, namespace)
+            list_futures = {kind: pool.submit(kube.list_objects, kind, namespace) for kind in LISTED_KINDS}
+            labelled_futures = [
                 pool.submit(kube.list_objects, kind, namespace, RESTORE_LABEL)
                 for kind in ("Job", "ConfigMap")
             ]
-            asked = {
-                each: pool.submit(kube.get, "NetworkPolicy", each, namespace) for each in (name, note_name)
+            # The restore's temporary NetworkPolicy has the same name as the journal's ConfigMap.
+            policy_futures = {
+                policy_name: pool.submit(kube.get, "NetworkPolicy", policy_name, namespace)
+                for policy_name in (name, journal_name)
             }
 
-            found = {kind: each.result().items for kind, each in lists.items()}
-            seen = RawApiObjects(note.result(), sts.result())
-            seen.pvcs = {claim["metadata"]["name"]: claim for claim in found["PersistentVolumeClaim"]}
-            seen.volumes = {volume["metadata"]["name"]: volume for volume in found["PersistentVolume"]}
-            for each, answer in asked.items():
-                policy = answer.result()
+            objects_by_kind = {kind: future.result().items for kind, future in list_futures.items()}
+            raw = RawApiObjects(journal_future.result(), statefulset_future.result())
+            raw.pvcs = {pvc["metadata"]["name"]: pvc for pvc in objects_by_kind["PersistentVolumeClaim"]}
+            raw.volumes = {
+                volume["metadata"]["name"]: volume for volume in objects_by_kind["PersistentVolume"]
+            }
+            for policy_name, future in policy_futures.items():
+                policy = future.result()
                 if policy:
-                    seen.network_policies[each] = policy
-            self.raw_objects = seen
-            made = [tool for kind in tools for tool in kind.result().items]
+                    raw.network_policies[policy_name] = policy
+            self.raw_objects = raw
+            labelled_objects = [obj for future in labelled_futures for obj in future.result().items]
 
         journal = self.read_journal()
-        owned = sorted(views.find_owned_pods(found["Pod"], seen.statefulset).items())
-        pods = [views.parse_pod(pod, self.cluster_observer.profile.container_name) for _ordinal, pod in owned]
-        look = RestoreState(
+        owned_pods = sorted(views.find_owned_pods(objects_by_kind["Pod"], raw.statefulset).items())
+        pods = [
+            views.parse_pod(pod, self.cluster_observer.profile.container_name) for _ordinal, pod in owned_pods
+        ]
+        state = RestoreState(
             time.time(),
             journal,
-            views.parse_statefulset(seen.statefulset, self.cluster_observer.profile)
-            if seen.statefulset
+            views.parse_statefulset(raw.statefulset, self.cluster_observer.profile)
+            if raw.statefulset
             else None,
             pod_names=tuple(pod.name for pod in pods),
             unready_pods=tuple(pod for pod in pods if not pod.ready and not pod.terminating),
             network_policy_state=self._classify_network_policy(journal),
-            history=memory or RestoreHistory(),
+            history=history or RestoreHistory(),
         )
-        return look if journal is None else self._add_storage_state(look, journal, found, made)
+        return (
+            state
+            if journal is None
+            else self._add_storage_state(state, journal, objects_by_kind, labelled_objects)
+        )
 
     def read_journal(self) -> Journal | None:
-        """The journal as it was seen.
+        """Return the journal from the last observation, or None if there is no journal.
 
-        :raises Refused: it is not to be believed.
+        :raises Refused: the journal cannot be trusted, or does not match the StatefulSet.
         """
         if self.raw_objects.journal_config_map is None:
             return None
         journal = self.signer.read_and_verify(self.raw_objects.journal_config_map)
-        live = self.raw_objects.statefulset
+        statefulset = self.raw_objects.statefulset
         if (
-            live is not None
+            statefulset is not None
             and not journal.ended
-            and cluster_names.find_data_pvc_template(live) != journal.template
+            and cluster_names.find_data_pvc_template(statefulset) != journal.template
         ):
-            text = f"the journal of the restore names claims {journal.template}, which the set does not have"
-            raise Refused("journal_foreign", text, restore_journal.FOREIGN_JOURNAL_HINT)
+            message = (
+                f"Cannot use the restore journal: it names the volumeClaimTemplate {journal.template}, which"
+                f" StatefulSet {journal.name} does not use for its data."
+            )
+            raise Refused("journal_foreign", message, restore_journal.FOREIGN_JOURNAL_HINT)
         return journal
 
-    def build_initial_journal(self, wanted: Journal) -> Journal:
-        """The journal of a restore that begins now; what stands in ``wanted`` about before is replaced by
-        what is there.
-        """
-        old = {}
-        for ordinal in wanted.ordinals:
-            claim = self.raw_objects.pvcs.get(wanted.member_pvc_name(ordinal))
-            if claim:
-                old[ordinal] = OriginalPvc(
-                    objects.summarize_pvc_for_journal(claim), self._find_bound_volume(claim)
+    def build_initial_journal(self, journal: Journal) -> Journal:
+        """Return the journal with the current PVCs, replica count and NetworkPolicy as the originals."""
+        original_pvcs = {}
+        for ordinal in journal.ordinals:
+            pvc = self.raw_objects.pvcs.get(journal.member_pvc_name(ordinal))
+            if pvc:
+                original_pvcs[ordinal] = OriginalPvc(
+                    objects.summarize_pvc_for_journal(pvc), self._find_bound_volume(pvc)
                 )
 
-        live = self.raw_objects.statefulset
-        before = live["spec"].get("replicas", 1) if live else None
-        return replace(wanted, old=old, before=before, policy=self._find_original_network_policy(wanted))
+        statefulset = self.raw_objects.statefulset
+        replicas = statefulset["spec"].get("replicas", 1) if statefulset else None
+        return replace(
+            journal, old=original_pvcs, before=replicas, policy=self._find_original_network_policy(journal)
+        )
 
     def list_missing_objects(self) -> tuple[str, ...]:
-        """kind/name of objects that are to be made again."""
-        gone = []
-        for what in manifest_objects.list_required_objects(self.manifest, self.raw_objects.statefulset):
-            kind, name = what.split("/", 1)
+        """Return kind/name of each object that must be recreated from the backup manifest."""
+        missing = []
+        for kind_and_name in manifest_objects.list_required_objects(
+            self.manifest, self.raw_objects.statefulset
+        ):
+            kind, name = kind_and_name.split("/", 1)
             if not self.kube.exists(kind, name, self.cluster_observer.namespace):
-                gone.append(what)
-        return tuple(gone)
+                missing.append(kind_and_name)
+        return tuple(missing)
 
-    # Inside
+    def _find_bound_volume(self, pvc: Object) -> str:
+        """Return the name of the PVC's volume; empty if it has none, or if the volume belongs to another PVC.
 
-    def _find_bound_volume(self, claim: Object) -> str:
-        """The volume that a claim has. Whoever makes a claim may name any; the volume itself says whose it
-        is.
+        A PVC can name any volume in ``volumeName``, so the volume's claimRef is checked too.
         """
-        name = str(claim["spec"].get("volumeName", ""))
-        live = self.raw_objects.volumes.get(name)
-        if live is None:
-            return name
-        meta = claim["metadata"]
-        owner = live["spec"].get("claimRef") or {}
-        mine = (owner.get("namespace"), owner.get("name")) == (self.cluster_observer.namespace, meta["name"])
-        return name if mine else ""
+        volume_name = str(pvc["spec"].get("volumeName", ""))
+        volume = self.raw_objects.volumes.get(volume_name)
+        if volume is None:
+            return volume_name
+        metadata = pvc["metadata"]
+        claim_ref = volume["spec"].get("claimRef") or {}
+        owner = (claim_ref.get("namespace"), claim_ref.get("name"))
+        return volume_name if owner == (self.cluster_observer.namespace, metadata["name"]) else ""
 
     def _find_original_network_policy(self, journal: Journal) -> Object:
-        """The network policy as it is when no restore is under way."""
-        live = self.raw_objects.network_policies.get(journal.name)
-        if live is not None and not client_access.is_blocking_clients(live):
-            return {"spec": live["spec"]}
+        """Return the NetworkPolicy as it is outside a restore, or an empty dict if the cluster has none."""
+        policy = self.raw_objects.network_policies.get(journal.name)
+        if policy is not None and not client_access.is_blocking_clients(policy):
+            return {"spec": policy["spec"]}
 
         if journal.policy or not self.manifest:
             return journal.policy
-        wanted = manifest_objects.index_by_kind_and_name(self.manifest).get(f"NetworkPolicy/{journal.name}")
-        return {"spec": wanted["spec"]} if wanted else {}
+        saved_policy = manifest_objects.index_by_kind_and_name(self.manifest).get(
+            f"NetworkPolicy/{journal.name}"
+        )
+        return {"spec": saved_policy["spec"]} if saved_policy else {}
 
     def _classify_network_policy(self, journal: Journal | None) -> str:
         name = self.cluster_observer.name
-        live = self.raw_objects.network_policies.get(name)
-        if live is not None:
-            return POLICY_RESTRICTED if client_access.is_blocking_clients(live) else POLICY_OPEN
+        policy = self.raw_objects.network_policies.get(name)
+        if policy is not None:
+            return POLICY_RESTRICTED if client_access.is_blocking_clients(policy) else POLICY_OPEN
         if cluster_names.restore_config_map_name(name) in self.raw_objects.network_policies:
             return POLICY_RESTRICTED
         return POLICY_MISSING if journal is not None and journal.policy else POLICY_OPEN
 
     def _add_storage_state(
-        self, look: RestoreState, journal: Journal, found: t.Mapping[str, list[Object]], made: list[Object]
+        self,
+        state: RestoreState,
+        journal: Journal,
+        objects_by_kind: t.Mapping[str, list[Object]],
+        labelled_objects: list[Object],
     ) -> RestoreState:
-        """With claims, volumes and tools, as far as they are this restore's."""
-        ordinals = {}
+        """Return the state with this restore's PVCs, volumes, temporary objects and members added."""
+        ordinals_by_pvc = {}
         for ordinal in journal.ordinals:
-            ordinals[journal.member_pvc_name(ordinal)] = ordinal
-            ordinals[journal.staging_pvc_name(ordinal)] = ordinal
-        claims = {
-            name: views.parse_pvc(claim, ordinals[name])
-            for name, claim in self.raw_objects.pvcs.items()
-            if name in ordinals
+            ordinals_by_pvc[journal.member_pvc_name(ordinal)] = ordinal
+            ordinals_by_pvc[journal.staging_pvc_name(ordinal)] = ordinal
+        pvcs = {
+            name: views.parse_pvc(pvc, ordinals_by_pvc[name])
+            for name, pvc in self.raw_objects.pvcs.items()
+            if name in ordinals_by_pvc
         }
 
-        mine = {
-            name: v
-            for name, v in self.raw_objects.volumes.items()
-            if restore_journal.is_cluster_volume(journal, v)
+        cluster_volumes = {
+            name: volume
+            for name, volume in self.raw_objects.volumes.items()
+            if restore_journal.is_cluster_volume(journal, volume)
         }
-        named = {*journal.new.values(), *(old.volume for old in journal.old.values())}
+        journal_volumes = {*journal.new.values(), *(original.volume for original in journal.old.values())}
 
-        mounted = {}
-        for name, mounts in views.find_pvc_mounts(found["Pod"], self.raw_objects.statefulset).items():
-            if name in ordinals:
-                mounted[name] = tuple(mount.pod for mount in mounts)
-        attachments = found["VolumeAttachment"]
-        attached = {each["spec"]["source"].get("persistentVolumeName") for each in attachments}
+        pods_by_pvc = {}
+        for name, mounts in views.find_pvc_mounts(
+            objects_by_kind["Pod"], self.raw_objects.statefulset
+        ).items():
+            if name in ordinals_by_pvc:
+                pods_by_pvc[name] = tuple(mount.pod for mount in mounts)
+        attachments = objects_by_kind["VolumeAttachment"]
+        attached_volumes = {
+            attachment["spec"]["source"].get("persistentVolumeName") for attachment in attachments
+        }
 
-        look = replace(
-            look,
-            pvcs=claims,
-            volumes={name: parse_persistent_volume(live) for name, live in mine.items()},
-            foreign_volumes=frozenset(named & self.raw_objects.volumes.keys() - mine.keys()),
+        state = replace(
+            state,
+            pvcs=pvcs,
+            volumes={name: parse_persistent_volume(volume) for name, volume in cluster_volumes.items()},
+            foreign_volumes=frozenset(
+                journal_volumes & self.raw_objects.volumes.keys() - cluster_volumes.keys()
+            ),
             retained_volumes=frozenset(
-                name for name, live in mine.items() if restore_journal.is_marked_retained(live)
+                name for name, volume in cluster_volumes.items() if restore_journal.is_marked_retained(volume)
             ),
             disposable_volumes=frozenset(
-                name for name, v in mine.items() if restore_journal.is_disposable_volume(journal, v)
+                name
+                for name, volume in cluster_volumes.items()
+                if restore_journal.is_disposable_volume(journal, volume)
             ),
-            pods_by_pvc=mounted,
-            attached_volumes=frozenset(attached & mine.keys()),
-            temporary_objects=_list_temporary_objects(made, journal),
+            pods_by_pvc=pods_by_pvc,
+            attached_volumes=frozenset(attached_volumes & cluster_volumes.keys()),
+            temporary_objects=_list_temporary_objects(labelled_objects, journal),
             is_journal_current=self.build_initial_journal(journal) == journal,
         )
-        return self._add_member_state(look, journal)
+        return self._add_member_state(state, journal)
 
-    def _add_member_state(self, look: RestoreState, journal: Journal) -> RestoreState:
-        """With what the members say, where anybody waits for it."""
-        copied = len(journal.new) == journal.replicas
-        restored = bool(journal.new) and copied and are_pvcs_bound_to(look, journal, journal.new)
+    def _add_member_state(self, state: RestoreState, journal: Journal) -> RestoreState:
+        """Return the state with what the members report, if the current step needs that."""
+        are_volumes_restored = len(journal.new) == journal.replicas
+        are_pvcs_swapped = (
+            bool(journal.new) and are_volumes_restored and are_pvcs_bound_to(state, journal, journal.new)
+        )
 
-        if copied and self.manifest and not (journal.ended or journal.back):
-            look = replace(look, missing_objects=self.list_missing_objects())
-        if not restored:
-            if look.pod_names and not journal.ended:
-                seen = self.cluster_observer.observe()
-                groups = cluster_verdict.evaluate_health(seen, self.health_limits).groups
-                serving = any(g.writes_possible and len(g.voters) == journal.replicas for g in groups)
-                look = replace(
-                    look,
-                    last_log_indexes=verify.read_highest_log_indexes(seen),
-                    old_members_accept_writes=serving,
+        if are_volumes_restored and self.manifest and not (journal.ended or journal.back):
+            state = replace(state, missing_objects=self.list_missing_objects())
+        if not are_pvcs_swapped:
+            if state.pod_names and not journal.ended:
+                observation = self.cluster_observer.observe()
+                groups = evaluation.evaluate_health(observation, self.health_limits).groups
+                accepts_writes = any(
+                    group.writes_possible and len(group.voters) == journal.replicas for group in groups
                 )
-            return look
+                state = replace(
+                    state,
+                    last_log_indexes=verify.read_highest_log_indexes(observation),
+                    old_members_accept_writes=accepts_writes,
+                )
+            return state
 
-        whole = look.sts is not None and look.sts.replicas == journal.replicas
+        is_fully_scaled = state.sts is not None and state.sts.replicas == journal.replicas
         if journal.opened or journal.back:
-            return look
-        if whole:
-            return replace(look, verification_failures=self._find_verification_failures(journal))
-        if look.pod_names and manifests.read_layout(self.manifest).start_first:
+            return state
+        if is_fully_scaled:
+            return replace(state, verification_failures=self._find_verification_failures(journal))
+        if state.pod_names and manifests.read_layout(self.manifest).start_first:
             return replace(
-                look,
+                state,
                 first_members_caught_up=have_first_members_caught_up(self.cluster_observer, self.manifest),
             )
-        return look
+        return state
 
     def _find_verification_failures(self, journal: Journal) -> tuple[Reason, ...]:
-        """Raft first; then what was written before the copy was made; then a write of our own."""
-        seen = self.cluster_observer.observe()
-        verdict = cluster_verdict.evaluate_health(seen, self.health_limits)
-        if verdict.healthy and not self._target_log_indexes:
-            self._target_log_indexes = verify.read_leader_log_indexes(seen, verdict)
-        found = verify.check_raft_state(self.manifest, seen, verdict, self._target_log_indexes)
-        if found:
-            return found
+        """Verify the restored members. Return the failures of the first check that fails; empty if all pass.
 
-        pods = {m.ordinal: f"{journal.name}-{m.ordinal}" for m in seen.members}
-        canary = self.manifest.get("canary")
-        if canary:
-            found = verify.check_marker_values(canary, self._read_key_from_members(pods, canary["key"]))
-            if found:
-                return found
+        The checks are, in order: the raft state, the marker that was written before the backup, the backup's
+        records, and a new test write.
+        """
+        observation = self.cluster_observer.observe()
+        health = evaluation.evaluate_health(observation, self.health_limits)
+        if health.healthy and not self._target_log_indexes:
+            self._target_log_indexes = verify.read_leader_log_indexes(observation, health)
+        failures = verify.check_raft_state(self.manifest, observation, health, self._target_log_indexes)
+        if failures:
+            return failures
+
+        pod_names = {member.ordinal: f"{journal.name}-{member.ordinal}" for member in observation.members}
+        marker = self.manifest.get("canary")
+        if marker:
+            failures = verify.check_marker_values(
+                marker, self._read_key_from_members(pod_names, marker["key"])
+            )
+            if failures:
+                return failures
 
         if not self._test_write_value:
-            found = self._check_for_missing_records(pods)
-            if found:
-                return found
+            failures = self._check_for_missing_records(pod_names)
+            if failures:
+                return failures
             try:
-                self.kv_client.put(list(pods.values()), TEST_WRITE_KEY, journal.run)
+                self.kv_client.put(list(pod_names.values()), TEST_WRITE_KEY, journal.run)
             except Refused as exc:
                 return (Reason(exc.reason, str(exc)),)
             self._test_write_value = journal.run
         return verify.check_marker_values(
-            {"key": TEST_WRITE_KEY, "value": journal.run}, self._read_key_from_members(pods, TEST_WRITE_KEY)
+            {"key": TEST_WRITE_KEY, "value": journal.run},
+            self._read_key_from_members(pod_names, TEST_WRITE_KEY),
         )
 
-    def _check_for_missing_records(self, pods: t.Mapping[int, str]) -> tuple[Reason, ...]:
-        """Which members lack records of the backup. More than it had is none: a run before this one may have
-        written, and where no network policy is heeded clients have, too.
+    def _check_for_missing_records(self, pod_names: t.Mapping[int, str]) -> tuple[Reason, ...]:
+        """Return a failure for each member that is missing records of the backup.
+
+        Additional records are not a failure. An earlier run may have made its test write, and clients can
+        write if the Kubernetes cluster does not enforce NetworkPolicies.
         """
-        wanted = manifests.read_record_digest(self.manifest)
-        if not wanted:
+        backup_digest = manifests.read_record_digest(self.manifest)
+        if not backup_digest:
             return ()
         observer = self.cluster_observer
-        said = {}
-        for ordinal, pod in pods.items():
-            said[ordinal] = read_member_records(self.kube, observer.namespace, pod, observer.profile, wanted)
-        return verify.check_for_missing_records(self.manifest, said, no_writes_since=False)
+        records_by_ordinal = {}
+        for ordinal, pod_name in pod_names.items():
+            records_by_ordinal[ordinal] = read_member_records(
+                self.kube, observer.namespace, pod_name, observer.profile, backup_digest
+            )
+        return verify.check_for_missing_records(self.manifest, records_by_ordinal, no_writes_since=False)
 
-    def _read_key_from_members(self, pods: t.Mapping[int, str], key: str) -> dict[int, str | None]:
-        found: dict[int, str | None] = {}
-        for ordinal, pod in pods.items():
+    def _read_key_from_members(self, pod_names: t.Mapping[int, str], key: str) -> dict[int, str | None]:
+        """Return each member's value for the key, by ordinal. The value is None if the request failed."""
+        values: dict[int, str | None] = {}
+        for ordinal, pod_name in pod_names.items():
             try:
-                found[ordinal] = self.kv_client.get(pod, key)
+                values[ordinal] = self.kv_client.get(pod_name, key)
             except (PcError, MalformedReply):
-                found[ordinal] = None
-        return found
+                values[ordinal] = None
+        return values
 
 
-def _list_temporary_objects(made: t.Iterable[Object], journal: Journal) -> tuple[str, ...]:
-    """kind/name of what this restore has made, but for its journal."""
-    note = f"ConfigMap/{cluster_names.restore_config_map_name(journal.name)}"
-    found = []
-    for each in made:
-        meta = each["metadata"]
-        name = f"{each['kind']}/{meta['name']}"
-        if meta["labels"][RESTORE_LABEL] == journal.backup and name != note:
-            found.append(name)
+def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: Journal) -> tuple[str, ...]:
+    """Return kind/name of the Jobs and ConfigMaps that this restore created, except for its journal."""
+    journal_config_map = f"ConfigMap/{cluster_names.restore_config_map_name(journal.name)}"
+    temporary_objects = []
+    for obj in labelled_objects:
+        metadata = obj["metadata"]
+        kind_and_name = f"{obj['kind']}/{metadata['name']}"
+        if metadata["labels"][RESTORE_LABEL] == journal.backup and kind_and_name != journal_config_map:
+            temporary_objects.append(kind_and_name)
 
-    return tuple(sorted(found))
+    return tuple(sorted(temporary_objects))

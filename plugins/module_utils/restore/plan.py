@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Refusals and the plan of a restore. Pure."""
+"""Checks the preconditions of a restore, and formats its plan and progress lines. Pure."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ..cluster.names import (
     get_annotation,
 )
 from ..cluster.views import find_server_container
-from ..errors import Refused
+from ..errors import Refused, end_sentence
 from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
 from ..k8s.volume_commands import format_delete_pv_command
 from ..operation.model import Hold, Wait
@@ -32,369 +32,492 @@ from . import manifest_objects, model, objects, verify
 from .journal import Journal
 from .model import RestoreState
 
+# Reason code -> a clause that follows "Cannot use backup ID: ".
 MANIFEST_PROBLEM_MESSAGES = {
-    "manifest_damaged": "its manifest is not as it was written",
-    "manifest_unknown_schema": "its manifest is of a schema that this version does not know",
-    "signature_unknown": "there is no key to prove its manifest by",
-    "signature_bad": "its manifest was signed with another key, or changed since",
-    "backup_unfinished": "it was never finished",
-    "backup_unverified": "it was never read back",
+    "manifest_damaged": "the backup manifest is damaged or was modified",
+    "manifest_unknown_schema": "the backup manifest has a schema that this collection version does not know",
+    "signature_unknown": "there is no signing key to verify the backup manifest",
+    "signature_bad": "the backup manifest was signed with a different key, or modified after it was signed",
+    "backup_unfinished": "the backup never finished",
+    "backup_unverified": "the backup was never verified by reading it back",
 }
 
 
 @dataclass(frozen=True)
 class RestoreTarget:
-    """What was read; None is absent, unless it says otherwise."""
+    """The current state of the cluster to restore into, as the precondition checks need it."""
 
     namespace: str
     name: str
-    cluster_uid: str
-    is_namespace_terminating: bool = False  # the namespace is being deleted
-    statefulset: Object | None = None
-    storage_class: Object | None = None
+    cluster_uid: str  # identifies the Kubernetes cluster: the UID of its kube-system namespace
+    is_namespace_terminating: bool = False
+    statefulset: Object | None = None  # None if it does not exist
+    storage_class: Object | None = None  # None if it does not exist
     quotas: tuple[Object, ...] = ()
-    mover_secret_exists: bool | None = True  # the movers' Secret is there; None: it was not looked for
-    snapshot_problem: str = ""  # what keeps the copy from being read, in words
-    is_resuming: bool = False  # a restore is under way, and may have started only some members
+    mover_secret_exists: bool | None = True  # the Secret for the restic repository; None if not checked
+    snapshot_problem: str = ""  # why the backup's data cannot be read; empty if it can
+    is_resuming: bool = False  # a restore is in progress, and may have started only some members
 
 
 @dataclass(frozen=True)
 class RestoreOptions:
-    """What the operator allows."""
+    """The module options that affect the precondition checks."""
 
     profile: Profile
     allow_other_cluster: bool = False
     accept_unsigned: bool = False
-    is_quorum_recovery: bool = False  # nobody has typed the backup's id
+    is_quorum_recovery: bool = False  # the ``recover`` playbook chose the backup; no user confirmed its ID
 
 
-def resolve_profile(paper: t.Mapping[str, t.Any], asked: str) -> Profile:
-    """The server's generation: the backup's own unless the operator names one. One that this release does not
-    know is refused as another than that which it takes for it.
+def resolve_profile(manifest: t.Mapping[str, t.Any], requested_name: str) -> Profile:
+    """Return the server profile that the user requested, or the backup's profile for ``auto``.
+
+    For a profile that this release does not know, return the default profile. ``check_backup_profile`` then
+    rejects the backup because the names differ.
     """
-    cluster = paper.get("cluster")
-    own = str(cluster["profile"]) if has_typed_keys(cluster, {"profile": str}) else ""
-    named = own if asked == AUTO_PROFILE else asked
-    found = PROFILES.get(named, PROFILES[DEFAULT_PROFILE])
+    cluster = manifest.get("cluster")
+    backup_profile_name = str(cluster["profile"]) if has_typed_keys(cluster, {"profile": str}) else ""
+    name = backup_profile_name if requested_name == AUTO_PROFILE else requested_name
+    profile = PROFILES.get(name, PROFILES[DEFAULT_PROFILE])
     try:
-        statefulset = manifest_objects.find_statefulset(paper)
-        return apply_first_ordinal(found, statefulset) if statefulset else found
+        statefulset = manifest_objects.find_statefulset(manifest)
+        return apply_first_ordinal(profile, statefulset) if statefulset else profile
     except (AttributeError, KeyError, TypeError, ValueError):  # a damaged manifest is rejected later
-        return found
+        return profile
 
 
-def check_backup_profile(paper: t.Mapping[str, t.Any], wanted: Profile) -> list[Refused]:
-    """Is the backup of another generation than the members that are to be?"""
-    own = paper["cluster"]["profile"]
-    if own == wanted.name:
+def check_backup_profile(manifest: t.Mapping[str, t.Any], profile: Profile) -> list[Refused]:
+    """Return a failed precondition if the backup was made with a different server profile."""
+    backup_profile_name = manifest["cluster"]["profile"]
+    if backup_profile_name == profile.name:
         return []
-    return [Refused("other_profile", f"it is of a server of generation {own}, wanted is {wanted.name}")]
+    message = (
+        f"Cannot use the backup: it was made with server profile {backup_profile_name}, but this run uses"
+        f" profile {profile.name}."
+    )
+    return [Refused("other_profile", message)]
 
 
-def check_manifest_usable(backup: str, wrong: str, wish: RestoreOptions) -> list[Refused]:
-    """What is wrong with the backup itself; nothing else of it can be believed then. :param wrong: its
-    code.
+def check_manifest_usable(backup_id: str, problem_code: str, options: RestoreOptions) -> list[Refused]:
+    """Return a failed precondition if the backup has a problem that the options do not accept.
+
+    Call this before any other check, because the manifest of such a backup cannot be trusted.
+
+    :param problem_code: the reason code of the backup's problem; empty if it has none.
     """
-    if not wrong or (wrong == "signature_unknown" and wish.accept_unsigned):
+    if not problem_code or (problem_code == "signature_unknown" and options.accept_unsigned):
         return []
-    return [Refused(wrong, f"backup {backup}: {MANIFEST_PROBLEM_MESSAGES.get(wrong, wrong)}")]
+    problem = MANIFEST_PROBLEM_MESSAGES.get(problem_code, problem_code)
+    return [Refused(problem_code, f"Cannot use backup {backup_id}: {problem}.")]
 
 
 def check_preconditions(
-    paper: t.Mapping[str, t.Any], facts: RestoreTarget, wish: RestoreOptions
+    manifest: t.Mapping[str, t.Any], target: RestoreTarget, options: RestoreOptions
 ) -> list[Refused]:
-    """Every reason against it; none is a go."""
+    """Return every failed precondition. An empty list means that the restore can start."""
     return [
-        *_check_cluster_identity(paper, facts, wish),
-        *_check_statefulset(paper, facts, wish),
-        *_check_storage_class_and_quota(paper, facts),
-        *_check_backup_readable(facts),
+        *_check_cluster_identity(manifest, target, options),
+        *_check_statefulset(manifest, target, options),
+        *_check_storage_class_and_quota(manifest, target),
+        *_check_backup_readable(target),
     ]
 
 
 def _check_cluster_identity(
-    paper: t.Mapping[str, t.Any], facts: RestoreTarget, wish: RestoreOptions
+    manifest: t.Mapping[str, t.Any], target: RestoreTarget, options: RestoreOptions
 ) -> t.Iterator[Refused]:
-    """Raft's membership holds the members' DNS names: under others it would look for the old ones."""
-    cluster = paper["cluster"]
-    if facts.is_namespace_terminating:
+    """Yield a failed precondition for each way in which the backup does not belong to this cluster.
+
+    The raft membership contains the members' DNS names. Members that are restored under another name or
+    namespace would try to contact the original members.
+    """
+    cluster = manifest["cluster"]
+    if target.is_namespace_terminating:
         yield Refused(
-            "namespace_terminating", f"namespace {facts.namespace} is being deleted", "wait until it is gone"
+            "namespace_terminating",
+            f"Cannot restore into namespace {target.namespace}: it is being deleted.",
+            "Wait until the namespace is deleted, then run again.",
         )
-    if (cluster["namespace"], cluster["name"]) != (facts.namespace, facts.name):
-        text = (
-            f"it is of {cluster['namespace']}/{cluster['name']}, whose names are in its raft membership, and"
-            f" this is {facts.namespace}/{facts.name}"
+    if (cluster["namespace"], cluster["name"]) != (target.namespace, target.name):
+        message = (
+            f"Cannot restore a backup of cluster {cluster['namespace']}/{cluster['name']} as"
+            f" {target.namespace}/{target.name}: the raft membership in the backup contains the original"
+            " DNS names."
         )
-        yield Refused("other_names", text)
-    if cluster["uid"] != facts.cluster_uid and not wish.allow_other_cluster:
+        yield Refused("other_names", message)
+    if cluster["uid"] != target.cluster_uid and not options.allow_other_cluster:
         yield Refused(
             "other_cluster",
-            f"it was made in another Kubernetes cluster ({cluster['uid'] or 'unknown'})",
+            "Cannot restore the backup: it was made in a different Kubernetes cluster"
+            f" (UID {cluster['uid'] or 'unknown'}).",
         )
-    if wish.is_quorum_recovery and manifests.SURVIVOR_KEY not in paper:
-        yield Refused("survivor_foreign", f"backup {paper['id']} is no survivor's copy")
-    yield from check_backup_profile(paper, wish.profile)
+    if options.is_quorum_recovery and manifests.SURVIVOR_KEY not in manifest:
+        yield Refused(
+            "survivor_foreign",
+            f"Cannot use backup {manifest['id']} for a quorum recovery: it was not made from a surviving"
+            " member's volume.",
+        )
+    yield from check_backup_profile(manifest, options.profile)
 
 
 def _check_statefulset(
-    paper: t.Mapping[str, t.Any], facts: RestoreTarget, wish: RestoreOptions
+    manifest: t.Mapping[str, t.Any], target: RestoreTarget, options: RestoreOptions
 ) -> t.Iterator[Refused]:
-    sts = facts.statefulset
-    cluster = paper["cluster"]
-    if sts is None:
-        if manifest_objects.find_statefulset(paper) is None:
-            text = f"StatefulSet {facts.name} does not exist, and the manifest has none"
-            yield Refused("set_missing", text)
-        for wanted in paper["objects"]:
-            yield from manifest_objects.check_for_added_privileges(wanted)
+    statefulset = target.statefulset
+    cluster = manifest["cluster"]
+    if statefulset is None:
+        if manifest_objects.find_statefulset(manifest) is None:
+            message = (
+                f"Cannot restore the backup: StatefulSet {target.name} does not exist, and the backup"
+                " manifest does not contain it."
+            )
+            yield Refused("set_missing", message)
+        for saved_object in manifest["objects"]:
+            yield from manifest_objects.check_for_added_privileges(saved_object)
         return
 
-    for contradiction in check_profile_matches(sts, cluster["profile"]):
-        text = f"it is of a server of generation {cluster['profile']}; {contradiction}"
-        yield Refused("other_profile", text)
+    for mismatch in check_profile_matches(statefulset, cluster["profile"]):
+        message = (
+            f"Cannot restore a backup that was made with server profile {cluster['profile']}. {mismatch}"
+        )
+        yield Refused("other_profile", message)
 
-    if get_annotation(sts, "fenced"):
-        yield Refused("member_fenced", "a member is fenced, and the pod that does it reads its claim")
+    if get_annotation(statefulset, "fenced"):
+        yield Refused(
+            "member_fenced",
+            f"Cannot restore StatefulSet {target.name}: a member is fenced, and the pod that fences it has"
+            " the member's PVC mounted.",
+        )
 
-    spec = sts["spec"]
+    spec = statefulset["spec"]
     replicas = spec.get("replicas", 1)
-    first_members = len(manifests.read_layout(paper).start_first) if facts.is_resuming else 0
-    if replicas not in (0, first_members, cluster["replicas"]) and not get_annotation(sts, "scaling"):
-        text = f"the StatefulSet has {replicas} members, the backup knows {cluster['replicas']}"
-        yield Refused("replicas_differ", text)
+    first_member_count = len(manifests.read_layout(manifest).start_first) if target.is_resuming else 0
+    if replicas not in (0, first_member_count, cluster["replicas"]) and not get_annotation(
+        statefulset, "scaling"
+    ):
+        message = (
+            f"Cannot restore StatefulSet {target.name}: its replica count is {replicas}, but the backup was"
+            f" made with a replica count of {cluster['replicas']}."
+        )
+        yield Refused("replicas_differ", message)
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenScaled") == "Delete":
-        text = "the StatefulSet deletes claims when it is scaled in, and a restore scales it to zero"
-        hint = "set persistentVolumeClaimRetentionPolicy.whenScaled to Retain first"
-        yield Refused("retention_delete", text, hint)
+        message = (
+            f"Cannot restore StatefulSet {target.name}: it deletes its PVCs when it is scaled down, and a"
+            " restore scales it to zero."
+        )
+        hint = "Set the StatefulSet's persistentVolumeClaimRetentionPolicy.whenScaled to Retain first."
+        yield Refused("retention_delete", message, hint)
     if not spec.get("volumeClaimTemplates"):
-        hint = "a set whose members have no claims has nothing to restore to"
-        yield Refused("no_claim_template", "the StatefulSet has no claim template", hint)
+        hint = "Use a StatefulSet with a volumeClaimTemplate. A restore needs a PVC for each member."
+        yield Refused(
+            "no_claim_template",
+            f"Cannot restore StatefulSet {target.name}: it has no volumeClaimTemplate.",
+            hint,
+        )
 
-    image = find_server_container(spec["template"]["spec"], wish.profile.container_name)["image"]
-    yield from versions.check_version_change(wish.profile, [cluster["image"]], image, False, False)
-    status = sts.get("status", {})
+    image = find_server_container(spec["template"]["spec"], options.profile.container_name)["image"]
+    yield from versions.check_version_change(options.profile, [cluster["image"]], image, False, False)
+    status = statefulset.get("status", {})
     if status.get("currentRevision") != status.get("updateRevision"):
-        text = "an update is under way: it is not certain which revision the members would start with"
-        yield Refused("revisions_differ", text)
+        message = (
+            f"Cannot restore StatefulSet {target.name}: a rolling update is in progress, so the members"
+            " could start with either revision."
+        )
+        yield Refused("revisions_differ", message)
 
 
-def _check_storage_class_and_quota(paper: t.Mapping[str, t.Any], facts: RestoreTarget) -> t.Iterator[Refused]:
-    sts = facts.statefulset or manifest_objects.find_statefulset(paper)
-    if sts is None or not sts["spec"].get("volumeClaimTemplates"):
+def _check_storage_class_and_quota(
+    manifest: t.Mapping[str, t.Any], target: RestoreTarget
+) -> t.Iterator[Refused]:
+    statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
+    if statefulset is None or not statefulset["spec"].get("volumeClaimTemplates"):
         return
 
-    wanted = objects.build_pvc_settings(paper, sts, find_data_pvc_template(sts))
-    name = wanted["class"]
-    if name and facts.storage_class is None:
-        hint = "make it with the role storage, or as it was"
-        yield Refused("class_missing", f"StorageClass {name} does not exist", hint)
+    pvc_settings = objects.build_pvc_settings(manifest, statefulset, find_data_pvc_template(statefulset))
+    class_name = pvc_settings["class"]
+    if class_name and target.storage_class is None:
+        hint = "Create the StorageClass with the storage role, or recreate it with its original settings."
+        yield Refused(
+            "class_missing", f"Cannot restore the backup: StorageClass {class_name} does not exist.", hint
+        )
 
-    _method, where = manifests.read_storage_location(paper)
-    snapshot_driver = where.get("driver")
-    if snapshot_driver and facts.storage_class:
-        driver = facts.storage_class.get("provisioner", "")
-        if driver in EBS_PROVISIONERS:
-            driver = EBS_PROVISIONERS[0]
-        if driver != snapshot_driver:
-            text = f"the snapshot is {snapshot_driver}'s, and volumes of class {name} are made by {driver}"
-            yield Refused("driver_differs", text)
+    _method, location = manifests.read_storage_location(manifest)
+    snapshot_driver = location.get("driver")
+    if snapshot_driver and target.storage_class:
+        provisioner = target.storage_class.get("provisioner", "")
+        if provisioner in EBS_PROVISIONERS:
+            provisioner = EBS_PROVISIONERS[0]
+        if provisioner != snapshot_driver:
+            message = (
+                f"Cannot restore the backup: its snapshot was made by CSI driver {snapshot_driver}, but"
+                f" StorageClass {class_name} uses the provisioner {provisioner}."
+            )
+            yield Refused("driver_differs", message)
 
-    count = paper["cluster"]["replicas"]
-    need = compute_pvc_quota_demand(name, wanted["size"], count)
-    for short, _more in find_exceeded_quotas(facts.quotas, need):
-        text = f"{short}, and a restore makes {count} claims of {wanted['size']} beside those that are there"
-        yield Refused("quota_exceeded", text, "raise the quota for as long as the restore lasts")
+    pvc_count = manifest["cluster"]["replicas"]
+    demand = compute_pvc_quota_demand(class_name, pvc_settings["size"], pvc_count)
+    for shortage, _amount in find_exceeded_quotas(target.quotas, demand):
+        message = (
+            f"Cannot create the {pvc_count} additional PVCs of {pvc_settings['size']} that the restore needs:"
+            f" {end_sentence(shortage)}"
+        )
+        yield Refused("quota_exceeded", message, "Raise the ResourceQuota for the duration of the restore.")
 
 
-def _check_backup_readable(facts: RestoreTarget) -> t.Iterator[Refused]:
-    if facts.snapshot_problem:
-        yield Refused("snapshot_gone", f"its snapshot cannot be used: {facts.snapshot_problem}")
-    if facts.mover_secret_exists is False:
+def _check_backup_readable(target: RestoreTarget) -> t.Iterator[Refused]:
+    if target.snapshot_problem:
+        yield Refused(
+            "snapshot_gone", f"Cannot use the backup's snapshot: {end_sentence(target.snapshot_problem)}"
+        )
+    if target.mover_secret_exists is False:
         yield Refused(
             "secret_missing",
-            "the Secret with the repository's password does not exist",
+            "Cannot read the backup: the Secret with the restic repository's password does not exist.",
         )
 
 
-def list_lost_log_entries(paper: t.Mapping[str, t.Any], newest: t.Mapping[str, int]) -> list[Object]:
-    """For every raft group the log entries that are in the cluster and not in the copy; the last is None
-    where nobody tells it.
-    """
-    opened = paper.get("opened") or {}
-    found = []
-    for group, fence in sorted(paper["fence"].items()):
-        end = opened.get(group, {}).get("last_log")
-        if end is None:
-            end = fence
-        if manifests.has_all_volumes(paper):
-            end = max(fence, paper["layout"]["longest"][group][0])
+def list_lost_log_entries(
+    manifest: t.Mapping[str, t.Any], last_log_indexes: t.Mapping[str, int]
+) -> list[Object]:
+    """Return, for each raft group, the range of log entries that the cluster has and the backup does not.
 
-        last = newest.get(group)
-        entries = None if last is None else max(0, last - end)
-        found.append({"group": group, "first": end + 1, "last": last, "entries": entries})
-    return found
+    ``last`` and ``entries`` are None for a group that is missing from ``last_log_indexes``.
+
+    :param last_log_indexes: raft group -> the highest log index that a member of the cluster reported.
+    """
+    verified_groups = manifest.get("opened") or {}  # what a server found when it was started on the backup
+    rows = []
+    for group, commit_index in sorted(manifest["fence"].items()):
+        backup_last_index = verified_groups.get(group, {}).get("last_log")
+        if backup_last_index is None:
+            backup_last_index = commit_index
+        if manifests.has_all_volumes(manifest):
+            backup_last_index = max(commit_index, manifest["layout"]["longest"][group][0])
+
+        cluster_last_index = last_log_indexes.get(group)
+        entry_count = None if cluster_last_index is None else max(0, cluster_last_index - backup_last_index)
+        rows.append(
+            {
+                "group": group,
+                "first": backup_last_index + 1,
+                "last": cluster_last_index,
+                "entries": entry_count,
+            }
+        )
+    return rows
 
 
 def format_lost_log_entries(row: t.Mapping[str, t.Any]) -> str:
-    """One group's loss in words."""
+    """Return a description of the log entries that one raft group loses in the restore."""
     if row["entries"] is None:
         return (
-            f"{row['group']}: every entry from {row['first']} on; how many is unknown, since no member tells"
-            " its newest"
+            f"raft group {row['group']} loses all log entries from index {row['first']} on; their number is"
+            " unknown, because no member reports its last index"
         )
     if not row["entries"]:
-        return f"{row['group']}: nothing; no member tells an entry after {row['first'] - 1}"
-    return f"{row['group']}: entries {row['first']} to {row['last']} ({row['entries']})"
+        return (
+            f"raft group {row['group']} loses nothing; no member reports a log entry after index"
+            f" {row['first'] - 1}"
+        )
+    return (
+        f"raft group {row['group']} loses log entries {row['first']} to {row['last']}"
+        f" ({row['entries']} in total)"
+    )
 
 
 VERIFICATION_LEVEL_DESCRIPTIONS = {
-    1: "every file was read back",
-    2: "the server opened it",
-    3: "a cluster was restored from it",
+    1: "verified by reading back every file",
+    2: "verified by starting a server on its data",
+    3: "verified by restoring a test cluster from it",
 }
 
 
 def format_restore_plan(
-    paper: t.Mapping[str, t.Any],
+    manifest: t.Mapping[str, t.Any],
     journal: Journal,
-    made: t.Sequence[str],
-    lost: t.Sequence[Object],
-    unfinished: str,
-    about_messages: t.Sequence[str] = (),
+    objects_to_recreate: t.Sequence[str],
+    lost_log_entries: t.Sequence[Object],
+    resumed_stage: str,
+    message_data_lines: t.Sequence[str] = (),
 ) -> list[str]:
-    """The whole of it, for people. :param made: kind/name of what is made again. :param unfinished: how far a
-    run before this one is.
+    """Return the lines of the restore plan that the user reviews before confirming.
+
+    :param objects_to_recreate: kind/name of each missing object.
+    :param resumed_stage: how far an earlier run got; empty for a new restore.
+    :param message_data_lines: the lines from ``message_coverage.format_plan_lines``.
     """
-    copied = format_member_list([volume["source"]["ordinal"] for volume in manifests.list_volumes(paper)])
-    where = f"{journal.namespace}/{journal.name}"
-    worth = VERIFICATION_LEVEL_DESCRIPTIONS.get(paper["level"], "unproven")
-    head = (
-        f"restore of {where} from backup {paper['id']}: {paper['method']}, grade {paper['grade']}, of"
-        f" {paper['created']}, {copied}; {worth}"
+    source_members = format_member_list(
+        [volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)]
+    )
+    cluster = f"{journal.namespace}/{journal.name}"
+    verification = VERIFICATION_LEVEL_DESCRIPTIONS.get(manifest["level"], "not verified")
+    heading = (
+        f"restore cluster {cluster} from backup {manifest['id']} (method {manifest['method']}, grade"
+        f" {manifest['grade']}, created {manifest['created']} from {source_members}, {verification})"
     )
 
-    lines = [head]
-    if unfinished:
-        lines.append(f"  goes on with a restore that was begun at {journal.began}: {unfinished}")
-    lines += [f"  lost: {format_lost_log_entries(row)}" for row in lost]
-    lines += [f"  {line}" for line in about_messages]
-    if not manifests.read_record_digest(paper):
+    lines = [heading]
+    if resumed_stage:
+        lines.append(f"  this run resumes the restore that started at {journal.began}: {resumed_stage}")
+    lines += [f"  data loss: {format_lost_log_entries(row)}" for row in lost_log_entries]
+    lines += [f"  {line}" for line in message_data_lines]
+    if not manifests.read_record_digest(manifest):
         lines.append(f"  {verify.CONTENT_NOT_RECORDED_MESSAGE}")
 
     for ordinal in journal.ordinals:
-        old = journal.old.get(ordinal)
-        before = f"volume {old.volume} is kept untouched" if old and old.volume else "has no volume now"
-        after = f"a new one of {journal.like['size']} takes its place"
-        if manifests.has_all_volumes(paper):
-            after += f", with the copy of member {manifests.find_volume_for_member(paper, ordinal)['source']['ordinal']}"
-        lines.append(f"  {journal.member_pvc_name(ordinal)}: {before}; {after}")
-
-    described = manifest_objects.index_by_kind_and_name(paper)
-    for what in made:
-        runs = (
-            manifest_objects.list_container_images(described[what]) if what.startswith("StatefulSet/") else []
+        original = journal.old.get(ordinal)
+        old_volume = (
+            f"its current volume {original.volume} is kept unchanged"
+            if original and original.volume
+            else "it currently has no volume"
         )
-        line = f"  {what}: made again"
-        if runs:
-            line += f"; its pods run {', '.join(runs)}"
+        new_volume = f"gets a new volume of {journal.like['size']}"
+        if manifests.has_all_volumes(manifest):
+            source_ordinal = manifests.find_volume_for_member(manifest, ordinal)["source"]["ordinal"]
+            new_volume += f" with the backed-up data of member {source_ordinal}"
+        lines.append(f"  PVC {journal.member_pvc_name(ordinal)} {new_volume}; {old_volume}")
+
+    saved_objects = manifest_objects.index_by_kind_and_name(manifest)
+    for kind_and_name in objects_to_recreate:
+        images = (
+            manifest_objects.list_container_images(saved_objects[kind_and_name])
+            if kind_and_name.startswith("StatefulSet/")
+            else []
+        )
+        line = f"  {kind_and_name} is missing and will be recreated"
+        if images:
+            line += f"; its pods will run {', '.join(images)}"
         lines.append(line)
 
-    lines.append(f"  until clients are let in again it can be undone; then {where} goes on from the backup")
+    lines.append(
+        f"  the restore can be rolled back until clients are admitted; after that, cluster {cluster}"
+        " continues from the backup's data"
+    )
     return lines
 
 
-def format_rollback_plan(look: RestoreState, journal: Journal) -> list[str]:
-    """The way back, for people: what every claim gets, and what goes."""
-    where = f"{journal.namespace}/{journal.name}"
-    lines = [f"undo the restore of {where} from backup {journal.backup}: {describe_restore_stage(journal)}"]
-    for ordinal, old in sorted(journal.old.items()):
-        if old.volume:
-            lines.append(f"  {journal.member_pvc_name(ordinal)}: volume {old.volume} again")
+def format_rollback_plan(state: RestoreState, journal: Journal) -> list[str]:
+    """Return the lines of the rollback plan: which volume each PVC gets back, and what is deleted."""
+    cluster = f"{journal.namespace}/{journal.name}"
+    stage = describe_restore_stage(journal)
+    lines = [f"roll back the restore of cluster {cluster} from backup {journal.backup} ({stage})"]
+    for ordinal, original in sorted(journal.old.items()):
+        if original.volume:
+            lines.append(
+                f"  PVC {journal.member_pvc_name(ordinal)} will use its original volume {original.volume}"
+            )
 
     lines += [
-        f"  volume {volume}: deleted, it has a copy of the backup"
-        for volume in sorted(look.disposable_volumes)
+        f"  volume {volume} will be deleted: it contains only data from the backup"
+        for volume in sorted(state.disposable_volumes)
     ]
-    unknown = {volume for volume in journal.new.values() if volume in look.volumes} - look.disposable_volumes
-    for volume in sorted(unknown):
-        lines.append(f"  volume {volume}: stays, nothing but the journal says that it has a copy")
+    unlabelled_volumes = {
+        volume for volume in journal.new.values() if volume in state.volumes
+    } - state.disposable_volumes
+    for volume in sorted(unlabelled_volumes):
+        lines.append(
+            f"  volume {volume} will be kept: the journal lists it as a restored volume, but the volume's"
+            " labels do not confirm that"
+        )
     return lines
 
 
 def format_confirmation_prompt(journal: Journal) -> str:
-    """What has to be typed."""
+    """Return the line that tells the user which values confirm the restore or the rollback."""
     return (
-        f"to do it, type confirm_name={journal.name} and confirm_id={journal.backup} (playbook: pc_confirm"
-        " and pc_confirm_backup)"
+        f"To carry out this plan, run the playbook again with pc_confirm={journal.name} and"
+        f" pc_confirm_backup={journal.backup} (module options: confirm_name={journal.name} and"
+        f" confirm_id={journal.backup})."
     )
 
 
 def describe_restore_stage(journal: Journal) -> str:
-    """How far a restore is, in a few words."""
+    """Return a short clause that says how far the restore has progressed."""
     if journal.ended:
         return journal.ended
     if journal.opened:
-        return "clients are being let in"
+        return "clients are being admitted"
     if journal.back:
-        return "it is being undone"
+        return "the restore is being rolled back"
     if journal.stopped:
-        return "the old members are being stopped, and their claims exchanged"
+        return "the original members are being stopped and their PVCs switched to the restored volumes"
     if journal.new:
-        return f"{len(journal.new)} of {journal.replicas} volumes have the copy"
-    return "nothing has been stopped yet"
+        return f"{len(journal.new)} of {journal.replicas} volumes are restored"
+    return "no member has been stopped yet"
 
 
-def format_progress_update(told: str, look: RestoreState, action: model.Action) -> tuple[str, str]:
-    """The line to say of an action, and what has been said after it; a wait is said once for each reason."""
+def format_progress_update(previous_key: str, state: RestoreState, action: model.Action) -> tuple[str, str]:
+    """Return the progress line for an action, and a key that identifies the action.
+
+    The line is empty if there is nothing to log. A wait is logged again only when its reason code changes.
+
+    :param previous_key: the key that the previous call returned.
+    """
     if not isinstance(action, (Wait, Hold)):
-        return _describe_action(look, action), type(action).__name__
+        return _describe_action(state, action), type(action).__name__
 
-    first = action.reasons[0]
-    quiet = False
-    word = "holds"
+    reason = action.reasons[0]
+    is_silent = False
+    prefix = "stopped"
     if isinstance(action, Wait):
-        quiet = "restore" in get_rule(first.code).silent_in_operations
-        word = "waits"
-    saying = f"{word} {first.code}"
-    if quiet or told == saying:
-        return "", saying
-    return f"{word}: {first.code}: {first.message}", saying
+        is_silent = "restore" in get_rule(reason.code).silent_in_operations
+        prefix = "waiting"
+    key = f"{prefix} {reason.code}"
+    if is_silent or previous_key == key:
+        return "", key
+    return f"{prefix}: {reason.code}: {reason.message}", key
 
 
-def _describe_action(look: RestoreState, action: model.Action) -> str:
-    journal = look.journal
+def _describe_action(state: RestoreState, action: model.Action) -> str:
+    """Return the progress line for a write action; empty if the action is not worth a line."""
+    journal = state.journal
     name = journal.name if journal else ""
-    words: dict[type, t.Callable[[t.Any], str]] = {
-        model.WriteJournal: lambda a: (
-            "noted what is there, before anything is changed" if journal is None or journal.ended else ""
+    formatters: dict[type, t.Callable[[t.Any], str]] = {
+        model.WriteJournal: lambda _action: (
+            "recording the cluster's current state in the restore journal, before anything is changed"
+            if journal is None or journal.ended
+            else ""
         ),
-        model.RetainVolume: lambda a: f"volume {a.volume} stays, whatever becomes of its claim",
-        model.Copy: lambda a: f"the copy comes to {len(a.ordinals)} new volumes; nothing is stopped for it",
-        model.IsolateClients: lambda a: "clients are kept away: only the members reach each other",
-        model.Scale: lambda a: f"{name} to {a.replicas} members" if a.replicas else f"{name} stops",
-        model.Remove: lambda a: (
-            f"{a.pvc}: the claim goes, its volume stays" if not a.pvc.startswith(f"{name}-b-") else ""
+        model.RetainVolume: lambda action: (
+            f"setting the reclaim policy of volume {action.volume} to Retain, so that it outlives its PVC"
         ),
-        model.CreateClaim: lambda a: (
-            f"{journal.member_pvc_name(a.ordinal) if journal else ''}: bound to {a.volume}"
+        model.Copy: lambda action: (
+            f"restoring the backup to new volumes for {format_member_list(action.ordinals)}; no member is"
+            " stopped for this"
         ),
-        model.CreateObject: lambda a: f"{a.kind_and_name} made again",
-        model.RecordRollback: lambda a: "it is undone: every claim gets the volume that it had",
-        model.RecordAdmission: lambda a: (
-            "every member is what the manifest says, and took a new write: clients are let in"
+        model.IsolateClients: lambda _action: "blocking clients; the members can still reach each other",
+        model.Scale: lambda action: (
+            f"scaling StatefulSet {name} to {action.replicas} replicas"
+            if action.replicas
+            else f"scaling StatefulSet {name} to zero to stop all members"
+        ),
+        model.Remove: lambda action: (
+            f"deleting PVC {action.pvc}; the member's original volume is kept"
+            if not action.pvc.startswith(f"{name}-b-")
+            else ""
+        ),
+        model.CreateClaim: lambda action: (
+            f"creating PVC {journal.member_pvc_name(action.ordinal) if journal else ''} for volume"
+            f" {action.volume}"
+        ),
+        model.CreateObject: lambda action: f"recreating {action.kind_and_name}",
+        model.RecordRollback: lambda _action: (
+            "rolling back the restore: every PVC gets its original volume back"
+        ),
+        model.RecordAdmission: lambda _action: (
+            "admitting clients: every member matches the backup manifest and has applied a test write"
         ),
     }
-    found = words.get(type(action))
+    formatter = formatters.get(type(action))
 
-    return found(action) if found else ""
+    return formatter(action) if formatter else ""
 
 
-def list_retained_volumes(journal: Journal, there: t.Container[str]) -> list[Object]:
-    """The volumes of before, with the command that removes each with its data."""
-    found = []
-    for ordinal, old in sorted(journal.old.items()):
-        if old.volume in there:
-            row = {"ordinal": ordinal, "claim": journal.member_pvc_name(ordinal), "volume": old.volume}
-            found.append({**row, "remove": format_delete_pv_command(old.volume)})
-    return found
+def list_retained_volumes(journal: Journal, existing_volumes: t.Container[str]) -> list[Object]:
+    """Return the original volumes that still exist, each with the command that deletes it and its data."""
+    rows = []
+    for ordinal, original in sorted(journal.old.items()):
+        if original.volume in existing_volumes:
+            row = {"ordinal": ordinal, "claim": journal.member_pvc_name(ordinal), "volume": original.volume}
+            rows.append({**row, "remove": format_delete_pv_command(original.volume)})
+    return rows

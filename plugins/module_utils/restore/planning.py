@@ -32,251 +32,292 @@ from .observe import RestoreObserver
 
 @dataclass(frozen=True)
 class RestorePlan:
-    """What would be done. ``journal`` is that of a restore that is under way, or of one that would begin."""
+    """What a restore or a rollback would do."""
 
-    manifest: Object
-    journal: Journal
+    manifest: Object  # empty for a rollback, which reads no backup
+    journal: Journal  # the journal of the restore in progress, or the one that a new restore would write
     signer: JournalSigner
     lines: tuple[str, ...]
     lost_log_entries: tuple[Object, ...] = ()
     confirmed: bool = False
-    original_volumes: frozenset[str] = frozenset()  # volumes of before
+    original_volumes: frozenset[str] = frozenset()
     objects_to_recreate: tuple[str, ...] = ()
-    is_already_restored: bool = False  # it was done before
+    is_already_restored: bool = False  # the last restore used this backup, so there is nothing to do
     stored_backup: StoredBackup | None = None
     warnings: tuple[Reason, ...] = ()
 
 
-def validate_options(job: ModuleContext) -> None:
-    """:raises BadInput: options that cannot work."""
-    want = job.params
-    if want["confirm_name"] and want["confirm_name"] != job.name:
+def validate_options(ctx: ModuleContext) -> None:
+    """Raise BadInput if the confirmed name is wrong, or if a restore has no backup ID."""
+    params = ctx.params
+    if params["confirm_name"] and params["confirm_name"] != ctx.name:
         raise BadInput(
             "confirm_name",
-            want["confirm_name"],
-            f"is not the cluster's name {job.name}",
-            "type the name to restore it: ``pc_confirm``",
+            params["confirm_name"],
+            f"it must be the name of the cluster, {ctx.name}.",
+            "To confirm the restore, set ``pc_confirm`` to the name of the cluster.",
             "not_confirmed",
         )
-    if not (want["backup_id"] or want["rollback"]):
+    if not (params["backup_id"] or params["rollback"]):
         raise BadInput(
             "backup_id",
             "",
-            "names no backup",
-            "give an exact id as pc_backup_info lists them, or latest: ``pc_backup_id``",
+            "it must name the backup to restore.",
+            "Set ``pc_backup_id`` to ``latest``, or to an exact ID that the pc_backup_info module lists.",
         )
 
 
-def _is_confirmed(job: ModuleContext, backup: str) -> bool:
-    """Has the operator typed both? :raises BadInput: another id was."""
-    want = job.params
-    if want["confirm_id"] and want["confirm_id"] != backup:
+def _is_confirmed(ctx: ModuleContext, backup_id: str) -> bool:
+    """Return whether the user confirmed both the cluster name and the backup ID. False in check mode.
+
+    :raises BadInput: the user confirmed a different backup ID.
+    """
+    params = ctx.params
+    if params["confirm_id"] and params["confirm_id"] != backup_id:
         raise BadInput(
             "confirm_id",
-            want["confirm_id"],
-            f"is not the backup's id {backup}",
-            "type the id that the plan names: ``pc_confirm_backup``",
+            params["confirm_id"],
+            f"it must be the ID of the selected backup, {backup_id}.",
+            "Set ``pc_confirm_backup`` to the backup ID that the plan shows.",
             "not_confirmed",
         )
-    return bool(want["confirm_name"] and want["confirm_id"]) and not job.check_mode
+    return bool(params["confirm_name"] and params["confirm_id"]) and not ctx.check_mode
 
 
 def _read_journal_and_signer(
-    job: ModuleContext, keys: SigningKeys | None
+    ctx: ModuleContext, keys: SigningKeys | None
 ) -> tuple[Journal | None, JournalSigner]:
-    """The journal that is there, and what proves it.
+    """Return the stored journal, or None if there is none, and the signer for this cluster's journal.
 
-    :raises Refused: it is not to be believed.
+    :raises Refused: the stored journal cannot be trusted.
     """
-    found = job.kube.get("ConfigMap", names.restore_config_map_name(job.name), job.namespace)
-    data = (found or {}).get("data") or {}
-    text = data.get(names.JOURNAL_KEY, "")
-    accepted = text if job.params["accept_unsigned"] else ""
+    config_map = ctx.kube.get("ConfigMap", names.restore_config_map_name(ctx.name), ctx.namespace)
+    data = (config_map or {}).get("data") or {}
+    journal_text = data.get(names.JOURNAL_KEY, "")
+    accepted_unsigned_text = journal_text if ctx.params["accept_unsigned"] else ""
 
-    seal = JournalSigner(job.namespace, job.name, keys or (), accepted)
-    journal = seal.read_and_verify(found) if found else None
-    return journal, seal
+    signer = JournalSigner(ctx.namespace, ctx.name, keys or (), accepted_unsigned_text)
+    journal = signer.read_and_verify(config_map) if config_map else None
+    return journal, signer
 
 
-def build_restore_plan(job: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
-    """The plan of a restore, told.
+def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
+    """Build and log the plan of a restore. If a restore is unfinished, the plan resumes it.
 
-    :raises Refused: it may not be.
+    :raises Refused: a precondition failed.
     """
-    want = job.params
-    known, seal = _read_journal_and_signer(job, keys)
-    unfinished = known if known is not None and not known.ended else None
-    wanted = want["backup_id"]
-    if unfinished is not None:
-        _check_can_resume(unfinished, wanted)
-        wanted = unfinished.backup
+    params = ctx.params
+    stored_journal, signer = _read_journal_and_signer(ctx, keys)
+    unfinished_journal = stored_journal if stored_journal is not None and not stored_journal.ended else None
+    backup_id = params["backup_id"]
+    if unfinished_journal is not None:
+        _check_can_resume(unfinished_journal, backup_id)
+        backup_id = unfinished_journal.backup
 
-    stored, wrong = backup_source.find_backup(job, wanted, keys, want["accept_unsigned"], progress)
-    paper = stored.manifest
-    profile = restore_plan.resolve_profile(paper, want["profile"])
-    wish = restore_plan.RestoreOptions(profile, want["clone"], want["accept_unsigned"], want["recovery"])
-    raise_first(restore_plan.check_manifest_usable(stored.id, wrong, wish))
-    raise_first(manifest_objects.check_for_foreign_objects(paper, job.name))
-    facts = backup_source.read_restore_target(job, paper, progress, unfinished is not None)
-    refused = restore_plan.check_preconditions(paper, facts, wish)
-    sts = facts.statefulset or manifest_objects.find_statefulset(paper)
-    if sts is None:
-        raise_first(refused)
+    backup, problem_code = backup_source.find_backup(
+        ctx, backup_id, keys, params["accept_unsigned"], progress
+    )
+    manifest = backup.manifest
+    profile = restore_plan.resolve_profile(manifest, params["profile"])
+    options = restore_plan.RestoreOptions(
+        profile, params["clone"], params["accept_unsigned"], params["recovery"]
+    )
+    raise_first(restore_plan.check_manifest_usable(backup.id, problem_code, options))
+    raise_first(manifest_objects.check_for_foreign_objects(manifest, ctx.name))
+    target = backup_source.read_restore_target(ctx, manifest, progress, unfinished_journal is not None)
+    refusals = restore_plan.check_preconditions(manifest, target, options)
+    statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
+    if statefulset is None:
+        raise_first(refusals)
 
-    journal = unfinished or build_new_journal(job, paper, sts or {})
-    where = settings.ClusterSpec(job.namespace, job.name, journal.replicas, "cluster.local", profile)
-    if not refused:
-        own = manifest_objects.add_missing_services(paper, where)
-        paper = admin_secret.add_missing_secrets_to_manifest(
-            job.kube, where, own, facts.statefulset, want["admin_secret"]
+    journal = unfinished_journal or build_new_journal(ctx, manifest, statefulset or {})
+    cluster_spec = settings.ClusterSpec(ctx.namespace, ctx.name, journal.replicas, "cluster.local", profile)
+    if not refusals:
+        manifest_with_services = manifest_objects.add_missing_services(manifest, cluster_spec)
+        manifest = admin_secret.add_missing_secrets_to_manifest(
+            ctx.kube, cluster_spec, manifest_with_services, target.statefulset, params["admin_secret"]
         )
-    plan = _build_plan_from_cluster_state(job, stored, paper, journal, known, seal)
+    plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
     for line in plan.lines:
         progress.log(line)
-    raise_first(refused)
+    raise_first(refusals)
 
-    concerns = plan.warnings
-    if wrong:
-        concerns += (Reason(wrong, f"backup {stored.id}: {restore_plan.MANIFEST_PROBLEM_MESSAGES[wrong]}"),)
-    return replace(plan, confirmed=_is_confirmed(job, stored.id), warnings=concerns)
+    warnings = plan.warnings
+    if problem_code:
+        problem = restore_plan.MANIFEST_PROBLEM_MESSAGES[problem_code]
+        warnings += (Reason(problem_code, f"Backup {backup.id} is accepted although {problem}."),)
+    return replace(plan, confirmed=_is_confirmed(ctx, backup.id), warnings=warnings)
 
 
-def _check_can_resume(known: Journal, wanted: str) -> None:
-    """:raises Refused: something else has to be finished first."""
-    what = (
-        f"a restore from backup {known.backup} was begun at {known.began} and not finished:"
-        f" {restore_plan.describe_restore_stage(known)}"
+def _check_can_resume(journal: Journal, requested_backup_id: str) -> None:
+    """Raise Refused if the unfinished restore is being rolled back, or uses a different backup."""
+    message = (
+        f"Cannot start a new restore: the restore from backup {journal.backup}, started at {journal.began},"
+        f" is unfinished ({restore_plan.describe_restore_stage(journal)})."
     )
-    if known.back:
-        raise Refused("rollback_unfinished", what)
-    if wanted not in ("latest", known.backup):
-        raise Refused("restore_unfinished", what)
+    if journal.back:
+        raise Refused("rollback_unfinished", message)
+    if requested_backup_id not in ("latest", journal.backup):
+        raise Refused("restore_unfinished", message)
 
 
 def _build_plan_from_cluster_state(
-    job: ModuleContext,
-    stored: StoredBackup,
-    paper: Object,
+    ctx: ModuleContext,
+    backup: StoredBackup,
+    manifest: Object,
     journal: Journal,
-    known: Journal | None,
-    seal: JournalSigner,
+    stored_journal: Journal | None,
+    signer: JournalSigner,
 ) -> RestorePlan:
-    """What is there beside what would be. :param paper: the backup's, with what it cannot have."""
-    eye = build_observer(job, paper, seal)
-    look = _observe_and_check_volumes(eye, is_rollback=False)
-    seen = eye.cluster_observer.observe() if eye.raw_objects.statefulset and not journal.stopped else None
-    shown = journal if journal.stopped else eye.build_initial_journal(journal)
-    made = eye.list_missing_objects()
+    """Observe the cluster and return the plan: what is lost, what is retained and what is recreated.
 
-    again = job.params["again"] or (known is not None and not restored_cluster_exists(look, known))
-    if known is not None and known.ended == DONE and known.backup == stored.id and not again:
-        text = (
-            f"{job.namespace}/{job.name} was restored from backup {stored.id} at {known.began};"
-            " again: true does it once more"
+    :param manifest: the backup's manifest, plus the Services and Secrets that the backup does not contain.
+    :param journal: the journal of the restore to plan, either new or unfinished.
+    :param stored_journal: the journal in the ConfigMap, which may be from a restore that has ended.
+    """
+    observer = build_observer(ctx, manifest, signer)
+    state = _observe_and_check_volumes(observer, is_rollback=False)
+    observation = (
+        observer.cluster_observer.observe()
+        if observer.raw_objects.statefulset and not journal.stopped
+        else None
+    )
+    planned_journal = journal if journal.stopped else observer.build_initial_journal(journal)
+    missing_objects = observer.list_missing_objects()
+
+    must_repeat = ctx.params["again"] or (
+        stored_journal is not None and not restored_cluster_exists(state, stored_journal)
+    )
+    if (
+        stored_journal is not None
+        and stored_journal.ended == DONE
+        and stored_journal.backup == backup.id
+        and not must_repeat
+    ):
+        message = (
+            f"Cluster {ctx.namespace}/{ctx.name} was already restored from backup {backup.id} at"
+            f" {stored_journal.began}. To repeat the restore, set pc_restore_again=true (module option:"
+            " again=true)."
         )
         return RestorePlan(
-            paper,
-            known,
-            seal,
-            (text,),
-            original_volumes=look.retained_volumes,
-            objects_to_recreate=made,
+            manifest,
+            stored_journal,
+            signer,
+            (message,),
+            original_volumes=state.retained_volumes,
+            objects_to_recreate=missing_objects,
             is_already_restored=True,
-            stored_backup=stored,
+            stored_backup=backup,
         )
 
-    newest = verify.read_highest_log_indexes(seen) if seen else journal.newest
-    lost = restore_plan.list_lost_log_entries(paper, newest)
-    unfinished = restore_plan.describe_restore_stage(journal) if journal is known else ""
-    warnings = message_coverage.list_warnings(paper, _read_current_shards(eye.cluster_observer, seen, paper))
-    lines = restore_plan.format_restore_plan(
-        paper, shown, made, lost, unfinished, message_coverage.format_plan_lines(paper, warnings)
+    last_log_indexes = verify.read_highest_log_indexes(observation) if observation else journal.newest
+    lost_log_entries = restore_plan.list_lost_log_entries(manifest, last_log_indexes)
+    resumed_stage = restore_plan.describe_restore_stage(journal) if journal is stored_journal else ""
+    warnings = message_coverage.list_warnings(
+        manifest, _read_current_shards(observer.cluster_observer, observation, manifest)
     )
-    there = frozenset(old.volume for old in shown.old.values() if old.volume)
+    lines = restore_plan.format_restore_plan(
+        manifest,
+        planned_journal,
+        missing_objects,
+        lost_log_entries,
+        resumed_stage,
+        message_coverage.format_plan_lines(manifest, warnings),
+    )
+    original_volumes = frozenset(
+        original.volume for original in planned_journal.old.values() if original.volume
+    )
     return RestorePlan(
-        paper,
-        shown,
-        seal,
+        manifest,
+        planned_journal,
+        signer,
         tuple(lines),
-        tuple(lost),
-        original_volumes=there,
-        objects_to_recreate=made,
-        stored_backup=stored,
+        tuple(lost_log_entries),
+        original_volumes=original_volumes,
+        objects_to_recreate=missing_objects,
+        stored_backup=backup,
         warnings=tuple(warnings),
     )
 
 
-def _read_current_shards(observer: Observer, seen: Observation | None, paper: Object) -> list[Shard] | None:
+def _read_current_shards(
+    observer: Observer, observation: Observation | None, manifest: Object
+) -> list[Shard] | None:
     """Return the shards of the running cluster if the manifest lists none. None if they are unknown."""
-    if seen is None or manifests.has_all_volumes(paper):
+    if observation is None or manifests.has_all_volumes(manifest):
         return None
-    pods = [member.pod.name for member in seen.members if member.pod and member.raft]
-    answers = (read_shards(observer.kube, observer.namespace, pod, observer.profile) for pod in pods)
+    pod_names = [member.pod.name for member in observation.members if member.pod and member.raft]
+    shard_lists = (
+        read_shards(observer.kube, observer.namespace, pod_name, observer.profile) for pod_name in pod_names
+    )
     # A member that lost its volume lists no shard, although the cluster has some.
-    return max(filter(None, answers), key=len, default=None)
+    return max(filter(None, shard_lists), key=len, default=None)
 
 
-def _observe_and_check_volumes(eye: RestoreObserver, is_rollback: bool) -> RestoreState:
-    """One look.
+def _observe_and_check_volumes(observer: RestoreObserver, is_rollback: bool) -> RestoreState:
+    """Observe the cluster once and return the state.
 
-    :raises Refused: the journal names volumes of others.
+    :raises Refused: the journal lists volumes that do not belong to this cluster.
     """
-    look = eye.observe()
-    foreign = check_for_foreign_volumes(look, is_rollback)
-    if foreign is not None:
-        raise Refused(foreign.code, foreign.message)
-    return look
+    state = observer.observe()
+    reason = check_for_foreign_volumes(state, is_rollback)
+    if reason is not None:
+        raise Refused(reason.code, reason.message)
+    return state
 
 
-def build_rollback_plan(job: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
-    """The plan of the way back, told.
+def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
+    """Build and log the plan for rolling back the unfinished restore.
 
-    :raises Refused: there is none.
+    :raises Refused: no restore is in progress, or the restore has already admitted clients.
     """
-    known, seal = _read_journal_and_signer(job, keys)
-    where = f"{job.namespace}/{job.name}"
-    if known is None or (known.ended and not known.opened):
-        raise Refused("nothing_to_roll_back", f"no restore of {where} is under way")
-    if known.opened:
-        text = (
-            f"the restore from backup {known.backup} has let clients in: what they have written since would"
-            " be lost"
+    journal, signer = _read_journal_and_signer(ctx, keys)
+    cluster = f"{ctx.namespace}/{ctx.name}"
+    if journal is None or (journal.ended and not journal.opened):
+        raise Refused(
+            "nothing_to_roll_back", f"Cannot roll back: no restore of cluster {cluster} is in progress."
         )
-        raise Refused("restore_opened", text)
+    if journal.opened:
+        message = (
+            f"Cannot roll back the restore from backup {journal.backup}: clients have already been admitted,"
+            " and everything they have written since would be lost."
+        )
+        raise Refused("restore_opened", message)
 
     lines = restore_plan.format_rollback_plan(
-        _observe_and_check_volumes(build_observer(job, {}, seal), is_rollback=True), known
+        _observe_and_check_volumes(build_observer(ctx, {}, signer), is_rollback=True), journal
     )
     for line in lines:
         progress.log(line)
-    return RestorePlan({}, known, seal, tuple(lines), confirmed=_is_confirmed(job, known.backup))
+    return RestorePlan({}, journal, signer, tuple(lines), confirmed=_is_confirmed(ctx, journal.backup))
 
 
-def build_new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
-    """The journal of a restore that has not begun; what was there before comes with the first look."""
-    template = names.find_data_pvc_template(sts)
+def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object) -> Journal:
+    """Return the journal for a new restore. The cluster's original state is added once it is observed."""
+    template_name = names.find_data_pvc_template(statefulset)
     return Journal(
-        backup=paper["id"],
+        backup=manifest["id"],
         run=secrets.token_hex(4),
         began=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
-        namespace=job.namespace,
-        name=job.name,
-        template=template,
-        first=get_desired_ordinals(sts).start,
-        replicas=paper["cluster"]["replicas"],
+        namespace=ctx.namespace,
+        name=ctx.name,
+        template=template_name,
+        first=get_desired_ordinals(statefulset).start,
+        replicas=manifest["cluster"]["replicas"],
         before=None,
-        like=objects.build_pvc_settings(paper, sts, template),
+        like=objects.build_pvc_settings(manifest, statefulset, template_name),
     )
 
 
-def find_profile(job: ModuleContext, paper: Object) -> Profile:
-    """The backup's; that of the set which is there on the way back, which reads no backup."""
-    return restore_plan.resolve_profile(paper, job.params["profile"]) if paper else job.profile
+def find_profile(ctx: ModuleContext, manifest: Object) -> Profile:
+    """Return the backup's server profile, or the StatefulSet's for a rollback, which has no manifest."""
+    return restore_plan.resolve_profile(manifest, ctx.params["profile"]) if manifest else ctx.profile
 
 
-def build_observer(job: ModuleContext, paper: Object, seal: JournalSigner) -> RestoreObserver:
-    profile = find_profile(job, paper)
-    marker = KeyValueClient(job.kube, job.namespace, profile)
+def build_observer(ctx: ModuleContext, manifest: Object, signer: JournalSigner) -> RestoreObserver:
+    """Return the observer for a restore. Pass an empty manifest for a rollback."""
+    profile = find_profile(ctx, manifest)
+    kv_client = KeyValueClient(ctx.kube, ctx.namespace, profile)
     return RestoreObserver(
-        job.kube, job.new_observer(profile), job.health_limits(profile), marker, paper, seal
+        ctx.kube, ctx.new_observer(profile), ctx.health_limits(profile), kv_client, manifest, signer
     )

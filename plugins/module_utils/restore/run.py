@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_restore``: runs the plan from ``planning`` and reports the result."""
+"""Implements the ``pc_restore`` module: runs the plan from ``planning`` and reports the result."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..backup.store import BackupStore
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
-from ..errors import Conflict, PcError, Refused
+from ..errors import Conflict, PcError, Refused, end_sentence
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
@@ -38,31 +38,31 @@ from .planning import (
 )
 
 
-def restore_cluster(job: ModuleContext) -> Object:
-    """Return the result of ``pc_restore``: the plan, or with both confirmations the restore itself.
+def restore_cluster(ctx: ModuleContext) -> Object:
+    """Plan the restore, carry it out if the user gave both confirmations, and return the module's result.
 
     :raises Refused: the restore cannot start, has stopped, or was rolled back after a failure.
     """
-    validate_options(job)
-    keys = BackupStore(job.kube, job.namespace, job.name).read_signing_keys(job.params["signing_key_file"])
-    make = build_rollback_plan if job.params["rollback"] else build_restore_plan
-    return run_procedure(_RestoreProcedure(job, make(job, keys, job.progress)))
+    validate_options(ctx)
+    keys = BackupStore(ctx.kube, ctx.namespace, ctx.name).read_signing_keys(ctx.params["signing_key_file"])
+    build_plan = build_rollback_plan if ctx.params["rollback"] else build_restore_plan
+    return run_procedure(_RestoreProcedure(ctx, build_plan(ctx, keys, ctx.progress)))
 
 
 class _RestoreProcedure(Procedure[RestoreState]):
-    """One run of the restore loop, forwards or as a rollback."""
+    """One run of a restore or of its rollback."""
 
     title = "the restore"
     receipt_keys = ("backup", "plan", "lost", "kept", "made")
 
-    def __init__(self, job: ModuleContext, plan: RestorePlan) -> None:
-        super().__init__(RunContext(job, "restore"))
-        self._ctx = job
+    def __init__(self, ctx: ModuleContext, plan: RestorePlan) -> None:
+        super().__init__(RunContext(ctx, "restore"))
+        self._ctx = ctx
         self._plan = plan
         self._journal = plan.journal
 
     def plan(self) -> Plan:
-        """Without both confirmations, the run ends with the plan and changes nothing."""
+        """Return the plan. Without both confirmations, the run ends with the plan and changes nothing."""
         plan = self._plan
         lines = list(plan.lines)
         if not plan.is_already_restored:
@@ -76,105 +76,110 @@ class _RestoreProcedure(Procedure[RestoreState]):
         return Plan(plan.confirmed and not plan.is_already_restored, preview)
 
     def prepare(self) -> None:
-        """Create the namespace if it was lost."""
+        """Create the namespace if it no longer exists."""
         kube, namespace = self.run.kube, self._ctx.namespace
         if kube.get("Namespace", namespace) is None:
             with contextlib.suppress(Conflict):
                 kube.create({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
 
     def start(self) -> RestoreOperation:
-        """Return the restoration, and warn if clients cannot be blocked while it runs."""
-        restoration = _build_restore_operation(self.run, self._plan)
-        text = (
-            "there is no network policy to narrow, and where the API server comes from may not be read:"
-            " clients are not kept away"
+        """Return the restore operation, and add a warning if clients cannot be blocked while it runs."""
+        operation = _build_restore_operation(self.run, self._plan)
+        message = (
+            "Clients are not blocked during the restore: the cluster has no NetworkPolicy to restrict, and"
+            " this account may not read the API server's addresses, which a temporary NetworkPolicy needs."
         )
-        if restoration.options.can_isolate_clients:
-            text = restoration.executor.describe_remaining_client_access()
-        if text:
-            concerns = (*self._plan.warnings, Reason("clients_not_kept_away", text))
-            self._plan = replace(self._plan, warnings=concerns)
+        if operation.options.can_isolate_clients:
+            message = operation.executor.describe_remaining_client_access()
+        if message:
+            warnings = (*self._plan.warnings, Reason("clients_not_kept_away", message))
+            self._plan = replace(self._plan, warnings=warnings)
 
         # This is what a run reports if the loop fails. The next run continues from the journal.
         self.result = {**_build_result(self._plan, self._journal, ()), "state": "held"}
-        return restoration
+        return operation
 
     def update_result(self, ended: LoopResult[RestoreState]) -> None:
-        """Report what was lost and which old volumes are retained."""
+        """Report which raft log entries were lost and which original volumes are retained."""
         self._journal = ended.state.journal or self._journal
         self.result = _build_result(self._plan, self._journal, ended.state.volumes)
 
     def describe_end(self, ended: LoopResult[RestoreState]) -> Ending:
-        """A rollback is a success if the user asked for it, and a failure if an error caused it."""
-        backup, cause = self._journal.backup, ended.rollback_cause
+        """Return the outcome. A rollback is a success if the user asked for it, and otherwise a failure."""
+        backup_id, cause = self._journal.backup, ended.rollback_cause
         if ended.action.state == DONE:
-            return Ending(DONE, f"restored from backup {backup}")
+            return Ending(DONE, f"The cluster was restored from backup {backup_id}.")
 
         self.result |= {"lost": [], "kept": [], "members": self._journal.before or 0}
-        summary = f"the restore from backup {backup} was undone"
+        summary = f"The restore from backup {backup_id} was rolled back."
         if cause is None:
             return Ending(ROLLED_BACK, summary)
-        text = f"nothing was restored, and everything is as it was: {cause}"
-        error = Refused(cause.reason, text, cause.hint)
-        return Ending(ROLLED_BACK, f"{summary}: {cause}", cause.reason, error)
+        cause_message = end_sentence(str(cause))
+        message = (
+            f"The restore failed and was rolled back, so the cluster is as it was before. {cause_message}"
+        )
+        error = Refused(cause.reason, message, cause.hint)
+        return Ending(ROLLED_BACK, f"{summary} {cause_message}", cause.reason, error)
 
     def needs_receipt(self, ending: Ending) -> bool:
-        """Every restore that got as far as its loop leaves a receipt."""
+        """Return True: every restore that reached the reconcile loop leaves a receipt."""
         return True
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
-        """Add each warning with its code."""
+        """Add each warning to the result, with its reason code."""
         self.result["concerns"] += _format_warnings(concerns)
 
     def follow_up(self, ended: LoopResult[RestoreState]) -> None:
-        """Store the manifest in the namespace if it was lost, and annotate the new PVCs."""
+        """Store the backup manifest in the namespace if it is missing there, and annotate the new PVCs."""
         if ended.action.state == DONE:
-            job = self._ctx
-            self.add_concerns(_store_manifest_in_namespace(job, self._plan))
+            ctx = self._ctx
+            self.add_concerns(_store_manifest_in_namespace(ctx, self._plan))
             self.add_concerns(
                 data_annotations_act.try_annotate_new_pvcs(
-                    job.new_observer(find_profile(job, self._plan.manifest))
+                    ctx.new_observer(find_profile(ctx, self._plan.manifest))
                 )
             )
 
 
 def _build_restore_operation(run: RunContext, plan: RestorePlan) -> RestoreOperation:
-    job, kube, params = run.ctx, run.kube, run.ctx.params
-    paper, journal = plan.manifest, plan.journal
+    ctx, kube, params = run.ctx, run.kube, run.ctx.params
+    manifest, journal = plan.manifest, plan.journal
     mover = backup_source.build_mover(
-        job, restore_journal.build_restore_labels(job.name, journal.backup), paper
+        ctx, restore_journal.build_restore_labels(ctx.name, journal.backup), manifest
     )
-    runner = JobRunner(kube, mover, run.log, run.waiter, adopt_existing_job=True)
-    servers = list_api_server_cidrs_if_allowed(kube)
-    eye = build_observer(job, paper, plan.signer)
-    filler = VolumeRestorer(kube, runner, paper, eye.cluster_observer.profile, run.log)
+    job_runner = JobRunner(kube, mover, run.log, run.waiter, adopt_existing_job=True)
+    api_server_cidrs = list_api_server_cidrs_if_allowed(kube)
+    observer = build_observer(ctx, manifest, plan.signer)
+    volume_restorer = VolumeRestorer(kube, job_runner, manifest, observer.cluster_observer.profile, run.log)
 
-    goal = RestoreRunOptions(
+    options = RestoreRunOptions(
         run_id=journal.run,
         rollback=params["rollback"],
         is_quorum_recovery=params["recovery"],
-        start_first_ordinals=manifests.read_layout(paper).start_first,
-        can_isolate_clients=servers is not None or bool(journal.policy),
+        start_first_ordinals=manifests.read_layout(manifest).start_first,
+        can_isolate_clients=api_server_cidrs is not None or bool(journal.policy),
         **read_timing(params),
     )
-    executor = RestoreExecutor(kube, eye, filler, journal, servers or (), paper)
-    return RestoreOperation(eye, executor, goal, rollback_on_failure=params["on_failure"] == "rollback")
+    executor = RestoreExecutor(kube, observer, volume_restorer, journal, api_server_cidrs or (), manifest)
+    return RestoreOperation(
+        observer, executor, options, rollback_on_failure=params["on_failure"] == "rollback"
+    )
 
 
-def _build_result(plan: RestorePlan, journal: Journal, there: t.Container[str]) -> Object:
-    paper = plan.manifest
+def _build_result(plan: RestorePlan, journal: Journal, existing_volumes: t.Container[str]) -> Object:
+    manifest = plan.manifest
     backup: Object = {"id": journal.backup}
-    lost = list(plan.lost_log_entries)
-    if paper:
-        backup = {part: paper.get(part) for part in ("id", "created", "grade", "method", "level")}
+    lost_log_entries = list(plan.lost_log_entries)
+    if manifest:
+        backup = {key: manifest.get(key) for key in ("id", "created", "grade", "method", "level")}
         if journal.stopped:
-            lost = restore_plan.list_lost_log_entries(paper, journal.newest)
+            lost_log_entries = restore_plan.list_lost_log_entries(manifest, journal.newest)
 
     return {
         "backup": backup,
         "plan": list(plan.lines),
-        "lost": lost,
-        "kept": restore_plan.list_retained_volumes(journal, there),
+        "lost": lost_log_entries,
+        "kept": restore_plan.list_retained_volumes(journal, existing_volumes),
         "made": list(plan.objects_to_recreate),
         "concerns": _format_warnings(plan.warnings),
         "receipt_path": "",
@@ -182,19 +187,21 @@ def _build_result(plan: RestorePlan, journal: Journal, there: t.Container[str]) 
 
 
 def _format_warnings(reasons: t.Iterable[Reason]) -> list[Object]:
-    return [r.to_dict("code", "message") for r in reasons]
+    return [reason.to_dict("code", "message") for reason in reasons]
 
 
-def _store_manifest_in_namespace(job: ModuleContext, plan: RestorePlan) -> tuple[Reason, ...]:
-    """A backup whose namespace was lost is known there again."""
-    stored = plan.stored_backup
-    if stored is None or stored.found_in == "cluster":
+def _store_manifest_in_namespace(ctx: ModuleContext, plan: RestorePlan) -> tuple[Reason, ...]:
+    """Store the manifest in the namespace if only the repository has it. Return a warning on failure."""
+    backup = plan.stored_backup
+    if backup is None or backup.found_in == "cluster":
         return ()
     try:
-        BackupStore(job.kube, job.namespace, job.name).write_manifest(
-            stored.manifest, stored.signature, finished=True
+        BackupStore(ctx.kube, ctx.namespace, ctx.name).write_manifest(
+            backup.manifest, backup.signature, finished=True
         )
     except PcError as exc:
-        text = f"the manifest could not be written into the namespace again: {exc}"
-        return (Reason("paper_not_kept", text),)
+        message = (
+            f"The manifest of backup {backup.id} could not be stored in namespace {ctx.namespace}: {exc}"
+        )
+        return (Reason("paper_not_kept", end_sentence(message)),)
     return ()

@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Is it the cluster that the manifest tells of, and is it whole? Pure.
+"""Verifies restored members against the backup manifest, and rewrites their identity files. Pure.
 
-Raft's own state (log, term, vote, membership) is the same in every copy and is never touched.
+An identity file contains the raft ID of the member that owns the data. Raft's own state (log, term, vote and
+membership) is restored exactly as it was backed up, and is never rewritten.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from ..backup.manifests import read_record_digest
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_views
 from ..copies.jobs import to_configmap_key
+from ..errors import end_sentence
 from ..server.content import (
     RecordLists,
     build_record_digest,
@@ -27,73 +29,79 @@ from ..server.content import (
 from ..server.metrics import RaftGroupView
 from ..untrusted import parse_json
 
-ORIGINAL_FILE_KEY_PREFIX = "original."  # before the key of a file that is kept as the backup has it
+ORIGINAL_FILE_KEY_PREFIX = "original."  # starts the ConfigMap key of an identity file as the backup has it
 
 
 class MemberIdentity(t.NamedTuple):
-    """A member: raft id and address."""
+    """A member's raft ID and address."""
 
     raft_id: int
     address: str
 
 
-def list_identity_file_paths(paper: t.Mapping[str, t.Any], known: t.Sequence[str]) -> tuple[str, ...]:
-    """Which of the files that may name a member the copy has."""
-    there = {f["path"] for f in paper["files"]}
-    return tuple(path for path in known if path in there)
+def list_identity_file_paths(
+    manifest: t.Mapping[str, t.Any], candidate_paths: t.Sequence[str]
+) -> tuple[str, ...]:
+    """Return those of the profile's identity file paths that exist in the backup."""
+    backup_paths = {row["path"] for row in manifest["files"]}
+    return tuple(path for path in candidate_paths if path in backup_paths)
 
 
-def read_member_identities(paper: t.Mapping[str, t.Any]) -> dict[int, MemberIdentity]:
-    """Every voter that the manifest knows, by raft id."""
-    found: dict[int, MemberIdentity] = {}
-    for group in paper["groups"].values():
-        for number, address in group["nodes"].items():
-            found.setdefault(int(number), MemberIdentity(int(number), str(address)))
-    return found
+def read_member_identities(manifest: t.Mapping[str, t.Any]) -> dict[int, MemberIdentity]:
+    """Return the identity of every member in the manifest's raft groups, by raft ID."""
+    identities: dict[int, MemberIdentity] = {}
+    for group in manifest["groups"].values():
+        for raft_id, address in group["nodes"].items():
+            identities.setdefault(int(raft_id), MemberIdentity(int(raft_id), str(address)))
+    return identities
 
 
 def rewrite_identity_file(text: str, source: MemberIdentity, target: MemberIdentity) -> str | None:
-    """The text for another member; None where it does not name the source, so that it cannot be told what to
-    change.
+    """Return the identity file with the source member replaced by the target member.
+
+    Return None if the file does not contain the source's raft ID, because it is then unclear what to change.
     """
     try:
-        said = parse_json(text)
+        document = parse_json(text)
     except ValueError:
         return _rewrite_node_id_line(text, source, target)
-    if not isinstance(said, dict) or said.get("node_id") != source.raft_id:
+    if not isinstance(document, dict) or document.get("node_id") != source.raft_id:
         return None
-    return json.dumps({**said, "node_id": target.raft_id}, indent=2)
+    return json.dumps({**document, "node_id": target.raft_id}, indent=2)
 
 
 def _rewrite_node_id_line(text: str, source: MemberIdentity, target: MemberIdentity) -> str | None:
-    own_id = re.compile(rf"(?m)^(node_id\s*=\s*){source.raft_id}$")
-    changed, times = own_id.subn(rf"\g<1>{target.raft_id}", text)
-    if times != 1:
+    node_id_line = re.compile(rf"(?m)^(node_id\s*=\s*){source.raft_id}$")
+    rewritten_text, match_count = node_id_line.subn(rf"\g<1>{target.raft_id}", text)
+    if match_count != 1:
         return None
-    return changed.replace(f'"{source.address}"', f'"{target.address}"')
+    return rewritten_text.replace(f'"{source.address}"', f'"{target.address}"')
 
 
 def split_log_into_files(
-    log: str, separator: str, paper: t.Mapping[str, t.Any], wanted: t.Sequence[str]
+    log: str, separator: str, manifest: t.Mapping[str, t.Any], paths: t.Sequence[str]
 ) -> dict[str, str] | None:
-    """What was read of several files, each known by its hash; None where one is missing."""
-    paths = {row["sha256"]: row["path"] for row in paper["files"] if row["path"] in wanted}
-    found = {}
+    """Split the log of a Job that printed several files, and return their contents by path.
+
+    Each file is identified by its hash in the manifest. Return None if one of the files is missing.
+    """
+    paths_by_hash = {row["sha256"]: row["path"] for row in manifest["files"] if row["path"] in paths}
+    texts_by_path = {}
     for part in log.split(separator):
-        # A log is lines: whether a file's last one had an end is not told.
+        # A pod log does not show whether a file ended with a newline, so try it with and without one.
         for text in (part, part.removesuffix("\n"), f"{part}\n"):
-            path = paths.get(_compute_sha256(text))
+            path = paths_by_hash.get(_compute_sha256(text))
             if path:
-                found[path] = text
+                texts_by_path[path] = text
 
-    return found if len(found) == len(set(wanted)) else None
+    return texts_by_path if len(texts_by_path) == len(set(paths)) else None
 
 
-def build_expected_file_list(paper: t.Mapping[str, t.Any], texts: t.Mapping[str, str]) -> Object:
-    """The manifest's files once these texts are among them."""
+def build_expected_file_list(manifest: t.Mapping[str, t.Any], rewritten_files: t.Mapping[str, str]) -> Object:
+    """Return the manifest's file list, with the sizes and hashes of the rewritten files updated."""
     rows = []
-    for row in paper["files"]:
-        text = texts.get(row["path"])
+    for row in manifest["files"]:
+        text = rewritten_files.get(row["path"])
         if text is not None:
             row = {**row, "size": len(text.encode()), "sha256": _compute_sha256(text)}
         rows.append(row)
@@ -101,143 +109,193 @@ def build_expected_file_list(paper: t.Mapping[str, t.Any], texts: t.Mapping[str,
 
 
 def build_identity_config_map_data(
-    texts: t.Mapping[str, str], originals: t.Mapping[str, str]
+    rewritten_files: t.Mapping[str, str], original_files: t.Mapping[str, str]
 ) -> dict[str, str]:
-    """They as a ConfigMap's, with those that they were made of."""
-    written = {to_configmap_key(path): text for path, text in texts.items()}
-    kept = {f"{ORIGINAL_FILE_KEY_PREFIX}{to_configmap_key(path)}": text for path, text in originals.items()}
-    return written | kept
+    """Return ConfigMap data that contains the rewritten identity files and their originals."""
+    rewritten_data = {to_configmap_key(path): text for path, text in rewritten_files.items()}
+    original_data = {
+        f"{ORIGINAL_FILE_KEY_PREFIX}{to_configmap_key(path)}": text for path, text in original_files.items()
+    }
+    return rewritten_data | original_data
 
 
 def read_original_identity_files(
-    said: t.Mapping[str, str], paper: t.Mapping[str, t.Any], wanted: t.Sequence[str]
+    config_map_data: t.Mapping[str, str], manifest: t.Mapping[str, t.Any], paths: t.Sequence[str]
 ) -> dict[str, str] | None:
-    """The backup's own texts out of such a ConfigMap, each known by its hash; None where one is missing."""
-    hashes = {row["path"]: row["sha256"] for row in paper["files"]}
-    found = {}
-    for path in wanted:
-        text = str(said.get(f"{ORIGINAL_FILE_KEY_PREFIX}{to_configmap_key(path)}", ""))
-        if _compute_sha256(text) != hashes[path]:
+    """Return the original identity files that the ConfigMap stores, by path.
+
+    Return None if one of them is missing or does not match its hash in the manifest.
+    """
+    hashes_by_path = {row["path"]: row["sha256"] for row in manifest["files"]}
+    original_files = {}
+    for path in paths:
+        text = str(config_map_data.get(f"{ORIGINAL_FILE_KEY_PREFIX}{to_configmap_key(path)}", ""))
+        if _compute_sha256(text) != hashes_by_path[path]:
             return None
-        found[path] = text
-    return found
+        original_files[path] = text
+    return original_files
 
 
 def _compute_sha256(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-# What a member has under the canary's key; None: it could not be asked.
+# Each member's value for a marker key. The value is None if the member did not answer.
 MarkerValuesByOrdinal: t.TypeAlias = "t.Mapping[int, str | None]"
 
 
 def check_raft_state(
-    paper: t.Mapping[str, t.Any], seen: Observation, verdict: Health, marks: t.Mapping[str, int]
+    manifest: t.Mapping[str, t.Any],
+    observation: Observation,
+    health: Health,
+    target_indexes: t.Mapping[str, int],
 ) -> tuple[Reason, ...]:
-    """Why not; none is a proof but for the canary. :param marks: raft group -> index that every member has to
-    have applied.
+    """Return the ways in which the restored cluster is unhealthy or its raft state differs from the manifest.
+
+    An empty result means that the raft state is correct. The marker and the records are checked separately.
+
+    :param target_indexes: raft group -> the log index that every member must have applied.
     """
-    found = list(verdict.reasons)
-    leaders = get_leader_views(seen, verdict)
-    for name, wanted in sorted(paper["groups"].items()):
-        head = leaders.get(name)
-        if head is None:
-            if not found:
-                found.append(Reason("no_leader", f"{name}: no member that answers leads it", group=name))
+    failures = list(health.reasons)
+    leaders = get_leader_views(observation, health)
+    for group, expected in sorted(manifest["groups"].items()):
+        leader_status = leaders.get(group)
+        if leader_status is None:
+            if not failures:
+                message = f"Raft group {group} has no leader among the members that respond."
+                failures.append(Reason("no_leader", message, group=group))
             continue
 
-        found += _check_group_against_manifest(name, head, wanted, paper["fence"].get(name, 0))
-        found += _check_members_caught_up(name, seen, marks.get(name))
-    return tuple(found)
+        failures += _check_group_against_manifest(
+            group, leader_status, expected, manifest["fence"].get(group, 0)
+        )
+        failures += _check_members_caught_up(group, observation, target_indexes.get(group))
+    return tuple(failures)
 
 
-def read_leader_log_indexes(seen: Observation, verdict: Health) -> dict[str, int]:
-    """What every group's leader has in its log now: equal members all get there."""
-    return {name: head.last_log or 0 for name, head in get_leader_views(seen, verdict).items()}
+def read_leader_log_indexes(observation: Observation, health: Health) -> dict[str, int]:
+    """Return the leader's last log index for each raft group. Every member must catch up to that index."""
+    return {
+        group: leader_status.last_log or 0
+        for group, leader_status in get_leader_views(observation, health).items()
+    }
 
 
 def _check_group_against_manifest(
-    name: str, head: RaftGroupView, wanted: t.Mapping[str, t.Any], fence: int
+    group: str, leader_status: RaftGroupView, expected: t.Mapping[str, t.Any], backup_commit_index: int
 ) -> t.Iterator[Reason]:
-    voters = [sorted(config) for config in head.voters]
-    if voters != wanted["voters"]:
-        text = f"{name}: its voters are {voters}, the manifest has {wanted['voters']}"
-        yield Reason("membership_differs", text, group=name)
+    voters = [sorted(config) for config in leader_status.voters]
+    if voters != expected["voters"]:
+        message = (
+            f"Raft group {group} has the voters {voters}, but the backup manifest lists {expected['voters']}."
+        )
+        yield Reason("membership_differs", message, group=group)
 
-    if (head.term or 0) < wanted["term"]:
-        text = f"{name}: it is in term {head.term}, the manifest in {wanted['term']}"
-        yield Reason("index_behind", text, group=name)
-    if (head.applied or 0) < fence:
-        text = f"{name}: it has applied {head.applied} of the {fence} entries that the backup holds"
-        yield Reason("index_behind", text, group=name)
+    if (leader_status.term or 0) < expected["term"]:
+        message = (
+            f"Raft group {group} is in term {leader_status.term}, which is lower than term {expected['term']}"
+            " in the backup manifest."
+        )
+        yield Reason("index_behind", message, group=group)
+    if (leader_status.applied or 0) < backup_commit_index:
+        message = (
+            f"The leader of raft group {group} has applied only {leader_status.applied} of the"
+            f" {backup_commit_index} log entries that the backup contains."
+        )
+        yield Reason("index_behind", message, group=group)
 
 
-def _check_members_caught_up(name: str, seen: Observation, mark: int | None) -> t.Iterator[Reason]:
-    for m in seen.members:
-        view = (m.raft or {}).get(name)
-        if view is not None and mark is not None and (view.applied or 0) >= mark:
+def _check_members_caught_up(
+    group: str, observation: Observation, target_index: int | None
+) -> t.Iterator[Reason]:
+    for member in observation.members:
+        status = (member.raft or {}).get(group)
+        if status is not None and target_index is not None and (status.applied or 0) >= target_index:
             continue
-        has = view.applied if view else "nothing"
-        text = f"{name}: member {m.ordinal} has applied {has}, the leader had {mark}"
-        yield Reason("lagging", text, m.ordinal, name)
+        applied_index = status.applied if status else "unknown"
+        message = (
+            f"Member {member.ordinal} has not caught up in raft group {group}: its applied index is"
+            f" {applied_index}, and the leader's last log index was {target_index}."
+        )
+        yield Reason("lagging", message, member.ordinal, group)
 
 
-def check_marker_values(mark: t.Mapping[str, str], said: MarkerValuesByOrdinal) -> tuple[Reason, ...]:
-    """Whoever does not have what was written under a key. :param mark: ``key`` and ``value``."""
-    wanted = mark["value"]
-    found = []
-    for ordinal, value in sorted(said.items()):
-        if value == wanted:
+def check_marker_values(marker: t.Mapping[str, str], values: MarkerValuesByOrdinal) -> tuple[Reason, ...]:
+    """Return a failure for each member that does not return the marker's value.
+
+    :param marker: the ``key`` and the ``value`` of a test write.
+    """
+    expected_value = marker["value"]
+    failures = []
+    for ordinal, value in sorted(values.items()):
+        if value == expected_value:
             continue
-        does = "does not answer" if value is None else f"has {value or 'nothing'}"
-        text = f"member {ordinal}: {mark['key']} should be {wanted}, it {does}"
-        found.append(Reason("canary_missing", text, ordinal))
-    return tuple(found)
+        outcome = "did not respond" if value is None else f"returned {value or 'no value'}"
+        message = (
+            f"Member {ordinal} should have the value {expected_value} for the test key {marker['key']}, but"
+            f" it {outcome}."
+        )
+        failures.append(Reason("canary_missing", message, ordinal))
+    return tuple(failures)
 
 
 CONTENT_LOST_CODE = "content_lost"
 CONTENT_NOT_RECORDED_MESSAGE = (
-    "content not recorded: whether the members hold every record is told by files and raft alone"
+    "content not recorded: the backup manifest has no record counts, so the members are verified only by"
+    " their files and raft state"
 )
 
 
 def check_for_missing_records(
-    paper: t.Mapping[str, t.Any], said: t.Mapping[int, RecordLists | str], no_writes_since: bool
+    manifest: t.Mapping[str, t.Any],
+    records_by_ordinal: t.Mapping[int, RecordLists | str],
+    no_writes_since: bool,
 ) -> tuple[Reason, ...]:
-    """Whoever lacks records that the server had found in the copy.
+    """Return a failure for each member that is missing records which the backup's verification found.
 
-    What the copy had in its log alone has changed as many records at most since.
+    The backup's raft log can contain entries that were not applied yet. Each of them may have changed one
+    record since, so that many missing records are tolerated.
 
-    :param said: what each member holds, or why it does not say. :param alone: nobody can have written since.
+    :param records_by_ordinal: each member's records, or the error message if they could not be read.
+    :param no_writes_since: no client can have written since the restore, so a changed checksum also counts.
     """
-    group = paper["content"]["group"]
-    later = paper["content"]["unapplied"]
-    wanted = read_record_digest(paper)
-    number = count_records_in_digest(wanted)
+    group = manifest["content"]["group"]
+    unapplied_count = manifest["content"]["unapplied"]
+    backup_digest = read_record_digest(manifest)
+    record_count = count_records_in_digest(backup_digest)
     digests = {
-        ordinal: build_record_digest(lists) for ordinal, lists in said.items() if not isinstance(lists, str)
+        ordinal: build_record_digest(records)
+        for ordinal, records in records_by_ordinal.items()
+        if not isinstance(records, str)
     }
-    found = []
-    for ordinal, lists in sorted(said.items()):
-        if isinstance(lists, str):
-            text = f"member {ordinal} does not list its records: {lists}"
-            found.append(Reason("content_unknown", text, ordinal, group))
+    failures = []
+    for ordinal, records in sorted(records_by_ordinal.items()):
+        if isinstance(records, str):
+            message = f"Cannot list the records of member {ordinal}: {end_sentence(records)}"
+            failures.append(Reason("content_unknown", message, ordinal, group))
             continue
-        missing = count_missing_keys(wanted, digests[ordinal], no_writes_since and not later)
-        if missing > later:
-            text = f"{group}: member {ordinal} lacks {missing} or more of the {number} records of the backup"
-            found.append(Reason("content_lost", text, ordinal, group))
-        elif lost := count_lost_broker_records(wanted, digests[ordinal], list(digests.values()), later):
-            kinds = ", ".join(f"{count} {kind.replace('_', ' ')}" for kind, count in lost.items())
-            text = f"member {ordinal} is missing records of the backup: at least {kinds}"
-            found.append(Reason("content_lost", text, ordinal))
-    return tuple(found)
+        missing_count = count_missing_keys(
+            backup_digest, digests[ordinal], no_writes_since and not unapplied_count
+        )
+        if missing_count > unapplied_count:
+            message = (
+                f"Member {ordinal} is missing at least {missing_count} of the backup's {record_count} records"
+                f" in raft group {group}."
+            )
+            failures.append(Reason("content_lost", message, ordinal, group))
+        elif lost_by_kind := count_lost_broker_records(
+            backup_digest, digests[ordinal], list(digests.values()), unapplied_count
+        ):
+            counts = ", ".join(f"{count} {kind.replace('_', ' ')}" for kind, count in lost_by_kind.items())
+            message = f"Member {ordinal} is missing records of the backup: at least {counts}."
+            failures.append(Reason("content_lost", message, ordinal))
+    return tuple(failures)
 
 
-def read_highest_log_indexes(seen: Observation) -> dict[str, int]:
-    """Raft group -> the last log index that any member tells."""
-    found: dict[str, int] = {}
-    for m in seen.members:
-        for name, view in (m.raft or {}).items():
-            found[name] = max(found.get(name, 0), view.last_log or 0)
-    return found
+def read_highest_log_indexes(observation: Observation) -> dict[str, int]:
+    """Return the highest log index that any member reports, for each raft group."""
+    indexes: dict[str, int] = {}
+    for member in observation.members:
+        for group, status in (member.raft or {}).items():
+            indexes[group] = max(indexes.get(group, 0), status.last_log or 0)
+    return indexes

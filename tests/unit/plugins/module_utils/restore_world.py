@@ -1,10 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Claims, volumes and a StatefulSet in simulated ticks, with the semantics that a restore depends on.
+"""Simulates the PVCs, PersistentVolumes and StatefulSet of a cluster, for the tests of the restore decisions.
 
-A volume whose claim is gone is released (Retain) or deleted with what it holds (Delete); a claim goes once
-no pod mounts it; a set that has members makes an empty claim where one is missing. What must never happen
-is asserted at every tick.
+Time advances in ticks. The simulation has the Kubernetes behaviour that a restore depends on:
+
+- When its PVC is gone, a volume is released (Retain) or deleted with its data (Delete).
+- A deleted PVC disappears only when no pod mounts it.
+- A StatefulSet would create an empty PVC for a member that has none. The simulation fails the test instead.
+
+The safety invariants of a restore are asserted at every tick.
 """
 
 from __future__ import annotations
@@ -33,220 +37,274 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
     PersistentVolumeView,
 )
 
-LIKE = {"size": "1Gi", "class": "ssd", "mode": "ReadWriteOnce", "labels": {}}
-WANTED = Journal("20261125-070501-4f3a", "new", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, LIKE)
-WEB = "Service/pc"
+PVC_SETTINGS = {"size": "1Gi", "class": "ssd", "mode": "ReadWriteOnce", "labels": {}}
+# The journal of a new restore of the three-member cluster ns/pc.
+WANTED = Journal(
+    "20261125-070501-4f3a", "new", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, PVC_SETTINGS
+)
+MISSING_SERVICE = "Service/pc"
 
 
 @dataclass
-class SimClaim:
-    """A claim."""
+class SimulatedPvc:
+    """A PVC in the simulation."""
 
     uid: str
     volume: str
-    going: bool = False
+    terminating: bool = False
 
 
 @dataclass
-class SimVolume:
-    """A volume; what it ``holds`` is before, copy, half (being filled) or nothing."""
+class SimulatedVolume:
+    """A PersistentVolume in the simulation."""
 
-    holds: str
-    reclaim: str
-    claim: tuple[str, str]
-    kept: bool = False
-    copied: bool = False
+    content: str  # "original", "restored", or "partial" while the backup is being copied to it
+    reclaim_policy: str
+    claim_ref: tuple[str, str]  # the PVC's name and UID; the UID is empty if the volume is only reserved
+    is_marked_retained: bool = False
+    has_restore_labels: bool = False
 
 
 class World:
-    """The cluster."""
+    """A simulated three-member cluster that can be observed and that carries out restore actions."""
 
     def __init__(
-        self, running: bool = True, made: bool = True, volumes: bool = True, reclaim: str = "Delete"
+        self,
+        running: bool = True,
+        has_statefulset: bool = True,
+        has_volumes: bool = True,
+        reclaim_policy: str = "Delete",
     ) -> None:
-        """:param made: there is a set. :param volumes: the volumes of before are there."""
-        self.now, self.uids, self.version = 0.0, 0, 0
-        self.claims: dict[str, SimClaim] = {}
-        self.volumes: dict[str, SimVolume] = {}
-        self.replicas: int | None = (3 if running else 0) if made else None
+        """Create the cluster as it is before the restore.
+
+        :param running: the StatefulSet has three replicas instead of zero.
+        :param has_volumes: the members' original PVCs and volumes exist.
+        """
+        self.now, self.uid_count = 0.0, 0
+        self.pvcs: dict[str, SimulatedPvc] = {}
+        self.volumes: dict[str, SimulatedVolume] = {}
+        self.replicas: int | None = (3 if running else 0) if has_statefulset else None
         self.pods: set[int] = set()
-        self.first = 0  # the lowest ordinal of the StatefulSet
+        self.first_ordinal = 0
         self.journal: Journal | None = None
-        self.policy, self.missing, self.tools = POLICY_OPEN, [WEB] if not made else [], set[str]()
-        self.proven_at, self.ill = 0.0, False
-        self.before = self.replicas
-        if volumes:
-            for o in range(3):
-                self.volumes[f"old-{o}"] = SimVolume("before", reclaim, (f"data-pc-{o}", f"u{o}"))
-                self.claims[f"data-pc-{o}"] = SimClaim(f"u{o}", f"old-{o}")
-        self.had = set(self.volumes)
+        self.policy = POLICY_OPEN
+        self.missing_objects = [MISSING_SERVICE] if not has_statefulset else []
+        self.temporary_objects = set[str]()
+        self.last_pod_started_at, self.is_unhealthy = 0.0, False
+        self.original_replicas = self.replicas
+        if has_volumes:
+            for ordinal in range(3):
+                self.volumes[f"old-{ordinal}"] = SimulatedVolume(
+                    "original", reclaim_policy, (f"data-pc-{ordinal}", f"u{ordinal}")
+                )
+                self.pvcs[f"data-pc-{ordinal}"] = SimulatedPvc(f"u{ordinal}", f"old-{ordinal}")
+        self.original_volumes = set(self.volumes)
         self.pods = set(range(self.replicas or 0))
 
-    # What is to be seen
+    # Observation
 
-    def look(self, memory: RestoreHistory) -> RestoreState:
+    def observe(self, history: RestoreHistory) -> RestoreState:
+        """Advance by one tick and return the state that a restore would observe."""
         self.tick()
         journal = self.journal
-        claims = {
-            n: Pvc(n, int(n[-1]), c.uid, self.phase(n), "1Gi", "1Gi", c.volume, terminating=c.going)
-            for n, c in self.claims.items()
+        pvcs = {
+            name: Pvc(
+                name,
+                int(name[-1]),
+                pvc.uid,
+                self.get_phase(name),
+                "1Gi",
+                "1Gi",
+                pvc.volume,
+                terminating=pvc.terminating,
+            )
+            for name, pvc in self.pvcs.items()
         }
         volumes = {
-            n: PersistentVolumeView(self.phase(v.claim[0]), v.reclaim, "ebs", v.claim[1], pvc=v.claim[0])
-            for n, v in self.volumes.items()
+            name: PersistentVolumeView(
+                self.get_phase(volume.claim_ref[0]),
+                volume.reclaim_policy,
+                "ebs",
+                volume.claim_ref[1],
+                pvc=volume.claim_ref[0],
+            )
+            for name, volume in self.volumes.items()
         }
-        owner = None
+        sts = None
         if self.replicas is not None:
-            owner = StatefulSetView("pc", "set", self.replicas, self.first, True, 0, "r", "r", "image")
-        look = RestoreState(
+            sts = StatefulSetView("pc", "set", self.replicas, self.first_ordinal, True, 0, "r", "r", "image")
+        state = RestoreState(
             self.now,
             journal,
-            owner,
-            claims,
+            sts,
+            pvcs,
             volumes,
-            tuple(f"pc-{o}" for o in sorted(self.pods)),
+            tuple(f"pc-{ordinal}" for ordinal in sorted(self.pods)),
             network_policy_state=self.policy,
-            history=memory,
-            temporary_objects=tuple(self.tools),
-            retained_volumes=frozenset(n for n, v in self.volumes.items() if v.kept),
+            history=history,
+            temporary_objects=tuple(self.temporary_objects),
+            retained_volumes=frozenset(
+                name for name, volume in self.volumes.items() if volume.is_marked_retained
+            ),
             disposable_volumes=frozenset(
-                n for n, v in self.volumes.items() if v.copied or "-b-" in v.claim[0]
+                name
+                for name, volume in self.volumes.items()
+                if volume.has_restore_labels or "-b-" in volume.claim_ref[0]
             ),
         )
         if journal is None:
-            return look
-        restored = len(journal.new) == 3 and are_pvcs_bound_to(look, journal, journal.new)
-        asked = restored and self.replicas == 3
+            return state
+        are_pvcs_swapped = len(journal.new) == 3 and are_pvcs_bound_to(state, journal, journal.new)
+        can_verify = are_pvcs_swapped and self.replicas == 3
         return replace(
-            look,
-            is_journal_current=self.begun(journal) == journal,
-            missing_objects=tuple(self.missing) if len(journal.new) == 3 else (),
-            first_members_caught_up=len(self.pods) == 2 and self.now - self.proven_at > 2,
-            last_log_indexes={"g": 100} if self.pods and not restored else {},
+            state,
+            is_journal_current=self.build_initial_journal(journal) == journal,
+            missing_objects=tuple(self.missing_objects) if len(journal.new) == 3 else (),
+            first_members_caught_up=len(self.pods) == 2 and self.now - self.last_pod_started_at > 2,
+            last_log_indexes={"g": 100} if self.pods and not are_pvcs_swapped else {},
             verification_failures=(
                 ()
-                if len(self.pods) == 3 and not self.ill and self.now - self.proven_at > 3
-                else (Reason("no_leader", "none"),)
+                if len(self.pods) == 3 and not self.is_unhealthy and self.now - self.last_pod_started_at > 3
+                else (Reason("no_leader", "Raft group g has no leader."),)
             )
-            if asked
+            if can_verify
             else None,
         )
 
-    def bound(self, name: str) -> bool:
-        claim = self.claims.get(name)
-        volume = self.volumes.get(claim.volume) if claim else None
-        return claim is not None and volume is not None and volume.claim == (name, claim.uid)
+    def is_bound(self, pvc_name: str) -> bool:
+        pvc = self.pvcs.get(pvc_name)
+        volume = self.volumes.get(pvc.volume) if pvc else None
+        return pvc is not None and volume is not None and volume.claim_ref == (pvc_name, pvc.uid)
 
-    def phase(self, name: str) -> str:
-        """Of the claim, and of the volume that it has."""
-        return "Bound" if self.bound(name) else "Pending"
+    def get_phase(self, pvc_name: str) -> str:
+        """Return the phase of the PVC, which the simulation also uses for its volume."""
+        return "Bound" if self.is_bound(pvc_name) else "Pending"
 
-    def begun(self, journal: Journal) -> Journal:
-        old = {
-            o: OriginalPvc({"uid": c.uid, "spec": {}}, c.volume)
-            for o in range(3)
-            if (c := self.claims.get(f"data-pc-{o}"))
+    def build_initial_journal(self, journal: Journal) -> Journal:
+        """Return the journal with the current PVCs and replica count as the originals."""
+        original_pvcs = {
+            ordinal: OriginalPvc({"uid": pvc.uid, "spec": {}}, pvc.volume)
+            for ordinal in range(3)
+            if (pvc := self.pvcs.get(f"data-pc-{ordinal}"))
         }
-        return replace(journal, old=old, before=self.replicas, policy={"spec": {}})
+        return replace(journal, old=original_pvcs, before=self.replicas, policy={"spec": {}})
 
-    # What happens by itself
+    # Kubernetes controllers
 
     def tick(self) -> None:
+        """Advance by one second, in which the controllers start or stop one pod and update the storage."""
         self.now += 1
-        wanted = set(range(self.first, self.first + (self.replicas or 0)))
-        if gone := self.pods - wanted:
-            self.pods.discard(max(gone))
-        elif self.pods != wanted:
-            self.start(min(wanted - self.pods))
-        for name, claim in list(self.claims.items()):
-            mounted = any(name == f"data-pc-{o}" for o in self.pods)
-            if claim.going and not mounted:
-                del self.claims[name]
-            volume = self.volumes.get(claim.volume)
-            if volume is not None and volume.claim == (name, ""):
-                volume.claim = (name, claim.uid)
+        desired_pods = set(range(self.first_ordinal, self.first_ordinal + (self.replicas or 0)))
+        if surplus_pods := self.pods - desired_pods:
+            self.pods.discard(max(surplus_pods))
+        elif self.pods != desired_pods:
+            self.start_pod(min(desired_pods - self.pods))
+        for name, pvc in list(self.pvcs.items()):
+            is_mounted = any(name == f"data-pc-{ordinal}" for ordinal in self.pods)
+            if pvc.terminating and not is_mounted:
+                del self.pvcs[name]
+            volume = self.volumes.get(pvc.volume)
+            if volume is not None and volume.claim_ref == (name, ""):
+                volume.claim_ref = (name, pvc.uid)
         for name, volume in list(self.volumes.items()):
-            claim_name, uid = volume.claim
-            there = self.claims.get(claim_name)
-            if uid and (there is None or there.uid != uid) and volume.reclaim == "Delete":
-                assert name not in self.had, "a volume of before is gone"
+            pvc_name, uid = volume.claim_ref
+            current_pvc = self.pvcs.get(pvc_name)
+            if uid and (current_pvc is None or current_pvc.uid != uid) and volume.reclaim_policy == "Delete":
+                assert name not in self.original_volumes, "an original volume was deleted"
                 del self.volumes[name]
-        self.check()
+        self.assert_invariants()
 
-    def start(self, ordinal: int) -> None:
-        name = f"data-pc-{ordinal}"
-        assert name in self.claims, "the set would make an empty claim"
-        if self.bound(name) and not self.claims[name].going:
+    def start_pod(self, ordinal: int) -> None:
+        pvc_name = f"data-pc-{ordinal}"
+        assert pvc_name in self.pvcs, "the StatefulSet would create an empty PVC"
+        if self.is_bound(pvc_name) and not self.pvcs[pvc_name].terminating:
             self.pods.add(ordinal)
-            self.proven_at = self.now
+            self.last_pod_started_at = self.now
 
-    def check(self) -> None:
-        running = {self.volumes[self.claims[f"data-pc-{o}"].volume].holds for o in self.pods}
-        assert len(running) <= 1 and running <= {"before", "copy"}, f"members run on {running}"
-        for name in self.had:
-            assert name in self.volumes and self.volumes[name].holds == "before"
-            assert self.volumes[name].claim[0] == f"data-pc-{name[-1]}", (
-                "a volume of before is somebody else's"
+    def assert_invariants(self) -> None:
+        """Assert that members never run on mixed data, originals are intact, and clients stay blocked."""
+        contents = {self.volumes[self.pvcs[f"data-pc-{ordinal}"].volume].content for ordinal in self.pods}
+        assert len(contents) <= 1 and contents <= {"original", "restored"}, f"members run on {contents} data"
+        for name in self.original_volumes:
+            assert name in self.volumes and self.volumes[name].content == "original"
+            assert self.volumes[name].claim_ref[0] == f"data-pc-{name[-1]}", (
+                "an original volume was assigned to another PVC"
             )
-        if self.pods and running == {"copy"}:
+        if self.pods and contents == {"restored"}:
             assert self.journal is not None and (self.policy == POLICY_RESTRICTED or self.journal.opened), (
-                "clients reach members that are not proven"
+                "clients can reach restored members that are not verified yet"
             )
 
-    # What is done
+    # Restore actions
 
-    def act(self, action: model.Action, cut: int = 99) -> bool:
-        """Do it; a Copy is cut off after so many of its steps."""
+    def act(self, action: model.Action, max_copy_steps: int = 99) -> bool:
+        """Carry out the action, and return whether it was a completed write.
+
+        :param max_copy_steps: a Copy action is interrupted after this many steps, as in a killed run.
+        """
         if isinstance(action, model.Copy):
-            for number, step in enumerate(self.copying(action.ordinals)):
-                if number >= cut:
+            for index, step in enumerate(self.list_copy_steps(action.ordinals)):
+                if index >= max_copy_steps:
                     return False
                 step()
             return True
-        doing = getattr(self, f"do_{type(action).__name__.lower()}", None)
-        if doing is not None:
-            doing(action)
-        return doing is not None
+        handler = getattr(self, f"do_{type(action).__name__.lower()}", None)
+        if handler is not None:
+            handler(action)
+        return handler is not None
 
-    def copying(self, ordinals: t.Sequence[int]) -> t.Iterator[t.Callable[[], None]]:
-        for o in ordinals:
-            name, volume = self.j.staging_pvc_name(o), f"new-{o}-{self.uid()}"
-            if name not in self.claims:
-                yield lambda name=name, volume=volume: self.make_copy(name, volume)
-            job = f"Job/{name}"
-            yield lambda job=job: self.tools.add(job)
-            yield lambda name=name: setattr(self.volumes[self.claims[name].volume], "holds", "copy")
-            yield lambda name=name: setattr(self.volumes[self.claims[name].volume], "reclaim", "Retain")
-            yield lambda name=name: setattr(self.volumes[self.claims[name].volume], "copied", True)
-            yield lambda o=o, name=name: setattr(
-                self, "journal", replace(self.j, new={**self.j.new, o: self.claims[name].volume})
+    def list_copy_steps(self, ordinals: t.Sequence[int]) -> t.Iterator[t.Callable[[], None]]:
+        """Yield one function for each API write of a Copy action."""
+        for ordinal in ordinals:
+            name, volume = (
+                self.active_journal.staging_pvc_name(ordinal),
+                f"new-{ordinal}-{self.generate_uid()}",
             )
-            yield lambda job=job: self.tools.discard(job)
+            if name not in self.pvcs:
+                yield lambda name=name, volume=volume: self.create_pvc_with_volume(name, volume)
+            job = f"Job/{name}"
+            yield lambda job=job: self.temporary_objects.add(job)
+            yield lambda name=name: setattr(self.volumes[self.pvcs[name].volume], "content", "restored")
+            yield lambda name=name: setattr(self.volumes[self.pvcs[name].volume], "reclaim_policy", "Retain")
+            yield lambda name=name: setattr(self.volumes[self.pvcs[name].volume], "has_restore_labels", True)
+            yield lambda ordinal=ordinal, name=name: setattr(
+                self,
+                "journal",
+                replace(
+                    self.active_journal, new={**self.active_journal.new, ordinal: self.pvcs[name].volume}
+                ),
+            )
+            yield lambda job=job: self.temporary_objects.discard(job)
 
-    def make_copy(self, name: str, volume: str) -> None:
-        uid = self.uid()
-        self.claims[name] = SimClaim(uid, volume)
-        self.volumes[volume] = SimVolume("half", "Retain", (name, uid))
+    def create_pvc_with_volume(self, pvc_name: str, volume_name: str) -> None:
+        uid = self.generate_uid()
+        self.pvcs[pvc_name] = SimulatedPvc(uid, volume_name)
+        self.volumes[volume_name] = SimulatedVolume("partial", "Retain", (pvc_name, uid))
 
-    def uid(self) -> str:
-        self.uids += 1
-        return f"uid{self.uids}"
+    def generate_uid(self) -> str:
+        self.uid_count += 1
+        return f"uid{self.uid_count}"
 
     @property
-    def j(self) -> Journal:
-        assert self.journal is not None, "an action without a journal"
+    def active_journal(self) -> Journal:
+        assert self.journal is not None, "an action was carried out before the journal was written"
         return self.journal
 
+    # ``act`` finds each handler by the lower-case name of the action's class.
+
     def do_writejournal(self, _action: model.WriteJournal) -> None:
-        self.journal = self.begun(self.journal if self.journal and not self.journal.ended else WANTED)
+        self.journal = self.build_initial_journal(
+            self.journal if self.journal and not self.journal.ended else WANTED
+        )
 
     def do_retainvolume(self, action: model.RetainVolume) -> None:
-        self.volumes[action.volume].reclaim = "Retain"
+        self.volumes[action.volume].reclaim_policy = "Retain"
 
     def do_discard(self, action: model.Discard) -> None:
-        assert action.volume not in self.had
+        assert action.volume not in self.original_volumes
         volume = self.volumes[action.volume]
-        volume.reclaim, volume.claim = "Delete", (volume.claim[0], volume.claim[1] or "discarded")
+        volume.reclaim_policy = "Delete"
+        volume.claim_ref = (volume.claim_ref[0], volume.claim_ref[1] or "discarded")
 
     def do_isolateclients(self, _action: model.IsolateClients) -> None:
         self.policy = POLICY_RESTRICTED
@@ -255,48 +313,48 @@ class World:
         self.policy = POLICY_OPEN
 
     def do_recordstopping(self, _action: model.RecordStopping) -> None:
-        self.journal = replace(self.j, stopped=True, newest={"g": 100})
+        self.journal = replace(self.active_journal, stopped=True, newest={"g": 100})
 
     def do_scale(self, action: model.Scale) -> None:
-        self.replicas, self.first = action.replicas, action.first_ordinal or 0
+        self.replicas, self.first_ordinal = action.replicas, action.first_ordinal or 0
 
     def do_remove(self, action: model.Remove) -> None:
-        claim = self.claims[action.pvc]
-        volume = self.volumes.get(claim.volume)
-        assert volume is None or claim.volume not in self.had or volume.reclaim == "Retain"
-        claim.going = True
+        pvc = self.pvcs[action.pvc]
+        volume = self.volumes.get(pvc.volume)
+        assert volume is None or pvc.volume not in self.original_volumes or volume.reclaim_policy == "Retain"
+        pvc.terminating = True
 
     def do_reservevolume(self, action: model.ReserveVolume) -> None:
-        self.volumes[action.volume].claim = (action.pvc, "")
+        self.volumes[action.volume].claim_ref = (action.pvc, "")
 
     def do_createclaim(self, action: model.CreateClaim) -> None:
-        name = f"data-pc-{action.ordinal}"
-        assert name not in self.claims
-        self.claims[name] = SimClaim(self.uid(), action.volume)
+        pvc_name = f"data-pc-{action.ordinal}"
+        assert pvc_name not in self.pvcs
+        self.pvcs[pvc_name] = SimulatedPvc(self.generate_uid(), action.volume)
 
     def do_labelkeptvolume(self, action: model.LabelKeptVolume) -> None:
-        self.volumes[action.volume].kept = action.is_retained
+        self.volumes[action.volume].is_marked_retained = action.is_retained
 
     def do_createobject(self, action: model.CreateObject) -> None:
-        self.missing.remove(action.kind_and_name)
+        self.missing_objects.remove(action.kind_and_name)
         self.replicas = 0 if self.replicas is None else self.replicas
         self.policy = POLICY_RESTRICTED
 
     def do_unmarkcopy(self, action: model.UnmarkCopy) -> None:
-        self.volumes[action.volume].copied = False
+        self.volumes[action.volume].has_restore_labels = False
 
     def do_removeleftover(self, action: model.RemoveLeftover) -> None:
-        self.tools.discard(action.kind_and_name)
+        self.temporary_objects.discard(action.kind_and_name)
 
     def do_recordrollback(self, _action: model.RecordRollback) -> None:
-        self.journal = replace(self.j, back=True)
+        self.journal = replace(self.active_journal, back=True)
 
     def do_deleteset(self, _action: model.DeleteSet) -> None:
         assert not self.pods
         self.replicas = None
 
     def do_recordadmission(self, _action: model.RecordAdmission) -> None:
-        self.journal = replace(self.j, opened=True)
+        self.journal = replace(self.active_journal, opened=True)
 
     def do_recordend(self, action: model.RecordEnd) -> None:
-        self.journal = replace(self.j, ended=action.state)
+        self.journal = replace(self.active_journal, ended=action.state)

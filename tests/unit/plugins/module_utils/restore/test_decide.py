@@ -46,12 +46,12 @@ KINDS = ("act", "act", "act", "act", "skip", "kill")
 STEPS = st.lists(st.tuples(st.sampled_from(KINDS), st.integers(0, 12)), max_size=60)
 WORLDS = st.sampled_from(
     [
-        {"running": True, "reclaim": "Delete"},
-        {"running": True, "reclaim": "Retain"},
+        {"running": True, "reclaim_policy": "Delete"},
+        {"running": True, "reclaim_policy": "Retain"},
         {"running": False},
-        {"running": False, "volumes": False},
-        {"made": False, "volumes": False},
-        {"made": False, "volumes": True},
+        {"running": False, "has_volumes": False},
+        {"has_statefulset": False, "has_volumes": False},
+        {"has_statefulset": False, "has_volumes": True},
     ]
 )
 
@@ -60,7 +60,7 @@ def drive(world: World, goal: RestoreRunOptions, steps: t.Sequence[Step], limit:
     """Run it: whatever the steps do to it first, then undisturbed to its end."""
     memory, left = RestoreHistory(), list(steps)
     for _look in range(limit):
-        look = world.look(memory)
+        look = world.observe(memory)
         action = decide(look, goal)
         if isinstance(action, (model.Done, Hold)):
             return action
@@ -71,19 +71,37 @@ def drive(world: World, goal: RestoreRunOptions, steps: t.Sequence[Step], limit:
 
 
 def restored(world: World) -> None:
-    assert world.policy == POLICY_OPEN and world.replicas == 3 and not world.tools and not world.missing
-    assert set(world.claims) == {f"data-pc-{o}" for o in range(3)}
-    assert all(world.bound(n) and world.volumes[c.volume].holds == "copy" for n, c in world.claims.items())
-    assert all(world.volumes[v].kept and world.volumes[v].reclaim == "Retain" for v in world.had)
-    assert not any(v.copied for v in world.volumes.values()), "what members live on may not be deleted"
+    assert (
+        world.policy == POLICY_OPEN
+        and world.replicas == 3
+        and not world.temporary_objects
+        and not world.missing_objects
+    )
+    assert set(world.pvcs) == {f"data-pc-{o}" for o in range(3)}
+    assert all(
+        world.is_bound(n) and world.volumes[c.volume].content == "restored" for n, c in world.pvcs.items()
+    )
+    assert all(
+        world.volumes[v].is_marked_retained and world.volumes[v].reclaim_policy == "Retain"
+        for v in world.original_volumes
+    )
+    assert not any(v.has_restore_labels for v in world.volumes.values()), (
+        "what members live on may not be deleted"
+    )
 
 
 def undone(world: World) -> None:
     for _tick in range(9):
         world.tick()
-    assert world.policy == POLICY_OPEN and not world.tools and world.replicas == world.before
-    assert set(world.volumes) == world.had and not any(v.kept for v in world.volumes.values())
-    assert all(world.bound(n) for n in world.claims) and len(world.claims) == len(world.had)
+    assert (
+        world.policy == POLICY_OPEN
+        and not world.temporary_objects
+        and world.replicas == world.original_replicas
+    )
+    assert set(world.volumes) == world.original_volumes and not any(
+        v.is_marked_retained for v in world.volumes.values()
+    )
+    assert all(world.is_bound(n) for n in world.pvcs) and len(world.pvcs) == len(world.original_volumes)
 
 
 @settings(max_examples=count_examples(gate=100, thorough=300))
@@ -101,7 +119,7 @@ def test_undone_from_anywhere_everything_is_as_it_was(
 ) -> None:
     world, memory, action = World(**options), RestoreHistory(), None
     for number in range(turn):
-        look = world.look(memory)
+        look = world.observe(memory)
         action = decide(look, GOAL)
         kind, cut = steps[number] if number < len(steps) else ("act", 99)
         if isinstance(action, (model.Done, model.RecordAdmission)):
@@ -117,13 +135,13 @@ def test_undone_from_anywhere_everything_is_as_it_was(
 def test_the_old_members_serve_until_every_copy_is_compared() -> None:
     world, memory = World(), RestoreHistory()
     while True:
-        look = world.look(memory)
+        look = world.observe(memory)
         action = decide(look, GOAL)
         if isinstance(action, (model.IsolateClients, model.Scale)):
             break
         assert world.pods == {0, 1, 2}
         memory = update_history(memory, look, action, world.act(action))
-    assert len(world.j.new) == 3 and isinstance(action, model.IsolateClients), (
+    assert len(world.active_journal.new) == 3 and isinstance(action, model.IsolateClients), (
         "clients are kept away before the members stop"
     )
 
@@ -131,38 +149,36 @@ def test_the_old_members_serve_until_every_copy_is_compared() -> None:
 def test_somebody_who_scales_the_set_meanwhile_stops_it() -> None:
     world, memory = World(), RestoreHistory()
     while not (world.journal and world.journal.stopped and world.replicas == 0):
-        look = world.look(memory)
+        look = world.observe(memory)
         action = decide(look, GOAL)
         memory = update_history(memory, look, action, world.act(action))
     world.replicas = 3
-    held = decide(world.look(memory), GOAL)
+    held = decide(world.observe(memory), GOAL)
     assert isinstance(held, Hold) and held.reasons[0].code == "scaled_back"
-    assert decide(world.look(RestoreHistory()), GOAL) == model.Scale(0), "the next run stops it again"
+    assert decide(world.observe(RestoreHistory()), GOAL) == model.Scale(0), "the next run stops it again"
 
 
 def test_a_claim_that_nobody_knows_is_left_alone() -> None:
-    world, memory = World(running=False, volumes=False), RestoreHistory()
+    world, memory = World(running=False, has_volumes=False), RestoreHistory()
     while not (world.journal and world.journal.stopped):
-        look = world.look(memory)
+        look = world.observe(memory)
         action = decide(look, GOAL)
         memory = update_history(memory, look, action, world.act(action))
-    world.make_copy("data-pc-1", "stranger")
+    world.create_pvc_with_volume("data-pc-1", "stranger")
     held = drive(world, GOAL, [])
-    assert (
-        isinstance(held, Hold) and held.reasons[0].code == "claim_unexpected" and "data-pc-1" in world.claims
-    )
+    assert isinstance(held, Hold) and held.reasons[0].code == "claim_unexpected" and "data-pc-1" in world.pvcs
 
 
 def test_a_copy_that_is_gone_is_not_gone_on_with() -> None:
     world = World()
-    world.journal = replace(world.begun(WANTED), new={0: "new-0", 1: "new-1", 2: "new-2"})
+    world.journal = replace(world.build_initial_journal(WANTED), new={0: "new-0", 1: "new-1", 2: "new-2"})
     held = drive(world, GOAL, [])
     assert isinstance(held, Hold) and held.reasons[0].code == "volume_gone" and world.pods == {0, 1, 2}
 
 
 def test_members_that_are_not_proven_in_time_are_held_behind_the_policy() -> None:
     world = World()
-    world.ill = True
+    world.is_unhealthy = True
     held = drive(world, replace(GOAL, step_timeout=5), [])
     assert isinstance(held, Hold) and held.reasons[0].code == "step_timeout" and world.policy != POLICY_OPEN
 
@@ -193,8 +209,8 @@ def test_names_are_those_of_the_set_and_of_nobody_else() -> None:
 class Hollow(World):
     """Members that lack records of the backup."""
 
-    def look(self, memory: RestoreHistory) -> RestoreState:
-        found = super().look(memory)
+    def observe(self, history: RestoreHistory) -> RestoreState:
+        found = super().observe(history)
         return (
             found
             if found.verification_failures != ()
@@ -215,8 +231,8 @@ class Unsteady(World):
     the claim's volume away.
     """
 
-    def look(self, memory: RestoreHistory) -> RestoreState:
-        found = super().look(memory)
+    def observe(self, history: RestoreHistory) -> RestoreState:
+        found = super().observe(history)
         if found.verification_failures is None:
             return found
         codes = ("no_leader", "lagging", "member_empty", "pod_not_ready")
@@ -251,8 +267,8 @@ def test_a_write_that_somebody_takes_back_ends_the_restore_in_a_hold() -> None:
 
 def test_clients_that_go_on_writing_do_not_keep_the_members_from_being_stopped() -> None:
     class Busy(World):
-        def look(self, memory: RestoreHistory) -> RestoreState:
-            found = super().look(memory)
+        def observe(self, history: RestoreHistory) -> RestoreState:
+            found = super().observe(history)
             return (
                 replace(found, last_log_indexes={"g": 1000 + int(self.now)})
                 if found.last_log_indexes
@@ -266,53 +282,55 @@ def test_clients_that_go_on_writing_do_not_keep_the_members_from_being_stopped()
 def test_the_members_start_on_claims_that_are_recorded_as_theirs() -> None:
     world, memory = World(), RestoreHistory()
     while True:
-        look = world.look(memory)
+        look = world.observe(memory)
         action = decide(look, GOAL)
         if action == model.Scale(3):
             break
         memory = update_history(memory, look, action, world.act(action))
-    recorded = read_pvc_record(model.build_pvc_record_annotation(look, world.j)) or {}
-    assert recorded == {name: (claim.uid, claim.volume) for name, claim in world.claims.items()}
-    assert {world.volumes[claim.volume].holds for claim in recorded.values()} == {"copy"}
+    recorded = read_pvc_record(model.build_pvc_record_annotation(look, world.active_journal)) or {}
+    assert recorded == {name: (claim.uid, claim.volume) for name, claim in world.pvcs.items()}
+    assert {world.volumes[claim.volume].content for claim in recorded.values()} == {"restored"}
 
 
 class Unmarked(World):
     """Begun by a version that did not mark its copies."""
 
-    def look(self, memory: RestoreHistory) -> RestoreState:
+    def observe(self, history: RestoreHistory) -> RestoreState:
         for volume in self.volumes.values():
-            volume.copied = False
-        return super().look(memory)
+            volume.has_restore_labels = False
+        return super().observe(history)
 
 
 def test_a_copy_that_only_the_journal_tells_of_outlives_the_way_back() -> None:
     world = Unmarked()
-    world.ill = True
+    world.is_unhealthy = True
     assert isinstance(drive(world, replace(GOAL, step_timeout=5), []), Hold)
     assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
     for _tick in range(9):
         world.tick()
-    copies = set(world.volumes) - world.had
-    assert len(copies) == 3 and all(world.volumes[v].reclaim == "Retain" for v in copies)
-    assert all(world.claims[f"data-pc-{o}"].volume == f"old-{o}" for o in range(3))
+    copies = set(world.volumes) - world.original_volumes
+    assert len(copies) == 3 and all(world.volumes[v].reclaim_policy == "Retain" for v in copies)
+    assert all(world.pvcs[f"data-pc-{o}"].volume == f"old-{o}" for o in range(3))
 
 
 def test_a_journal_that_calls_the_members_own_volumes_copies_deletes_none() -> None:
     world = World()
-    world.journal = replace(world.begun(WANTED), old={}, new={o: f"old-{o}" for o in range(3)}, stopped=True)
+    world.journal = replace(
+        world.build_initial_journal(WANTED), old={}, new={o: f"old-{o}" for o in range(3)}, stopped=True
+    )
     drive(world, replace(GOAL, rollback=True), [])
     for _tick in range(9):
         world.tick()  # which asserts that the volumes of before are there
-    assert all(world.volumes[name].reclaim == "Retain" for name in world.had)
+    assert all(world.volumes[name].reclaim_policy == "Retain" for name in world.original_volumes)
 
 
 class WorldWithUnequalCopies(World):
     """Member 2 has the longest log, so member 0 must not start before member 1 has caught up with it."""
 
-    def start(self, ordinal: int) -> None:
-        if ordinal == 0 and self.volumes[self.claims["data-pc-0"].volume].holds == "copy":
-            assert self.pods == {1, 2} and self.now - self.proven_at > 2
-        super().start(ordinal)
+    def start_pod(self, ordinal: int) -> None:
+        if ordinal == 0 and self.volumes[self.pvcs["data-pc-0"].volume].content == "restored":
+            assert self.pods == {1, 2} and self.now - self.last_pod_started_at > 2
+        super().start_pod(ordinal)
 
 
 @given(WORLDS, STEPS)
@@ -321,7 +339,7 @@ def test_the_members_with_the_longest_log_start_first_wherever_the_run_is_killed
     world = WorldWithUnequalCopies(**how)
     assert drive(world, replace(GOAL, start_first_ordinals=(1, 2)), steps) == model.Done("done")
     restored(world)
-    assert world.first == 0
+    assert world.first_ordinal == 0
 
 
 def test_undoing_a_restore_while_the_first_members_run_resets_the_ordinals() -> None:
@@ -330,9 +348,9 @@ def test_undoing_a_restore_while_the_first_members_run_resets_the_ordinals() -> 
         replace(GOAL, start_first_ordinals=(1, 2)),
         RestoreHistory(),
     )
-    while world.first == 0:
-        look = world.look(memory)
+    while world.first_ordinal == 0:
+        look = world.observe(memory)
         action = decide(look, goal)
         memory = update_history(memory, look, action, world.act(action))
     assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
-    assert (world.first, world.replicas) == (0, 3)
+    assert (world.first_ordinal, world.replicas) == (0, 3)

@@ -28,6 +28,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
     check_backup_profile,
     check_manifest_usable,
     check_preconditions,
+    format_confirmation_prompt,
     format_lost_log_entries,
     list_lost_log_entries,
     list_retained_volumes,
@@ -259,6 +260,12 @@ def test_what_is_lost_is_said_to_the_entry() -> None:
     )
     (fence,) = list_lost_log_entries({**PAPER, "opened": None}, {"g": 1040})
     assert fence["first"] == 813, "where the copy was not opened, only the fence is certain"
+
+
+def test_the_confirmation_prompt_gives_the_playbook_variables_and_module_options_with_values() -> None:
+    prompt = format_confirmation_prompt(WANTED)
+    assert mentions(prompt, "pc_confirm=pc", f"pc_confirm_backup={WANTED.backup}")
+    assert mentions(prompt, "confirm_name=pc", f"confirm_id={WANTED.backup}")
 
 
 def test_only_peers_and_addresses_get_in_meanwhile() -> None:
