@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Calls to members through the API server: what they say of themselves, their keys, and all they hold."""
+"""Calls to members through the API server's pod proxy: health, raft status, keys and record comparison."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from functools import partial
 
-from ..errors import Forbidden, PcError, Refused, Unreachable
+from ..errors import Forbidden, PcError, Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
 from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..k8s.rest import HttpResponse
@@ -39,51 +39,64 @@ from .metrics import ProbeResult, RaftGroupView
 from .profiles import ASCII_KEY_PREFIXES, INTERNAL_KEY_PREFIX, SNAPSHOT_KEEPS_DELETED, Profile
 from .protocol import GRPC_WEB_HEADERS, MalformedReply, NotImplementedByServer
 
-MEMBERSHIP_CHANGE_TIMEOUT_SECONDS = 20.0  # a member that is taken in is first filled
-EMPTY_GRPC_REQUEST = b"\0\0\0\0\0"  # a gRPC-web frame of an empty request
+MEMBERSHIP_CHANGE_TIMEOUT_SECONDS = 20.0  # a joining member must first receive the raft data
+EMPTY_GRPC_REQUEST = b"\0\0\0\0\0"  # a gRPC-web frame that contains an empty message
 
 
 class FailedCall(t.NamedTuple):
-    """No answer, and why: a stable code and the words that came instead."""
+    """A call that returned no usable answer. ``failure`` has the reason code and the error text."""
 
     failure: ProbeResult
 
 
 def send_http_get(
-    kube: Kube, namespace: str, pod: str, port: int, path: str, seconds: float | None = None
+    kube: Kube, namespace: str, pod: str, port: int, path: str, timeout_seconds: float | None = None
 ) -> HttpResponse | FailedCall:
-    """``GET path`` of a member."""
-    return _call_or_return_failure(lambda: kube.proxy(namespace, pod, port, path, timeout_seconds=seconds))
+    """Send an HTTP GET to a member's pod. Return the response, or a FailedCall if there is none."""
+    return _call_or_return_failure(
+        lambda: kube.proxy(namespace, pod, port, path, timeout_seconds=timeout_seconds)
+    )
 
 
 def call_grpc_method(
-    kube: Kube, namespace: str, pod: str, port: int, method: str, seconds: float | None = None
+    kube: Kube, namespace: str, pod: str, port: int, method: str, timeout_seconds: float | None = None
 ) -> HttpResponse | FailedCall:
-    """A unary gRPC call without arguments, as gRPC-web over HTTP/1.1."""
+    """Call a unary gRPC method without arguments, as gRPC-web over HTTP/1.1."""
     return _call_or_return_failure(
         lambda: kube.proxy(
-            namespace, pod, port, method, EMPTY_GRPC_REQUEST, GRPC_WEB_HEADERS, timeout_seconds=seconds
+            namespace,
+            pod,
+            port,
+            method,
+            EMPTY_GRPC_REQUEST,
+            GRPC_WEB_HEADERS,
+            timeout_seconds=timeout_seconds,
         )
     )
 
 
 def read_raft_status(
-    kube: Kube, namespace: str, pod: str, profile: Profile, seconds: float | None = None
+    kube: Kube, namespace: str, pod: str, profile: Profile, timeout_seconds: float | None = None
 ) -> dict[str, RaftGroupView] | FailedCall:
-    """What a member says of every raft group."""
-    said = call_grpc_method(kube, namespace, pod, profile.grpc_port, profile.raft_status_path, seconds)
-    if isinstance(said, FailedCall):
-        return said
+    """Return a member's raft status by raft group, or a FailedCall if the status cannot be read."""
+    response = call_grpc_method(
+        kube, namespace, pod, profile.grpc_port, profile.raft_status_path, timeout_seconds
+    )
+    if isinstance(response, FailedCall):
+        return response
     try:
-        return metrics.parse_raft_status_reply(profile, said.status, said.headers, said.body)
+        return metrics.parse_raft_status_reply(profile, response.status, response.headers, response.body)
     except MalformedReply as exc:
-        return FailedCall(ProbeResult(False, "garbled", f"raft metrics: {exc}"))
+        return FailedCall(ProbeResult(False, "garbled", end_sentence(f"Cannot read the raft status: {exc}")))
 
 
 def request_membership_change(
     kube: Kube, namespace: str, pod: str, profile: Profile, call: protocol.GrpcCall
 ) -> protocol.WriteResult:
-    """Ask a leader, exactly once, to change who votes. :raises Unreachable: it does not answer."""
+    """Ask the raft leader to change the membership. The request is sent once and never retried.
+
+    :raises Unreachable: the leader does not answer.
+    """
     port = profile.grpc_port
     reply = kube.proxy(
         namespace,
@@ -108,190 +121,223 @@ def _call_or_return_failure(call: t.Callable[[], HttpResponse]) -> HttpResponse 
         )
 
 
-def _classify_proxy_error(words: str, status: int | None) -> str:
-    """Tell a closed port from a silent process: the API server only says it in words."""
-    if "connection refused" in words:
+def _classify_proxy_error(error_text: str, status: int | None) -> str:
+    """Return the reason code for a failed request through the pod proxy.
+
+    Only the text of the API server's error distinguishes a closed port from a process that does not answer.
+    """
+    if "connection refused" in error_text:
         return "port_closed"
     if status == 404:
         return "pod_missing"
-    if "EOF" in words or "reset by peer" in words:
+    if "EOF" in error_text or "reset by peer" in error_text:
         return "connection_cut"
-    if status is not None and "error trying to reach service" not in words:
-        return "unreachable"  # the API server speaks of itself
+    if status is not None and "error trying to reach service" not in error_text:
+        return "unreachable"  # the API server itself failed, not the member
     return "no_answer"
 
 
-WRITE_RETRY_INTERVAL_SECONDS = 0.2  # seconds
-MAX_RECORD_LIST_BYTES = 1 << 28  # bytes of one list of records
+WRITE_RETRY_INTERVAL_SECONDS = 0.2
+MAX_RECORD_LIST_BYTES = 1 << 28
 
 RecordCallback: t.TypeAlias = t.Callable[[bytes], None]
 
 
 @dataclass(frozen=True)
 class KeyValueClient:
-    """Writes and reads keys of one cluster."""
+    """A client for the key-value store of one cluster."""
 
     kube: Kube
     namespace: str
     profile: Profile
-    write_timeout_seconds: float = 15.0  # seconds; an election may be under way
+    write_timeout_seconds: float = 15.0  # allows for an election that is in progress
 
     def put(self, pods: t.Sequence[str], key: str, value: str) -> None:
-        """Write it; writing the same again changes nothing.
+        """Write a key, trying each pod in turn. Repeating the same write changes nothing.
 
-        :raises Refused: nobody acknowledges it.
+        :raises Refused: no member acknowledged the write before the timeout.
         """
-        words = "no member"
+        last_error = "There is no member pod to send it to."
         for _attempt in poll_until_timeout(self.write_timeout_seconds, WRITE_RETRY_INTERVAL_SECONDS):
             for pod in pods:
                 try:
-                    said = protocol.parse_write_reply(
+                    result = protocol.parse_write_reply(
                         *self._call_kv_method(pod, "Set", protocol.encode_set_request(key, value))
                     )
                 except PcError as exc:
-                    words = str(exc)
+                    last_error = str(exc)
                     continue
-                if said.acknowledged:
+                if result.acknowledged:
                     return
-                words = said.message
-        raise Refused("write_refused", f"no member takes a write: {words}")
+                last_error = result.message
+        raise Refused("write_refused", end_sentence(f"No member accepted the write: {last_error}"))
 
     def get(self, pod: str, key: str) -> str:
-        """What a member has under it; empty where it has nothing.
+        """Return the value of a key on one member, or an empty string if the member does not have the key.
 
-        :raises PcError: it cannot be asked. :raises MalformedReply: its answer is none.
+        :raises PcError: the request failed.
+        :raises MalformedReply: the reply is not valid.
         """
         return protocol.parse_get_reply(*self._call_kv_method(pod, "Get", protocol.encode_key_request(key)))
 
-    def read_record_hashes(self, pod: str, initial: str, seconds: float) -> RecordHashes:
-        """All that a member has under keys that begin so, but for records of its own that it does not list.
+    def read_record_hashes(self, pod: str, prefix: str, timeout_seconds: float) -> RecordHashes:
+        """Return a hash of each value whose key starts with ``prefix`` on one member.
 
-        :param seconds: that one list may take. :raises PcError: it cannot be asked. :raises MalformedReply:
-            what it answers is no list.
+        Internal records that the server cannot list are skipped.
+
+        :param timeout_seconds: the timeout for each list request.
+        :raises PcError: a request failed.
+        :raises MalformedReply: a reply is not a list of records.
         """
-        unlisted = self.profile.unlistable_internal_prefixes if initial == INTERNAL_KEY_PREFIX else ""
+        unlistable = self.profile.unlistable_internal_prefixes if prefix == INTERNAL_KEY_PREFIX else ""
         try:
-            return self._read_hashes_by_prefix(pod, initial, seconds)
+            return self._read_hashes_by_prefix(pod, prefix, timeout_seconds)
         except MalformedReply:
-            if not unlisted:
+            if not unlistable:
                 raise
 
-        found: RecordHashes = array("Q")
-        for second in ASCII_KEY_PREFIXES:
-            if second not in unlisted:
-                found.extend(self._read_hashes_by_prefix(pod, initial + second, seconds))
-        return found
+        hashes: RecordHashes = array("Q")
+        for next_character in ASCII_KEY_PREFIXES:
+            if next_character not in unlistable:
+                hashes.extend(self._read_hashes_by_prefix(pod, prefix + next_character, timeout_seconds))
+        return hashes
 
-    def _read_hashes_by_prefix(self, pod: str, initial: str, seconds: float) -> RecordHashes:
+    def _read_hashes_by_prefix(self, pod: str, prefix: str, timeout_seconds: float) -> RecordHashes:
         path = f"{self.profile.kv_service}/GetPrefix"
-        return self.stream_record_list(pod, path, protocol.encode_string_request(initial), seconds)
+        return self.stream_record_list(pod, path, protocol.encode_string_request(prefix), timeout_seconds)
 
     def stream_record_list(
-        self, pod: str, path: str, wanted: bytes, seconds: float, consume: RecordCallback | None = None
+        self,
+        pod: str,
+        path: str,
+        request_body: bytes,
+        timeout_seconds: float,
+        on_record: RecordCallback | None = None,
     ) -> RecordHashes:
-        """One list, read as it arrives. :param wanted: the request. :param consume: as for ``Decoder``."""
-        decoder = RecordStreamDecoder(consume)
+        """Request one list of records, decode the reply as it arrives, and return the records' hashes.
+
+        :param on_record: if given, it receives each record, and no hashes are returned.
+        """
+        decoder = RecordStreamDecoder(on_record)
         reply = self._send_request(
-            pod, path, wanted, max_bytes=MAX_RECORD_LIST_BYTES, timeout_seconds=seconds, sink=decoder.feed
+            pod,
+            path,
+            request_body,
+            max_bytes=MAX_RECORD_LIST_BYTES,
+            timeout_seconds=timeout_seconds,
+            sink=decoder.feed,
         )
         if reply.status != 200:
-            raise MalformedReply(f"HTTP {reply.status}: {protocol.format_body_excerpt(reply.body)}")
+            raise MalformedReply(
+                f"The member answered with HTTP {reply.status}: {protocol.format_body_excerpt(reply.body)}."
+            )
         return decoder.finish(reply.headers)
 
     def _call_kv_method(self, pod: str, method: str, body: bytes) -> HttpResponse:
         return self._send_request(pod, f"{self.profile.kv_service}/{method}", body)
 
-    def _send_request(self, pod: str, path: str, body: bytes, **how: t.Any) -> HttpResponse:
-        """:param how: further arguments of ``Kube.proxy``."""
+    def _send_request(self, pod: str, path: str, body: bytes, **proxy_options: t.Any) -> HttpResponse:
+        """Send a gRPC-web request to a member. ``proxy_options`` are passed on to ``Kube.proxy``."""
         return self.kube.proxy(
-            self.namespace, pod, self.profile.grpc_port, path, body, GRPC_WEB_HEADERS, **how
+            self.namespace, pod, self.profile.grpc_port, path, body, GRPC_WEB_HEADERS, **proxy_options
         )
 
 
-# All that members hold, each read from its own store and compared with what the leader holds. Raft's numbers
-# are no proof of it where a server's snapshots do not carry everything: a member that was filled by one has
-# the leader's term and index, and lag 0.
+# Record comparison: read each member's records from its own store, and compare them with the leader's.
+# If a server's raft snapshots are incomplete, the raft status does not show that a member has all records.
+# A member that installed such a snapshot has the leader's term and index, and a lag of 0.
 
-CATCH_UP_TIMEOUT_SECONDS = 2.0  # seconds that a member is given to apply what the leader had when it was read
-CATCH_UP_POLL_SECONDS = 0.05  # seconds until it is asked again
+# How long a member may take to apply the raft entries that the leader had applied when the leader was read.
+CATCH_UP_TIMEOUT_SECONDS = 2.0
+CATCH_UP_POLL_SECONDS = 0.05
 
-# Each consumer group costs one request per member, so a health check compares the offsets of only so many.
+# Each consumer group costs one request per member, so a health check limits the groups that it compares.
 MAX_CONSUMER_GROUPS = 200
 MAX_CONCURRENT_OFFSET_READS = 8  # concurrent requests for one member's offsets
 
-AppliedIndexes: t.TypeAlias = t.Mapping[str, int]  # raft group -> its last entry that is applied
-DifferencesByList: t.TypeAlias = t.Mapping[str, RecordDifference]  # by the name of the list
+AppliedIndexes: t.TypeAlias = t.Mapping[str, int]  # raft group -> index of the last applied entry
+DifferencesByList: t.TypeAlias = t.Mapping[str, RecordDifference]  # list name -> difference
 
 
 class LeaderContents(t.NamedTuple):
-    """What the leader held when it was read, before the others."""
+    """The leader's records and applied indexes, which are read before those of the other members."""
 
     pod: str
     records: RecordLists
-    list_names: tuple[str, ...]  # of the lists for which the others are asked
+    list_names: tuple[str, ...]  # the lists to request from the other members
     applied_indexes: AppliedIndexes
 
 
 @dataclass(frozen=True)
 class RecordComparer:
-    """Compares the members of one cluster. :param seconds: that one list may take."""
+    """Reads the records of a cluster's members and compares them with the leader's."""
 
     kube: Kube
     namespace: str
     profile: Profile
     thread_pool: ThreadPoolExecutor
     list_timeout_seconds: float = 10.0
-    # Compare the content of records too. Two releases may encode the same record differently.
+    # If True, the content of records is compared too. Two releases may encode the same record differently.
     members_run_same_release: bool = False
-    # The leader is known to lack nothing, so that others are asked only for keys that begin as its own do.
+    # If True, the other members are asked only for the key prefixes under which the leader has records.
     leader_has_all_records: bool = False
-    # Whose offsets are read from every member. None: all that each member's own records name.
+    # The groups whose offsets are read from every member. None: all groups in each member's own records.
     consumer_groups: tuple[records.ConsumerGroup, ...] | None = None
-    has_subscriptions: bool = False  # see ``content.distinct``
+    has_subscriptions: bool = False  # if True, duplicates among the server's internal records are ignored
 
-    def compare(self, pods: t.Mapping[int, str], leader: int) -> dict[int, RecordComparison]:
-        """How each member differs from the leader, and the leader from all others.
+    def compare(self, pods: t.Mapping[int, str], leader_id: int) -> dict[int, RecordComparison]:
+        """Return, by raft id, how each member differs from the leader and the leader from all the others.
 
-        A difference counts only if a second round finds it too: what is set again after it was deleted is
-        missing for a moment.
+        A difference counts only if a second comparison finds it too. A key that is deleted and then set
+        again is missing for a moment.
 
-        :param pods: raft id -> pod, of members that have caught up.
+        :param pods: raft id -> pod name, for the members that have caught up.
         """
-        head = pods[leader]
-        others = {member: pod for member, pod in pods.items() if member != leader}
+        leader_pod = pods[leader_id]
+        other_pods = {member_id: pod for member_id, pod in pods.items() if member_id != leader_id}
         kinds = records.list_record_kinds(self.profile)
 
         try:
-            comparer = self._with_consumer_groups_of(head) if kinds else self
-            number, found = comparer._compare_once(
-                head, others, (*self.profile.compared_key_prefixes, *kinds)
+            comparer = self._with_consumer_groups_of(leader_pod) if kinds else self
+            record_count, results = comparer._compare_once(
+                leader_pod, other_pods, (*self.profile.compared_key_prefixes, *kinds)
             )
-            differ = {m: each for m, each in found.items() if each and not isinstance(each, str)}
-            if differ:
-                names = {name.removesuffix(VERSIONS_LIST_SUFFIX) for each in differ.values() for name in each}
-                _number, again = comparer._compare_once(head, {m: others[m] for m in differ}, names)
-                for member, each in again.items():
-                    found[member] = (
-                        each
-                        if isinstance(each, str)
-                        else _intersect_differences_by_list(differ[member], each)
+            suspected = {
+                member_id: result
+                for member_id, result in results.items()
+                if result and not isinstance(result, str)
+            }
+            if suspected:
+                names = {
+                    name.removesuffix(VERSIONS_LIST_SUFFIX)
+                    for result in suspected.values()
+                    for name in result
+                }
+                _record_count, second_results = comparer._compare_once(
+                    leader_pod, {member_id: other_pods[member_id] for member_id in suspected}, names
+                )
+                for member_id, result in second_results.items():
+                    results[member_id] = (
+                        result
+                        if isinstance(result, str)
+                        else _intersect_differences_by_list(suspected[member_id], result)
                     )
         except (PcError, MalformedReply) as exc:
             return dict.fromkeys(pods, RecordComparison(error=str(exc)))
 
-        totals = {
-            member: each if isinstance(each, str) else merge_differences(each)
-            for member, each in found.items()
+        merged = {
+            member_id: result if isinstance(result, str) else merge_differences(result)
+            for member_id, result in results.items()
         }
-        return build_member_comparisons(number, leader, totals, self.snapshots_keep_deleted_records)
+        return build_member_comparisons(record_count, leader_id, merged, self.snapshots_keep_deleted_records)
 
     @property
     def snapshots_keep_deleted_records(self) -> bool:
-        """Has a member that a snapshot has filled still what was deleted meanwhile?"""
+        """Whether a member that installs a raft snapshot keeps the records deleted while it was away."""
         return self.profile.raft_snapshots.completeness == SNAPSHOT_KEEPS_DELETED
 
     def count_member_records(self, pod: str) -> RecordComparison:
-        """How many records a member holds, beside nobody's."""
+        """Return the number of records on one member, without comparing it with another member."""
         try:
             return RecordComparison(
                 count_records(self.read_record_lists(pod, self.profile.listable_key_prefixes))
@@ -302,89 +348,108 @@ class RecordComparer:
     def _with_consumer_groups_of(self, pod: str) -> RecordComparer:
         """Return a comparer that asks every member about the same consumer groups."""
         groups = self._find_consumer_groups(pod)
-        first = tuple(itertools.islice(groups, MAX_CONSUMER_GROUPS))
-        return replace(self, consumer_groups=first, has_subscriptions=groups.has_subscriptions)
+        selected_groups = tuple(itertools.islice(groups, MAX_CONSUMER_GROUPS))
+        return replace(self, consumer_groups=selected_groups, has_subscriptions=groups.has_subscriptions)
 
     def _compare_once(
-        self, leader: str, others: t.Mapping[int, str], names: t.Collection[str]
+        self, leader_pod: str, other_pods: t.Mapping[int, str], names: t.Collection[str]
     ) -> tuple[int, dict[int, DifferencesByList | str]]:
-        """How many records the leader has, and how each other member differs, or why it could not be read."""
-        lists = self.read_record_lists(leader, names)
-        # what a leader lacks, or has deleted, may begin with anything
+        """Return the leader's record count and, by raft id, each other member's differences or read error."""
+        leader_lists = self.read_record_lists(leader_pod, names)
+        # A key that the leader is missing or has deleted can have any prefix. Skip the prefixes that are
+        # empty on the leader only if neither case can cause a difference.
         if self.leader_has_all_records and not self.snapshots_keep_deleted_records:
-            names = [name for name in names if name in lists or name in records.RECORD_KIND_NAMES]
-        head = LeaderContents(leader, lists, tuple(names), self._read_applied_indexes(leader))
+            names = [name for name in names if name in leader_lists or name in records.RECORD_KIND_NAMES]
+        leader = LeaderContents(
+            leader_pod, leader_lists, tuple(names), self._read_applied_indexes(leader_pod)
+        )
 
-        asked = {
-            member: self.thread_pool.submit(self._compare_member_with_leader, head, pod)
-            for member, pod in others.items()
+        futures = {
+            member_id: self.thread_pool.submit(self._compare_member_with_leader, leader, pod)
+            for member_id, pod in other_pods.items()
         }
-        found = {member: answer.result() for member, answer in asked.items()}
-        return count_records(lists), found
+        results = {member_id: future.result() for member_id, future in futures.items()}
+        return count_records(leader_lists), results
 
-    def _compare_member_with_leader(self, head: LeaderContents, pod: str) -> DifferencesByList | str:
-        """What the leader held before and after the member was read, and the member does not; and the
-        contrary.
+    def _compare_member_with_leader(self, leader: LeaderContents, pod: str) -> DifferencesByList | str:
+        """Return the member's missing and surplus records, or the error text if a request failed.
+
+        The leader is read before and after the member. Only differences from both readings count.
         """
         try:
-            self._wait_until_applied(pod, head)
-            own = self.read_record_lists(pod, head.list_names)
-            before = diff_record_lists(head.records, own, {*head.records, *own})
-            names = {name.removesuffix(VERSIONS_LIST_SUFFIX) for name in before}
+            self._wait_until_applied(pod, leader)
+            member_lists = self.read_record_lists(pod, leader.list_names)
+            first_differences = diff_record_lists(
+                leader.records, member_lists, {*leader.records, *member_lists}
+            )
+            names = {name.removesuffix(VERSIONS_LIST_SUFFIX) for name in first_differences}
             if not names.isdisjoint(records.RECORD_KIND_NAMES):
                 # Another member may lead the raft groups of these records, and be ahead of this leader.
                 self._wait_until_applied(
-                    head.pod, head._replace(pod=pod, applied_indexes=self._read_applied_indexes(pod))
+                    leader.pod, leader._replace(pod=pod, applied_indexes=self._read_applied_indexes(pod))
                 )
             return _intersect_differences_by_list(
-                before, diff_record_lists(self.read_record_lists(head.pod, names), own, before)
+                first_differences,
+                diff_record_lists(self.read_record_lists(leader.pod, names), member_lists, first_differences),
             )
         except (PcError, MalformedReply) as exc:
             return str(exc)
 
-    def _wait_until_applied(self, pod: str, head: LeaderContents) -> None:
-        """Of every group. :raises MalformedReply: it has not applied as much after some seconds."""
-        began = time.monotonic()
+    def _wait_until_applied(self, pod: str, target: LeaderContents) -> None:
+        """Wait until the pod has applied the indexes of ``target`` in every raft group.
+
+        :raises MalformedReply: the pod is still lagging after ``CATCH_UP_TIMEOUT_SECONDS``.
+        """
+        started_at = time.monotonic()
         for _attempt in poll_until_timeout(CATCH_UP_TIMEOUT_SECONDS, CATCH_UP_POLL_SECONDS):
-            now = self._read_applied_indexes(pod)
-            behind = [group for group, index in head.applied_indexes.items() if now.get(group, -1) < index]
-            if not behind:
+            applied = self._read_applied_indexes(pod)
+            lagging_groups = [
+                group for group, index in target.applied_indexes.items() if applied.get(group, -1) < index
+            ]
+            if not lagging_groups:
                 return
 
-        written = sum(self._read_applied_indexes(head.pod).values()) - sum(head.applied_indexes.values())
-        rate = written / (time.monotonic() - began)
-        text = f"it has not applied what the leader had in {', '.join(behind)}"
-        raise MalformedReply(f"{text}, while {rate:.0f} entries a second are written")
+        entries_written = sum(self._read_applied_indexes(target.pod).values()) - sum(
+            target.applied_indexes.values()
+        )
+        entries_per_second = entries_written / (time.monotonic() - started_at)
+        text = f"Pod {pod} has not caught up with pod {target.pod} in {', '.join(lagging_groups)}"
+        raise MalformedReply(
+            f"{text}; the cluster is writing {entries_per_second:.0f} raft entries per second."
+        )
 
     def _read_applied_indexes(self, pod: str) -> AppliedIndexes:
-        said = read_raft_status(self.kube, self.namespace, pod, self.profile, self.list_timeout_seconds)
-        if isinstance(said, FailedCall):
-            raise MalformedReply(f"{pod}: {said.failure.detail}")
-        return {name: view.applied or 0 for name, view in said.items()}
+        raft_status = read_raft_status(
+            self.kube, self.namespace, pod, self.profile, self.list_timeout_seconds
+        )
+        if isinstance(raft_status, FailedCall):
+            raise MalformedReply(f"Pod {pod}: {raft_status.failure.detail}")
+        return {name: view.applied or 0 for name, view in raft_status.items()}
 
     def read_record_lists(self, pod: str, names: t.Iterable[str]) -> RecordLists:
-        """Return those of a member's lists that are not empty.
+        """Return the requested record lists of one member. Empty lists are omitted.
 
-        :param names: first characters of keys, kinds of records, and ``APPLIED``.
-        :raises PcError: it cannot be asked. :raises MalformedReply: what it answers is no list.
+        :param names: one-character key prefixes, record kinds, and ``APPLIED_ENTRIES_KEY``.
+        :raises PcError: a request failed.
+        :raises MalformedReply: a reply is not a list of records.
         """
         names = list(names)
-        plain = [name for name in names if name not in (records.OFFSETS, APPLIED_ENTRIES_KEY)]
-        asked = [self.thread_pool.submit(self._read_list, pod, name) for name in plain]
-        found: dict[str, RecordHashes] = {}
+        single_request_names = [name for name in names if name not in (records.OFFSETS, APPLIED_ENTRIES_KEY)]
+        futures = [self.thread_pool.submit(self._read_list, pod, name) for name in single_request_names]
+        lists: dict[str, RecordHashes] = {}
         try:
             if records.OFFSETS in names:
-                found |= self._read_offsets(pod)
-            for answer in asked:
-                found |= answer.result()
+                lists |= self._read_offsets(pod)
+            for future in futures:
+                lists |= future.result()
             if APPLIED_ENTRIES_KEY in names:
-                found[APPLIED_ENTRIES_KEY] = array(
+                lists[APPLIED_ENTRIES_KEY] = array(
                     "Q", [sum(self._read_applied_indexes(pod).values()) % (1 << 64)]
                 )
         finally:
-            for answer in asked:
-                answer.cancel()  # where one has failed, nobody waits for those that have not begun
-        return {name: hashes for name, hashes in found.items() if hashes}
+            for future in futures:
+                future.cancel()  # after a failure, drop the requests that have not started
+        return {name: hashes for name, hashes in lists.items() if hashes}
 
     @property
     def _kv_client(self) -> KeyValueClient:
@@ -393,34 +458,34 @@ class RecordComparer:
     def _read_list(self, pod: str, name: str) -> RecordLists:
         kind = records.RECORD_KINDS.get(name)
         if kind is None:
-            values = self._kv_client.read_record_hashes(pod, name, self.list_timeout_seconds)
+            hashes = self._kv_client.read_record_hashes(pod, name, self.list_timeout_seconds)
             return {
-                name: deduplicate_hashes(values)
+                name: deduplicate_hashes(hashes)
                 if name == INTERNAL_KEY_PREFIX and self.has_subscriptions
-                else values
+                else hashes
             }
 
         identities: RecordHashes = array("Q")
         versions: RecordHashes = array("Q")
 
-        def consume(record: bytes) -> None:
+        def collect_hashes(record: bytes) -> None:
             identity = kind.extract_identity(record)
             if identity is not None:
                 identities.append(hash_record(name.encode() + identity))
                 if kind.extract_version and self.members_run_same_release:
                     versions.append(hash_record(identity + kind.extract_version(record)))
 
-        self._stream_records_of_kind(pod, name, consume)
+        self._stream_records_of_kind(pod, name, collect_hashes)
         return {name: identities, name + VERSIONS_LIST_SUFFIX: versions}
 
-    def _stream_records_of_kind(self, pod: str, name: str, consume: RecordCallback) -> None:
-        with contextlib.suppress(NotImplementedByServer):  # such a release has no records of this kind
+    def _stream_records_of_kind(self, pod: str, kind_name: str, on_record: RecordCallback) -> None:
+        with contextlib.suppress(NotImplementedByServer):  # a release without the call has no such records
             self._kv_client.stream_record_list(
                 pod,
-                records.RECORD_KINDS[name].list_method_path,
+                records.RECORD_KINDS[kind_name].list_method_path,
                 EMPTY_GRPC_REQUEST,
                 self.list_timeout_seconds,
-                consume,
+                on_record,
             )
 
     def _find_consumer_groups(self, pod: str) -> records.ConsumerGroupCollector:
@@ -430,7 +495,7 @@ class RecordComparer:
         return groups
 
     def _read_offsets(self, pod: str) -> RecordLists:
-        def read(group: records.ConsumerGroup) -> list[tuple[bytes, bytes]]:
+        def read_group_offsets(group: records.ConsumerGroup) -> list[tuple[bytes, bytes]]:
             offsets: list[bytes] = []
             self._kv_client.stream_record_list(
                 pod,
@@ -445,23 +510,23 @@ class RecordComparer:
         identities: RecordHashes = array("Q")
         versions: RecordHashes = array("Q")
         with ThreadPoolExecutor(max_workers=MAX_CONCURRENT_OFFSET_READS) as readers:
-            for identity, version in itertools.chain.from_iterable(readers.map(read, groups)):
+            for identity, version in itertools.chain.from_iterable(readers.map(read_group_offsets, groups)):
                 identities.append(hash_record(identity))
                 if self.members_run_same_release:
                     versions.append(hash_record(version))
         return {records.OFFSETS: identities, records.OFFSETS + VERSIONS_LIST_SUFFIX: versions}
 
 
-LONG_LIST_TIMEOUT_SECONDS = 60.0  # seconds that one list may take where nobody waits at a screen
+LONG_LIST_TIMEOUT_SECONDS = 60.0  # for each list request, when no user is waiting for a quick answer
 
 
 def read_member_records(
     kube: Kube, namespace: str, pod: str, profile: Profile, names: t.Iterable[str] = ""
 ) -> RecordLists | str:
-    """All that a member holds, or why it does not say.
+    """Return a member's record lists, or the error text if they cannot be read.
 
-    :param names: the lists to read, as an earlier reading or a digest names them. Nothing, or
-        ``profile.compared``, asks for all keys and all kinds of records.
+    :param names: the lists to read, as named in an earlier reading or in a digest. An empty value, or
+        ``profile.compared_key_prefixes``, requests all keys and all record kinds.
     """
     if not names or names == profile.compared_key_prefixes:
         kinds = records.list_record_kinds(profile)
@@ -479,28 +544,31 @@ def read_member_records(
 
 
 def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile) -> int | None:
-    """Bytes of all that a member lists: what a snapshot of it has at least. None: it does not say."""
-    path = f"{profile.kv_service}/GetPrefix"
-    sizes: list[int] = []
+    """Return the total size of the values that a member lists, or None if a request failed.
 
-    def weigh(initial: str) -> None:
-        wanted = protocol.encode_string_request(initial)
-        how: dict[str, t.Any] = {
+    The result is a lower bound for the size of the member's raft snapshot.
+    """
+    path = f"{profile.kv_service}/GetPrefix"
+    chunk_sizes: list[int] = []
+
+    def measure_prefix(prefix: str) -> None:
+        request_body = protocol.encode_string_request(prefix)
+        proxy_options: dict[str, t.Any] = {
             "max_bytes": MAX_RECORD_LIST_BYTES,
             "timeout_seconds": LONG_LIST_TIMEOUT_SECONDS,
-            "sink": lambda p: sizes.append(len(p)),
+            "sink": lambda chunk: chunk_sizes.append(len(chunk)),
         }
-        kube.proxy(namespace, pod, profile.grpc_port, path, wanted, GRPC_WEB_HEADERS, **how)
+        kube.proxy(namespace, pod, profile.grpc_port, path, request_body, GRPC_WEB_HEADERS, **proxy_options)
 
     try:
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            list(pool.map(weigh, profile.listable_key_prefixes))
+            list(pool.map(measure_prefix, profile.listable_key_prefixes))
     except PcError:
         return None
-    return sum(sizes)
+    return sum(chunk_sizes)
 
 
-def _intersect_differences_by_list(one: DifferencesByList, other: DifferencesByList) -> DifferencesByList:
+def _intersect_differences_by_list(first: DifferencesByList, second: DifferencesByList) -> DifferencesByList:
     """Return the differences that two readings agree on, for the lists that have any."""
-    common = {name: intersect_differences(one[name], other[name]) for name in one.keys() & other.keys()}
-    return {name: each for name, each in common.items() if each}
+    common = {name: intersect_differences(first[name], second[name]) for name in first.keys() & second.keys()}
+    return {name: difference for name, difference in common.items() if difference}

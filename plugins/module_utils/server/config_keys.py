@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every key of the server's configuration with its type, and the versions that know it. Data, and the walk
-through it. Only who writes or reads a configuration needs them.
+"""The keys of the server's configuration file, with their types and the releases that support them.
 
-The server ignores a key that it does not know without a word, so that a setting of another version is lost
-and nobody hears of it. The table was read from RobustMQ's sources at every release from v0.4.4 to v0.4.11;
-a recorded list holds the tests to it.
+The server silently ignores an unknown key, so a setting for another release would be lost without a warning.
+The tables come from RobustMQ's source at every release from v0.4.4 to v0.4.11. The tests compare them with a
+recorded list. Only code that reads or writes a configuration needs this module.
 """
 
 from __future__ import annotations
@@ -15,48 +14,44 @@ from dataclasses import dataclass
 
 from .profiles import Profile, Version
 
-FREE_FORM_TABLE: t.Any = object()  # a table whose keys the operator chooses
+FREE_FORM_TABLE: t.Any = object()  # a table whose keys the user chooses
 STRING_LIST: t.Any = object()  # a list of strings
 
 
 @dataclass(frozen=True)
 class ConfigKey:
-    """A key, or a table of keys, that not every version has; ``kind`` is a type, or the table."""
+    """A configuration key, or a table of keys, and the range of releases that support it."""
 
-    value_type: t.Any
-    added_in: Version | None = None  # the first release that has it; None: the first one known
-    removed_in: Version | None = (
-        None  # the first release that has it no more; None: the newest one known has it
-    )
-    is_read_by_server: bool = (
-        True  # does the server look at it? Its own template has some that it never reads
-    )
+    value_type: t.Any  # the type of the value, or the keys of the table
+    added_in: Version | None = None  # the first release with the key; None: the oldest known release
+    removed_in: Version | None = None  # the first release without the key; None: not removed so far
+    is_read_by_server: bool = True  # the server's own template has some keys that the server never reads
 
     def is_supported_by(self, version: Version | None) -> bool:
-        """Does this release have it? None is a release that nobody knows, which may be any."""
+        """Return whether a release has this key. An unknown release (None) is assumed to have it."""
         if version is None:
             return True
-        has_come = self.added_in is None or version >= self.added_in
-        has_gone = self.removed_in is not None and version >= self.removed_in
-        return has_come and not has_gone
+        was_added = self.added_in is None or version >= self.added_in
+        was_removed = self.removed_in is not None and version >= self.removed_in
+        return was_added and not was_removed
 
     def describe_supported_versions(self) -> str:
-        """Which releases have it, in words."""
-        words = []
+        """Return the releases that have this key as text, such as ``since 0.4.8 and before 0.4.10``."""
+        bounds = []
         if self.added_in:
-            words.append(f"since {format_version(self.added_in)}")
+            bounds.append(f"since {format_version(self.added_in)}")
         if self.removed_in:
-            words.append(f"before {format_version(self.removed_in)}")
-        return " and ".join(words) or "every release"
+            bounds.append(f"before {format_version(self.removed_in)}")
+        return " and ".join(bounds) or "every release"
 
 
 def format_version(version: Version) -> str:
-    """A version as a person writes it."""
+    """Return the version as text, such as ``0.4.11``."""
     return ".".join(map(str, version))
 
 
 def to_config_key(entry: t.Any) -> ConfigKey:
-    """What a table's entry says; a bare type or table is a key of every version."""
+    """Return an entry of a key table as a ConfigKey. A bare type or table is supported by every release."""
     return entry if isinstance(entry, ConfigKey) else ConfigKey(entry)
 
 
@@ -101,7 +96,7 @@ _MQTT_AUTH_KEYS = {
     "secret_free_login": bool,
     "is_self_protection_status": bool,
 }
-# The parts of MQTT: each was a table of its own, called mqtt_PART, before they moved into one.
+# The subtables of mqtt_runtime. Before v0.4.10, each was a top-level table named mqtt_PART.
 _MQTT_TABLES: dict[str, t.Any] = {
     "server": {
         "tcp_port": int,
@@ -132,15 +127,15 @@ _MQTT_TABLES: dict[str, t.Any] = {
     },
     "limit": {"cluster": _MQTT_LIMIT_KEYS, "tenant": _MQTT_LIMIT_KEYS},
 }
-_TABLES_REORGANIZED_IN = (0, 4, 10)  # the release that brought the tables into their present order
+_TABLES_REORGANIZED_IN = (0, 4, 10)  # the release that introduced the current layout of the tables
 
 
-def _build_key_added_in(kind: t.Any, patch: int) -> ConfigKey:
-    return ConfigKey(kind, added_in=(0, 4, patch))
+def _build_key_added_in(value_type: t.Any, patch_version: int) -> ConfigKey:
+    return ConfigKey(value_type, added_in=(0, 4, patch_version))
 
 
-def _build_removed_key(kind: t.Any) -> ConfigKey:
-    return ConfigKey(kind, removed_in=_TABLES_REORGANIZED_IN)
+def _build_removed_key(value_type: t.Any) -> ConfigKey:
+    return ConfigKey(value_type, removed_in=_TABLES_REORGANIZED_IN)
 
 
 BROKER_SERVER_KEYS: dict[str, t.Any] = {
@@ -218,7 +213,7 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
         **{part: ConfigKey(keys, added_in=_TABLES_REORGANIZED_IN) for part, keys in _MQTT_TABLES.items()},
         "auth": ConfigKey(_MQTT_AUTH_KEYS, added_in=_TABLES_REORGANIZED_IN),
         "broker_worker_threads": ConfigKey(int, added_in=_TABLES_REORGANIZED_IN),
-        **{name: _build_removed_key(kind) for name, kind in _MQTT_AUTH_KEYS.items()},
+        **{name: _build_removed_key(value_type) for name, value_type in _MQTT_AUTH_KEYS.items()},
         "network": _build_removed_key(_NETWORK_THREAD_KEYS),
     },
     **{f"mqtt_{part}": _build_removed_key(keys) for part, keys in _MQTT_TABLES.items()},
@@ -249,7 +244,7 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
         "push_queue_thread_num": int,
         "mq9_mailbox_default_ttl": int,
     },
-    # In the files that come with the releases, and read by none of them.
+    # These tables are in the configuration files that ship with the releases, but no release reads them.
     "rocksdb": ConfigKey({"data_path": str, "max_open_files": int}, is_read_by_server=False),
     "network": ConfigKey(
         {**_NETWORK_THREAD_KEYS, "keep_alive_enable": bool},
@@ -271,7 +266,6 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
 }
 
 
-# By the profile's name.
 KEYS_BY_PROFILE = {
     "contract": CONTRACT_PROFILE_KEYS,
     "v0_1": PLACEMENT_CENTER_KEYS,
@@ -280,9 +274,9 @@ KEYS_BY_PROFILE = {
 
 
 def read_election_timeouts_ms(profile: Profile, config: t.Mapping[str, t.Any]) -> tuple[int, int]:
-    """Shortest and longest election timeout in milliseconds that a configuration means."""
-    own = config.get("raft", {}) if "raft" in KEYS_BY_PROFILE[profile.name] else {}
-    shortest, longest = profile.election_timeout_range_ms
-    shortest = own.get("election_timeout_min_ms", shortest)
-    longest = own.get("election_timeout_max_ms", longest)
-    return int(shortest), int(longest)
+    """Return the minimum and maximum election timeout: the configured values, or the profile's defaults."""
+    raft_table = config.get("raft", {}) if "raft" in KEYS_BY_PROFILE[profile.name] else {}
+    min_ms, max_ms = profile.election_timeout_range_ms
+    min_ms = raft_table.get("election_timeout_min_ms", min_ms)
+    max_ms = raft_table.get("election_timeout_max_ms", max_ms)
+    return int(min_ms), int(max_ms)

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a member holds: a list of its records, decoded piece by piece, and two such lists compared. Pure.
+"""Decoding of a member's record lists as they arrive, and comparison of those lists. This module does no I/O.
 
-Of a record only a hash of eight bytes is kept: a store may have hundreds of thousands of them.
+Only an 8-byte hash of each record is kept, because a store can have hundreds of thousands of records.
 """
 
 from __future__ import annotations
@@ -24,140 +24,147 @@ from .protocol import (
 )
 from .records import KINDS_DELETED_IN_BULK, RECORD_KIND_NAMES, SUBSCRIPTIONS
 
-RecordHashes: t.TypeAlias = "array[int]"  # one for each record, in the order in which the member lists them
-# The records by the name of their list: the first character of their keys, or one of ``records.NAMES``.
+RecordHashes: t.TypeAlias = "array[int]"  # one hash per record, in the order that the member lists them
+# List name -> hashes. A list name is the first character of the keys, or one of ``RECORD_KIND_NAMES``.
 RecordLists: t.TypeAlias = t.Mapping[str, RecordHashes]
 HashCounts: t.TypeAlias = "Counter[int]"  # hash -> how many records have it
 
-FRAME_HEADER_BYTES = 5  # bytes before each frame: a flag, and how long it is
-MAX_RECORD_BYTES = 1 << 24  # bytes; a longer one is no record of a server that keeps metadata
-HASH_BUCKET_COUNT = 16  # of a list, compared one after the other: a sixteenth of the memory
-RECORDS_PER_COMPARISON_BLOCK = 256  # records that are passed over at once where two lists agree
-_EMPTY_HASHER = blake2b(digest_size=8)  # to copy one is quicker than to make one
-VERSIONS_LIST_SUFFIX = " versions"  # after a kind's name: the list that has a hash of each record's content
-# Not a list of records: its one element is the number of raft entries, of all groups, that the member had
-# applied after the reading. A digest keeps that number as the list's sum.
+FRAME_HEADER_BYTES = 5  # one flag byte and four bytes for the frame's length
+MAX_RECORD_BYTES = 1 << 24  # a metadata server has no larger records
+HASH_BUCKET_COUNT = 16  # lists are compared one bucket at a time, which needs a sixteenth of the memory
+RECORDS_PER_COMPARISON_BLOCK = 256  # records that are skipped at once while two lists are equal
+_EMPTY_HASHER = blake2b(digest_size=8)  # copying a hasher is faster than creating one
+VERSIONS_LIST_SUFFIX = " versions"  # appended to a record kind: the list with a hash of each record's content
+# This entry is not a list of records. Its only element is the number of raft entries, over all groups, that
+# the member had applied after its records were read. A digest stores that number as the list's sum.
 APPLIED_ENTRIES_KEY = "applied_entries"
 
 
 def hash_record(record: bytes) -> int:
-    """Return the hash that stands for a record in a list."""
+    """Return the 8-byte hash that represents a record in a record list."""
     return int.from_bytes(blake2b(record, digest_size=8).digest(), "big")
 
 
 class RecordStreamDecoder:
-    """Reads the records out of one gRPC-web reply, which may arrive in any pieces.
+    """A decoder for the records in one gRPC-web reply, which can arrive in chunks of any size.
 
-    A record is an element of the message's first field. A list that is streamed has a frame for each.
+    Each record is an element of the message's first field. A streamed list has one frame per record.
     """
 
-    def __init__(self, consume: t.Callable[[bytes], None] | None = None) -> None:
-        """:param consume: receives each record, which is then not hashed."""
-        self._record_callback = consume
+    def __init__(self, on_record: t.Callable[[bytes], None] | None = None) -> None:
+        """Create a decoder that hashes each record, or passes it to ``on_record`` instead if one is given."""
+        self._record_callback = on_record
         self.hashes: RecordHashes = array("Q")
         self._buffer = b""
-        self._frame_bytes_left = 0  # bytes that are left of the data frame at hand
+        self._frame_bytes_left = 0  # unparsed bytes of the current data frame
         self._trailers = b""
 
-    def feed(self, piece: bytes) -> None:
-        """Take the next piece.
+    def feed(self, chunk: bytes) -> None:
+        """Decode the next chunk of the reply.
 
-        :raises MalformedReply: this is no list of records.
+        :raises MalformedReply: the data is not a list of records.
         """
-        unread = self._buffer + piece
-        at = 0
+        buffer = self._buffer + chunk
+        offset = 0
         while True:
-            begin = at
-            at = (
-                self._parse_records(unread, at)
+            previous_offset = offset
+            offset = (
+                self._parse_records(buffer, offset)
                 if self._frame_bytes_left
-                else self._parse_frame_header(unread, at)
+                else self._parse_frame_header(buffer, offset)
             )
-            if at == begin:
+            if offset == previous_offset:
                 break
-        self._buffer = unread[at:]
+        self._buffer = buffer[offset:]
 
     def finish(self, headers: t.Mapping[str, str]) -> RecordHashes:
-        """All records, once the reply has come to its end. :param headers: those of the reply.
+        """Return the hashes of all records. Call this after the last chunk.
 
-        :raises MalformedReply: it was cut short, or the member says that the call has failed.
+        :param headers: the HTTP headers of the reply.
+        :raises MalformedReply: the reply is truncated, or the member reports that the call failed.
         """
         status = parse_grpc_status(headers, self._trailers)
         if status.code not in (0, None):
-            error = NotImplementedByServer if status.code == GRPC_UNIMPLEMENTED else MalformedReply
-            raise error(f"grpc-status {status.code}: {status.message}")
+            error_class = NotImplementedByServer if status.code == GRPC_UNIMPLEMENTED else MalformedReply
+            raise error_class(f"The member answered with grpc-status {status.code}: {status.message}")
         if self._frame_bytes_left or self._buffer:
-            raise MalformedReply("the list is cut short")
+            raise MalformedReply("The member's list of records is truncated.")
         return self.hashes
 
-    def _parse_frame_header(self, unread: bytes, at: int) -> int:
-        """The beginning of a frame, or a whole one of trailers; returns where it ends."""
-        if len(unread) < at + FRAME_HEADER_BYTES:
-            return at
-        flag = unread[at]
-        size = int.from_bytes(unread[at + 1 : at + FRAME_HEADER_BYTES], "big")
-        begin = at + FRAME_HEADER_BYTES
+    def _parse_frame_header(self, buffer: bytes, offset: int) -> int:
+        """Parse the header of a data frame, or an entire trailer frame. Return the next offset to parse."""
+        if len(buffer) < offset + FRAME_HEADER_BYTES:
+            return offset
+        flag = buffer[offset]
+        size = int.from_bytes(buffer[offset + 1 : offset + FRAME_HEADER_BYTES], "big")
+        payload_start = offset + FRAME_HEADER_BYTES
         if not flag & TRAILER_FRAME_FLAG:
             if flag:
-                raise MalformedReply("a compressed frame")
+                raise MalformedReply(
+                    "The member's reply has a compressed gRPC frame, which is not supported."
+                )
             self._frame_bytes_left = size
-            return begin
-        if len(unread) < begin + size:
-            return at
-        self._trailers = unread[at : begin + size]
-        return begin + size
+            return payload_start
+        if len(buffer) < payload_start + size:
+            return offset
+        self._trailers = buffer[offset : payload_start + size]
+        return payload_start + size
 
-    def _parse_records(self, unread: bytes, at: int) -> int:
-        """Every whole record of the frame at hand; returns where the last one ends."""
-        begin = at
-        end = min(len(unread), at + self._frame_bytes_left)
+    def _parse_records(self, buffer: bytes, offset: int) -> int:
+        """Parse every complete record of the current frame. Return the offset after the last one."""
+        start = offset
+        end = min(len(buffer), offset + self._frame_bytes_left)
         digests = []
-        consume = self._record_callback
-        while at < end:  # once for each record: no call in here that can be done without
-            if unread[at] != 0x0A:
-                raise MalformedReply(f"no list of records: {format_body_excerpt(unread[at : at + 40])}")
-            data = at + 2
-            if data > end or (size := unread[at + 1]) & 0x80:
-                size, data = _parse_varint_length(unread, at + 1, end)
+        on_record = self._record_callback
+        while offset < end:  # this loop runs once per record, so avoid function calls in it
+            if buffer[offset] != 0x0A:
+                raise MalformedReply(
+                    "The member's reply is not a list of records:"
+                    f" {format_body_excerpt(buffer[offset : offset + 40])}."
+                )
+            record_start = offset + 2
+            if record_start > end or (size := buffer[offset + 1]) & 0x80:
+                size, record_start = _parse_varint_length(buffer, offset + 1, end)
                 if size > MAX_RECORD_BYTES:
-                    raise MalformedReply(f"a record of {size} bytes")
-            if data < 0 or data + size > end:
-                break  # the rest of it is still to come
+                    raise MalformedReply(f"The member's reply has a record that is too large: {size} bytes.")
+            if record_start < 0 or record_start + size > end:
+                break  # the rest of the record has not arrived yet
 
-            at = data + size
-            if consume:
-                consume(unread[data:at])
+            offset = record_start + size
+            if on_record:
+                on_record(buffer[record_start:offset])
                 continue
-            hashed = _EMPTY_HASHER.copy()
-            hashed.update(unread[data:at])
-            digests.append(hashed.digest())
+            hasher = _EMPTY_HASHER.copy()
+            hasher.update(buffer[record_start:offset])
+            digests.append(hasher.digest())
 
         self.hashes.extend(struct.unpack(f">{len(digests)}Q", b"".join(digests)))
-        self._frame_bytes_left -= at - begin
-        if at < end and end - at >= self._frame_bytes_left:
-            raise MalformedReply("a record is longer than its frame")
-        return at
+        self._frame_bytes_left -= offset - start
+        if offset < end and end - offset >= self._frame_bytes_left:
+            raise MalformedReply("The member's reply has a record that is longer than its gRPC frame.")
+        return offset
 
 
-def _parse_varint_length(data: bytes, at: int, end: int) -> tuple[int, int]:
-    """A length as protobuf writes it, and where what it measures begins; -1 where that is cut short."""
+def _parse_varint_length(data: bytes, offset: int, end: int) -> tuple[int, int]:
+    """Return a protobuf length prefix and the offset after it, or ``(0, -1)`` if the prefix is incomplete."""
     size = shift = 0
-    while at < end:
-        byte = data[at]
-        at += 1
+    while offset < end:
+        byte = data[offset]
+        offset += 1
         size |= (byte & 0x7F) << shift
         if not byte & 0x80:
-            return size, at
+            return size, offset
         shift += 7
         if shift > 35:
-            raise MalformedReply("a length that never ends")
+            raise MalformedReply("The member's reply has a record with an invalid length prefix.")
     return 0, -1
 
 
 class RecordDifference(t.NamedTuple):
-    """What a member lacks of another's records, and what it has beyond them; true where there is any.
+    """The records that a member is missing, or has in surplus, compared with another member.
 
-    ``stale``: both have the same records, and these in another version each.
+    An instance is true if there is any difference. If ``stale`` is True, both members have the same records,
+    and ``missing`` and ``surplus`` are the records whose content differs.
     """
 
     missing: HashCounts
@@ -170,252 +177,286 @@ class RecordDifference(t.NamedTuple):
 
 
 def count_records(lists: RecordLists) -> int:
-    """How many records they have together."""
+    """Return the total number of records in the lists."""
     return sum(
-        len(records)
-        for name, records in lists.items()
+        len(hashes)
+        for name, hashes in lists.items()
         if name != APPLIED_ENTRIES_KEY and not name.endswith(VERSIONS_LIST_SUFFIX)
     )
 
 
-def deduplicate_hashes(records: RecordHashes) -> RecordHashes:
+def deduplicate_hashes(hashes: RecordHashes) -> RecordHashes:
     """Return each hash once.
 
     ``GetPrefix`` shows an MQTT subscription as the name of its tenant. The number of those duplicates changes
     whenever a client connects, so it cannot be compared while there are subscriptions.
     """
-    return array("Q", dict.fromkeys(records))
+    return array("Q", dict.fromkeys(hashes))
 
 
-def diff_hashes(head: RecordHashes, own: RecordHashes) -> RecordDifference:
-    """How ``own`` differs from ``head``; both were read at about the same time."""
+def diff_hashes(expected: RecordHashes, actual: RecordHashes) -> RecordDifference:
+    """Return how ``actual`` differs from ``expected``. Both must have been read at about the same time."""
     missing: HashCounts = Counter()
     surplus: HashCounts = Counter()
-    for theirs, ours in zip(*map(_split_into_buckets, _strip_common_prefix_and_suffix(head, own))):
-        there, here = Counter(theirs), Counter(ours)
-        for each, _count in there.items() ^ here.items():
-            more = there[each] - here[each]
-            side = missing if more > 0 else surplus
-            side[each] = abs(more)
+    for expected_bucket, actual_bucket in zip(
+        *map(_split_into_buckets, _strip_common_prefix_and_suffix(expected, actual))
+    ):
+        expected_counts, actual_counts = Counter(expected_bucket), Counter(actual_bucket)
+        for record_hash, _count in expected_counts.items() ^ actual_counts.items():
+            shortfall = expected_counts[record_hash] - actual_counts[record_hash]
+            counts = missing if shortfall > 0 else surplus
+            counts[record_hash] = abs(shortfall)
 
     return RecordDifference(missing, surplus)
 
 
 def diff_record_lists(
-    head: RecordLists, own: RecordLists, initials: t.Iterable[str]
+    expected: RecordLists, actual: RecordLists, list_names: t.Iterable[str]
 ) -> dict[str, RecordDifference]:
-    """How ``own`` differs from ``head`` under each of these beginnings of keys, where it does."""
-    none: RecordHashes = array("Q")
-    unequal = [each for each in initials if head.get(each) != own.get(each)]
-    found = {each: diff_hashes(head.get(each, none), own.get(each, none)) for each in unequal}
-    return {initial: each for initial, each in found.items() if each}
+    """Return how ``actual`` differs from ``expected`` in each named list. Equal lists are omitted."""
+    empty: RecordHashes = array("Q")
+    unequal_names = [name for name in list_names if expected.get(name) != actual.get(name)]
+    differences = {
+        name: diff_hashes(expected.get(name, empty), actual.get(name, empty)) for name in unequal_names
+    }
+    return {name: difference for name, difference in differences.items() if difference}
 
 
-def merge_differences(parts: t.Mapping[str, RecordDifference]) -> RecordDifference:
-    """Combine the differences of several lists. Versions count only if no record is missing or surplus."""
-    differing = [name for name in parts if parts[name]]
-    names = [name for name in differing if not name.endswith(VERSIONS_LIST_SUFFIX)]
-    is_stale = bool(differing) and not names
-    counted = names or differing
-    whole = RecordDifference(
-        Counter(), Counter(), is_stale, frozenset(n.removesuffix(VERSIONS_LIST_SUFFIX) for n in counted)
+def merge_differences(differences: t.Mapping[str, RecordDifference]) -> RecordDifference:
+    """Combine the differences of several lists into one.
+
+    Records with outdated content count only if no record is missing or in surplus.
+    """
+    differing_names = [name for name in differences if differences[name]]
+    record_list_names = [name for name in differing_names if not name.endswith(VERSIONS_LIST_SUFFIX)]
+    is_stale = bool(differing_names) and not record_list_names
+    counted_names = record_list_names or differing_names
+    merged = RecordDifference(
+        Counter(),
+        Counter(),
+        is_stale,
+        frozenset(name.removesuffix(VERSIONS_LIST_SUFFIX) for name in counted_names),
     )
-    for name in counted:
-        whole.missing.update(parts[name].missing)
-        whole.surplus.update(parts[name].surplus)
-    return whole
+    for name in counted_names:
+        merged.missing.update(differences[name].missing)
+        merged.surplus.update(differences[name].surplus)
+    return merged
 
 
 def _strip_common_prefix_and_suffix(
-    one: RecordHashes, other: RecordHashes
+    first: RecordHashes, second: RecordHashes
 ) -> tuple[RecordHashes, RecordHashes]:
-    """Both without most of what they begin and end with alike, in no order."""
-    for _end in range(2):
-        same = 0
+    """Return both lists without the blocks that are equal at their start and end. Order is not guaranteed."""
+    for _direction in range(2):
+        common_length = 0
         while (
-            same < len(one)
-            and one[same : same + RECORDS_PER_COMPARISON_BLOCK]
-            == other[same : same + RECORDS_PER_COMPARISON_BLOCK]
+            common_length < len(first)
+            and first[common_length : common_length + RECORDS_PER_COMPARISON_BLOCK]
+            == second[common_length : common_length + RECORDS_PER_COMPARISON_BLOCK]
         ):
-            same += RECORDS_PER_COMPARISON_BLOCK
-        one, other = one[same:][::-1], other[same:][::-1]
-    return one, other
+            common_length += RECORDS_PER_COMPARISON_BLOCK
+        first, second = first[common_length:][::-1], second[common_length:][::-1]
+    return first, second
 
 
 def _split_into_buckets(hashes: RecordHashes) -> list[RecordHashes]:
-    parts: list[RecordHashes] = [array("Q") for _part in range(HASH_BUCKET_COUNT)]
-    for each in hashes:
-        parts[each % HASH_BUCKET_COUNT].append(each)
-    return parts
+    buckets: list[RecordHashes] = [array("Q") for _index in range(HASH_BUCKET_COUNT)]
+    for record_hash in hashes:
+        buckets[record_hash % HASH_BUCKET_COUNT].append(record_hash)
+    return buckets
 
 
-def intersect_record_lists(one: RecordLists, other: RecordLists) -> dict[str, RecordHashes]:
-    """The records that two readings have."""
-    found = {}
-    for initial, records in one.items():
+def intersect_record_lists(first: RecordLists, second: RecordLists) -> dict[str, RecordHashes]:
+    """Return the records that are in both readings, by list name."""
+    common_lists = {}
+    for name, hashes in first.items():
         common: RecordHashes = array("Q")
-        for then, now in zip(_split_into_buckets(records), _split_into_buckets(other.get(initial, common))):
-            both = Counter(then) & Counter(now)
-            common.extend(both.elements())
-        found[initial] = common
-    return found
+        for first_bucket, second_bucket in zip(
+            _split_into_buckets(hashes), _split_into_buckets(second.get(name, common))
+        ):
+            common_counts = Counter(first_bucket) & Counter(second_bucket)
+            common.extend(common_counts.elements())
+        common_lists[name] = common
+    return common_lists
 
 
-def count_missing_records(wanted: RecordLists, own: RecordLists) -> int:
-    """How many of these records are not among a copy's own.
+def count_missing_records(expected: RecordLists, actual: RecordLists) -> int:
+    """Return how many of the expected records are not in ``actual``, the records of a copy.
 
-    Of the server's own records only their number counts: each member may note a time of its own in them.
+    The server's internal records are compared only by number, because each member can store its own
+    timestamp in them.
     """
-    lacks = 0
-    for initial, records in wanted.items():
-        there = own.get(initial, array("Q"))
-        if initial == INTERNAL_KEY_PREFIX:
-            if wanted.get(SUBSCRIPTIONS):
-                records = deduplicate_hashes(records)
-            lacks += max(0, len(records) - len(there))
-        elif initial != APPLIED_ENTRIES_KEY:
-            lacks += diff_hashes(records, there).missing.total()
-    return lacks
+    missing = 0
+    for name, expected_hashes in expected.items():
+        actual_hashes = actual.get(name, array("Q"))
+        if name == INTERNAL_KEY_PREFIX:
+            if expected.get(SUBSCRIPTIONS):
+                expected_hashes = deduplicate_hashes(expected_hashes)
+            missing += max(0, len(expected_hashes) - len(actual_hashes))
+        elif name != APPLIED_ENTRIES_KEY:
+            missing += diff_hashes(expected_hashes, actual_hashes).missing.total()
+    return missing
 
 
-# A digest tells lists in a few bytes: of each the number of its records, and their sum.
+# A digest summarizes record lists in a few bytes: list name -> [number of records, sum of their hashes].
 
 RecordDigest: t.TypeAlias = "t.Mapping[str, t.Sequence[t.Any]]"
 
 
 def build_record_digest(lists: RecordLists) -> dict[str, list[t.Any]]:
-    """Each list's; in whatever order its records are."""
-    found = {}
-    for initial, records in sorted(lists.items()):
-        total = sum(records) % (1 << 64)
-        found[initial] = [len(records), f"{total:016x}"]
-    return found
+    """Return the record count and the hash sum of each list. The order of the records does not matter."""
+    digest = {}
+    for name, hashes in sorted(lists.items()):
+        hash_sum = sum(hashes) % (1 << 64)
+        digest[name] = [len(hashes), f"{hash_sum:016x}"]
+    return digest
 
 
-def count_records_in_digest(lists: RecordDigest) -> int:
-    """Return how many records a digest stands for."""
-    return sum(number for name, (number, _total) in lists.items() if name != APPLIED_ENTRIES_KEY)
+def count_records_in_digest(digest: RecordDigest) -> int:
+    """Return the total number of records that a digest summarizes."""
+    return sum(count for name, (count, _hash_sum) in digest.items() if name != APPLIED_ENTRIES_KEY)
 
 
-def count_missing_keys(wanted: RecordDigest, own: RecordDigest, no_writes_since: bool) -> int:
-    """How many keys at least a member lacks of those that a digest stands for.
+def count_missing_keys(expected: RecordDigest, actual: RecordDigest, no_writes_since: bool) -> int:
+    """Return a lower bound for the number of expected keys that a member is missing.
 
-    The records of brokers expire without a client, so ``lost_records`` checks them instead.
+    Broker records expire without any client action, so ``count_lost_broker_records`` checks them instead.
 
-    :param alone: nobody else can have written since, so that another sum tells of other records too.
+    :param no_writes_since: no client can have written since the expected digest was taken. A different hash
+        sum then also counts as a missing key.
     """
-    lacks = 0
-    for initial, (number, total) in wanted.items():
-        if initial in RECORD_KIND_NAMES or initial == APPLIED_ENTRIES_KEY:
+    missing = 0
+    for name, (expected_count, expected_sum) in expected.items():
+        if name in RECORD_KIND_NAMES or name == APPLIED_ENTRIES_KEY:
             continue
-        has, its = own.get(initial, (0, ""))
-        changed = no_writes_since and its != total
-        lacks += max(number - has, int(changed), 0)
-    return lacks
+        actual_count, actual_sum = actual.get(name, (0, ""))
+        has_changed = no_writes_since and actual_sum != expected_sum
+        missing += max(expected_count - actual_count, int(has_changed), 0)
+    return missing
 
 
 def count_lost_broker_records(
-    wanted: RecordDigest, own: RecordDigest, peers: t.Sequence[RecordDigest], slack: int = 0
+    backup: RecordDigest, restored: RecordDigest, peers: t.Sequence[RecordDigest], slack_entries: int = 0
 ) -> dict[str, int]:
-    """Return, by kind, how many brokers' records of a backup a restored member is missing at least.
+    """Return, by kind, a lower bound for the backup's broker records that a restored member is missing.
 
     A server that starts on an old backup removes expired sessions, mailboxes and offsets through raft. A
     record therefore counts as lost only if another member still has it, or if too few raft entries were
     written to have removed it.
 
-    :param peers: what the restored members contain now.
-    :param slack: raft entries by which the restored state may differ from the digest's from the start.
+    :param peers: the current digests of the restored members.
+    :param slack_entries: raft entries by which the restored state may differ from the backup's digest from
+        the start.
     """
-    if APPLIED_ENTRIES_KEY not in wanted or APPLIED_ENTRIES_KEY not in own:
+    if APPLIED_ENTRIES_KEY not in backup or APPLIED_ENTRIES_KEY not in restored:
         return {}  # the backup has no such records
-    entries = slack + max(0, int(own[APPLIED_ENTRIES_KEY][1], 16) - int(wanted[APPLIED_ENTRIES_KEY][1], 16))
+    entries_since_backup = slack_entries + max(
+        0, int(restored[APPLIED_ENTRIES_KEY][1], 16) - int(backup[APPLIED_ENTRIES_KEY][1], 16)
+    )
 
-    def number(digest: RecordDigest, name: str) -> int:
+    def count_kind(digest: RecordDigest, name: str) -> int:
         return int(digest[name][0]) if name in digest else 0
 
     lost = {}
     for name in RECORD_KIND_NAMES:
-        stored = number(wanted, name)
-        expected = min(stored, max((number(peer, name) for peer in peers), default=0))
+        backup_count = count_kind(backup, name)
+        expected_count = min(backup_count, max((count_kind(peer, name) for peer in peers), default=0))
         if name not in KINDS_DELETED_IN_BULK:
-            expected = max(expected, stored - entries)
-        if expected > number(own, name):
-            lost[name] = expected - number(own, name)
+            expected_count = max(expected_count, backup_count - entries_since_backup)
+        if expected_count > count_kind(restored, name):
+            lost[name] = expected_count - count_kind(restored, name)
     return lost
 
 
-def intersect_differences(one: RecordDifference, other: RecordDifference) -> RecordDifference:
-    """What both say: the rest has changed in between."""
+def intersect_differences(first: RecordDifference, second: RecordDifference) -> RecordDifference:
+    """Return the differences that both comparisons found. The others come from writes between the two."""
     return RecordDifference(
-        missing=one.missing & other.missing,
-        surplus=one.surplus & other.surplus,
-        stale=one.stale and other.stale,
-        list_names=one.list_names & other.list_names,
+        missing=first.missing & second.missing,
+        surplus=first.surplus & second.surplus,
+        stale=first.stale and second.stale,
+        list_names=first.list_names & second.list_names,
     )
 
 
 class RecordComparison(t.NamedTuple):
-    """A member's records beside the leader's, or the leader's beside everybody else's."""
+    """The result of comparing a member's records with the leader's, or the leader's with all the others'."""
 
-    record_count: int = 0  # that it should have
+    record_count: int = 0  # how many records the member should have
     missing: int = 0
     surplus: int = 0
-    error: str = ""  # it could not be compared; empty where it was
-    stale: int = 0  # that it has in another version than the others
-    differing_key_prefixes: str = (
-        ""  # what the keys of those that are missing or surplus are among: their first characters
-    )
-    differing_record_kinds: tuple[str, ...] = ()  # the kinds of brokers' records that differ
+    error: str = ""  # why the member could not be compared; empty if it was compared
+    stale: int = 0  # records whose content differs from that on the other members
+    differing_key_prefixes: str = ""  # the first characters of the keys that can be missing or surplus
+    differing_record_kinds: tuple[str, ...] = ()  # the kinds of broker records that differ
 
 
 def build_member_comparisons(
-    records: int, leader: int, others: t.Mapping[int, RecordDifference | str], keeps_deleted: bool = False
+    record_count: int,
+    leader_id: int,
+    differences: t.Mapping[int, RecordDifference | str],
+    keeps_deleted: bool = False,
 ) -> dict[int, RecordComparison]:
-    """Each member's part, by raft id.
+    """Return the comparison result of each member, including the leader, by raft id.
 
-    No side is right by its rank: what all others hold, and the leader does not, is missing on the leader.
-    Then it lacks changes too, and what it alone holds is what they took away.
+    The leader is not assumed to be correct. A record that only the leader does not have counts as missing on
+    the leader. Such a leader has missed updates and deletions too, so the records that only it has count as
+    its surplus.
 
-    :param records: that the leader has. :param others: how each other member differs from it, or why that is
-        unknown. :param keeps_deleted: a snapshot leaves what was deleted and loses nothing, so that what the
-        leader alone holds was deleted.
+    :param record_count: the number of records on the leader.
+    :param differences: by raft id, how each other member differs from the leader, or its read error.
+    :param keeps_deleted: the server's raft snapshots lose no records but keep deleted ones. A record that
+        only the leader has was then deleted on the other members.
     """
-    known = [each for each in others.values() if isinstance(each, RecordDifference)]
-    odd: HashCounts = Counter()
-    old: HashCounts = Counter()
-    if len(known) > 1:
-        odd = _intersect_hash_counts([each.surplus for each in known])
-        if odd or keeps_deleted:
-            old = _intersect_hash_counts([each.missing for each in known])
+    known_differences = [
+        difference for difference in differences.values() if isinstance(difference, RecordDifference)
+    ]
+    missing_on_leader: HashCounts = Counter()
+    surplus_on_leader: HashCounts = Counter()
+    if len(known_differences) > 1:
+        missing_on_leader = _intersect_hash_counts([difference.surplus for difference in known_differences])
+        if missing_on_leader or keeps_deleted:
+            surplus_on_leader = _intersect_hash_counts(
+                [difference.missing for difference in known_differences]
+            )
 
-    records += odd.total() - old.total()
-    stale = bool(odd) and known[0].stale
-    initials = frozenset.intersection(*(each.list_names for each in known)) if known else frozenset()
-    told = {leader: _build_comparison(records, RecordDifference(odd, old, stale, initials))}
-    for member, each in others.items():
-        if isinstance(each, str):
-            told[member] = RecordComparison(error=each)
+    record_count += missing_on_leader.total() - surplus_on_leader.total()
+    is_stale = bool(missing_on_leader) and known_differences[0].stale
+    list_names = (
+        frozenset.intersection(*(difference.list_names for difference in known_differences))
+        if known_differences
+        else frozenset()
+    )
+    comparisons = {
+        leader_id: _build_comparison(
+            record_count, RecordDifference(missing_on_leader, surplus_on_leader, is_stale, list_names)
+        )
+    }
+    for member_id, difference in differences.items():
+        if isinstance(difference, str):
+            comparisons[member_id] = RecordComparison(error=difference)
         else:
-            own = each._replace(missing=each.missing - old, surplus=each.surplus - odd)
-            told[member] = _build_comparison(records, own)
-    return told
+            member_difference = difference._replace(
+                missing=difference.missing - surplus_on_leader, surplus=difference.surplus - missing_on_leader
+            )
+            comparisons[member_id] = _build_comparison(record_count, member_difference)
+    return comparisons
 
 
-def _build_comparison(records: int, own: RecordDifference) -> RecordComparison:
-    missing = own.missing.total()
-    surplus = own.surplus.total()
-    names = sorted(own.list_names) if own else []
+def _build_comparison(record_count: int, difference: RecordDifference) -> RecordComparison:
+    missing = difference.missing.total()
+    surplus = difference.surplus.total()
+    names = sorted(difference.list_names) if difference else []
     kinds = tuple(name for name in names if name in RECORD_KIND_NAMES)
-    if own.stale:
-        return RecordComparison(records, stale=max(missing, surplus), differing_record_kinds=kinds)
-    initials = "".join(name for name in names if name not in RECORD_KIND_NAMES)
+    if difference.stale:
+        return RecordComparison(record_count, stale=max(missing, surplus), differing_record_kinds=kinds)
+    key_prefixes = "".join(name for name in names if name not in RECORD_KIND_NAMES)
     return RecordComparison(
-        records, missing, surplus, differing_key_prefixes=initials, differing_record_kinds=kinds
+        record_count, missing, surplus, differing_key_prefixes=key_prefixes, differing_record_kinds=kinds
     )
 
 
-def _intersect_hash_counts(found: t.Sequence[HashCounts]) -> HashCounts:
-    common = found[0]
-    for each in found[1:]:
-        common = common & each
+def _intersect_hash_counts(all_counts: t.Sequence[HashCounts]) -> HashCounts:
+    common = all_counts[0]
+    for counts in all_counts[1:]:
+        common = common & counts
     return common

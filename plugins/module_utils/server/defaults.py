@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The settings that a cluster must keep, and the value that the server uses when its file omits one. Pure.
+"""Settings that a cluster must keep, and the server's defaults for them. This module does no I/O.
 
 RobustMQ 0.4 has two defaults for some keys: one for a file without the table, and one for a file that has the
 table but not the key. Adding any key to a table can therefore change other keys. In every release from v0.4.4
@@ -31,16 +31,19 @@ DEFAULT_NODE_TIMEOUT_MS = 30_000
 DISABLED_NODE_TIMEOUT_MS = 10**12  # 31 years; the server has no value that turns the timeout off
 
 
-def build_new_cluster_settings(profile: Profile, own: Config | None = None) -> Settings:
+def build_new_cluster_settings(profile: Profile, user_config: Config | None = None) -> Settings:
     """Return the values that a new cluster gets; empty for a server without a storage engine.
 
     With one replica, no other node can take over a shard, so nodes do not time out (``deploy/node_address``).
 
-    :param own: the user's configuration.
+    :param user_config: the configuration that the user supplied, if any.
     """
     if profile.engine_port is None:
         return {}
-    is_replicated = own is not None and read_explicit_settings(profile, own).get(TOPIC_REPLICAS_KEY, 1) > 1
+    is_replicated = (
+        user_config is not None
+        and read_explicit_settings(profile, user_config).get(TOPIC_REPLICAS_KEY, 1) > 1
+    )
     return {
         ENGINE_PORT_KEY: profile.engine_port,
         TOPIC_PARTITIONS_KEY: 1,
@@ -60,45 +63,45 @@ def resolve_effective_settings(
 ) -> Settings:
     """Return the values that the server uses with this configuration.
 
-    :param version: of the server; None stands for the newest known release.
-    :param env: the container's variables. A variable overrides a key only if the file has that key.
+    :param version: the server's version; None means the newest known release.
+    :param env: the container's environment variables. They override only keys that are in the file.
     """
-    found = build_new_cluster_settings(profile)
-    if not found:
-        return found
+    settings = build_new_cluster_settings(profile)
+    if not settings:
+        return settings
 
-    found[NODE_TIMEOUT_KEY] = DEFAULT_NODE_TIMEOUT_MS
+    settings[NODE_TIMEOUT_KEY] = DEFAULT_NODE_TIMEOUT_MS
     if "storage_runtime" not in config:
-        found[ENGINE_PORT_KEY] = ENGINE_PORT_WITHOUT_TABLE
+        settings[ENGINE_PORT_KEY] = ENGINE_PORT_WITHOUT_TABLE
     if version is None or version >= TOPIC_SETTINGS_MIN_VERSION:
         if "runtime" not in config:
-            found |= {TOPIC_PARTITIONS_KEY: 3, TOPIC_REPLICAS_KEY: 2}
+            settings |= {TOPIC_PARTITIONS_KEY: 3, TOPIC_REPLICAS_KEY: 2}
         elif version is not None and version < SINGLE_REPLICA_DEFAULT_MIN_VERSION:
-            found[TOPIC_REPLICAS_KEY] = 2
+            settings[TOPIC_REPLICAS_KEY] = 2
 
     for path, value in read_explicit_settings(profile, config).items():
         override = parse_non_negative_int((env or {}).get(profile.build_env_var_name(path), ""))
-        found[path] = value if override is None else override
-    return found
+        settings[path] = value if override is None else override
+    return settings
 
 
 def read_explicit_settings(profile: Profile, config: Config) -> Settings:
     """Return the settings that the configuration itself contains."""
-    found = {}
+    settings = {}
     for path in build_new_cluster_settings(profile):
-        name, key = path.split(".")
-        table = config.get(name)
+        table_name, key = path.split(".")
+        table = config.get(table_name)
         if isinstance(table, t.Mapping) and isinstance(table.get(key), int):
-            found[path] = table[key]
-    return found
+            settings[path] = table[key]
+    return settings
 
 
 def to_toml_tables(settings: Settings) -> dict[str, t.Any]:
-    """Return the settings as tables of a configuration."""
+    """Return the ``table.key`` settings as nested TOML tables."""
     tables: dict[str, t.Any] = {}
     for path, value in settings.items():
-        name, key = path.split(".")
-        tables.setdefault(name, {})[key] = value
+        table_name, key = path.split(".")
+        tables.setdefault(table_name, {})[key] = value
     return tables
 
 

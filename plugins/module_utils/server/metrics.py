@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member's bytes into the model. Pure: whatever arrives, the end is a view or a reason, never a
-traceback.
+"""Parsing of a member's health and raft status replies. This module does no I/O.
+
+Any input produces either a parsed result or a described failure, never an unexpected exception.
 """
 
 from __future__ import annotations
@@ -16,34 +17,33 @@ from .protocol import MalformedReply, decode_first_string_field, extract_first_m
 
 
 class ProbeResult(t.NamedTuple):
-    """What one question to a member brought: ``ok`` is None where the profile has no such question."""
+    """The result of one request to a member. ``ok`` is None if the profile has no such endpoint."""
 
     ok: bool | None
-    reason: str = ""  # stable code when ok is False
+    reason: str = ""  # the reason code, if ok is False
     detail: str = ""
 
 
 @dataclass(frozen=True)
 class RaftGroupView:
-    """What one member says of one raft group (openraft metrics); None is unknown, which is not zero."""
+    """One member's status in one raft group, from its openraft metrics. None means unknown, not zero."""
 
     id: int | None
     state: str | None  # Leader, Follower, Learner, Candidate
     term: int | None
-    leader: int | None  # whom it names
-    last_log: int | None
-    applied: int | None
-    voters: tuple[frozenset[int], ...]  # one set, two while a membership changes
-    nodes: t.Mapping[int, str]  # every known node, learners too, and its address
-    quorum_ack_ms: int | None  # only a leader knows
+    leader: int | None  # raft id of the leader, according to this member
+    last_log: int | None  # index of the last log entry
+    applied: int | None  # index of the last applied entry
+    voters: tuple[frozenset[int], ...]  # one set of raft ids, or two during a membership change
+    nodes: t.Mapping[int, str]  # raft id -> address of every known node, including learners
+    quorum_ack_ms: int | None  # time since a quorum last acknowledged the leader; only a leader reports it
     running: bool
-    vote: str = ""  # term, whom it voted for, committed or not
-    membership_log_index: int | None = (
-        None  # the log entry that says who votes; it holds for good once it is applied
-    )
-    purged: int | None = None  # up to there its log is gone; None where it reaches back to its beginning
-    snapshot: int | None = None  # up to there its newest snapshot goes
-    applied_term: int | None = None  # in which the entry was written that it has applied last
+    vote: str = ""  # the term, the raft id that the member voted for, and whether the vote is committed
+    # Index of the log entry that defines the voters. That membership is final once the entry is applied.
+    membership_log_index: int | None = None
+    purged: int | None = None  # index of the last purged log entry; None if the log is complete
+    snapshot: int | None = None  # last index that the newest raft snapshot covers
+    applied_term: int | None = None  # the term in which the last applied entry was written
 
 
 NOT_READY_REASONS = {"raft_not_ready", "cluster_disconnected", "storage_error"}
@@ -52,67 +52,81 @@ RAFT_STATES = {"Leader", "Follower", "Learner", "Candidate", "Shutdown"}
 
 
 def parse_readiness_reply(status: int, body: bytes) -> ProbeResult:
-    """``GET /health/ready``: 200 with status ready, or 503 with one of three reasons."""
+    """Parse the reply to ``GET /health/ready``: 200 with status ready, or 503 with one of three reasons."""
     return _parse_health_reply(status, body, "ready", 503, NOT_READY_REASONS)
 
 
 def parse_liveness_reply(status: int, body: bytes) -> ProbeResult:
-    """``GET /health/alive``: 200 with status alive, or 500 with one of two reasons."""
+    """Parse the reply to ``GET /health/alive``: 200 with status alive, or 500 with one of two reasons."""
     return _parse_health_reply(status, body, "alive", 500, NOT_ALIVE_REASONS)
 
 
 def _parse_health_reply(
-    status: int, body: bytes, good: str, bad_status: int, reasons: set[str]
+    status: int, body: bytes, healthy_status: str, unhealthy_http_status: int, known_reasons: set[str]
 ) -> ProbeResult:
     try:
-        said = parse_json(body)
+        payload = parse_json(body)
     except ValueError:
-        return ProbeResult(False, "garbled", f"HTTP {status}, not JSON: {format_body_excerpt(body)}")
+        return ProbeResult(
+            False,
+            "garbled",
+            f"The health endpoint's reply (HTTP {status}) is not JSON: {format_body_excerpt(body)}.",
+        )
 
-    if not isinstance(said, dict):
-        return ProbeResult(False, "garbled", f"HTTP {status}, not an object: {format_body_excerpt(body)}")
+    if not isinstance(payload, dict):
+        return ProbeResult(
+            False,
+            "garbled",
+            f"The health endpoint's reply (HTTP {status}) is not a JSON object: {format_body_excerpt(body)}.",
+        )
 
-    if status == 200 and said.get("status") == good:
+    if status == 200 and payload.get("status") == healthy_status:
         return ProbeResult(True)
-    reason = said.get("reason")
-    if status == bad_status and isinstance(reason, str) and reason in reasons:
-        return ProbeResult(False, reason, f"says so itself (HTTP {status})")
-    return ProbeResult(False, "garbled", f"HTTP {status}: {format_body_excerpt(body)}")
+    reason = payload.get("reason")
+    if status == unhealthy_http_status and isinstance(reason, str) and reason in known_reasons:
+        return ProbeResult(False, reason, f"The member's health endpoint reports {reason} (HTTP {status}).")
+    return ProbeResult(
+        False,
+        "garbled",
+        f"The health endpoint's reply (HTTP {status}) has unexpected content: {format_body_excerpt(body)}.",
+    )
 
 
 def parse_raft_status_reply(
     profile: Profile, status: int, headers: t.Mapping[str, str], body: bytes
 ) -> dict[str, RaftGroupView]:
-    """Raft metrics of one member, by group.
+    """Return one member's raft status, by raft group.
 
-    :raises MalformedReply: the reply is no gRPC-web message with openraft metrics in it.
+    :raises MalformedReply: the reply is not a gRPC-web message that contains openraft metrics.
     """
     if status != 200:
-        raise MalformedReply(f"HTTP {status}: {format_body_excerpt(body)}")
-    lowered = {name.lower(): value for name, value in headers.items()}
-    code = lowered.get("grpc-status", "0")
-    words = lowered.get("grpc-message", "")
+        raise MalformedReply(f"The member answered with HTTP {status}: {format_body_excerpt(body)}.")
+    lowercase_headers = {name.lower(): value for name, value in headers.items()}
+    code = lowercase_headers.get("grpc-status", "0")
+    grpc_message = lowercase_headers.get("grpc-message", "")
     if code != "0":
-        raise MalformedReply(f"grpc-status {code}: {format_safe_excerpt(words)}")
+        raise MalformedReply(
+            f"The member answered with grpc-status {code}: {format_safe_excerpt(grpc_message)}"
+        )
 
     try:
-        said = parse_json_object(decode_first_string_field(extract_first_message(body)))
+        payload = parse_json_object(decode_first_string_field(extract_first_message(body)))
     except ValueError as exc:
-        raise MalformedReply(f"no JSON object inside the reply: {exc}") from exc
+        raise MalformedReply(f"The member's reply contains no JSON object: {exc}") from exc
 
     if profile.single_raft_group_name:
-        said = {profile.single_raft_group_name: said}
-    if not said or not all(isinstance(metrics, dict) for metrics in said.values()):
-        raise MalformedReply("the reply holds no raft group")
-    return {str(name): parse_group_metrics(metrics) for name, metrics in said.items()}
+        payload = {profile.single_raft_group_name: payload}
+    if not payload or not all(isinstance(metrics, dict) for metrics in payload.values()):
+        raise MalformedReply("The member's reply contains no raft group.")
+    return {str(name): parse_group_metrics(metrics) for name, metrics in payload.items()}
 
 
 def parse_group_metrics(metrics: t.Mapping[str, t.Any]) -> RaftGroupView:
-    """openraft 0.9 metrics of one group; a field of the wrong type is unknown."""
+    """Parse the openraft 0.9 metrics of one raft group. A field of the wrong type counts as unknown."""
     config = _coerce_to_dict(metrics.get("membership_config"))
     membership = _coerce_to_dict(config.get("membership"))
-    listed = _coerce_to_dict(membership.get("nodes"))
-    nodes = {parse_non_negative_int(number): _coerce_to_dict(node) for number, node in listed.items()}
+    raw_nodes = _coerce_to_dict(membership.get("nodes"))
+    nodes = {parse_non_negative_int(raw_id): _coerce_to_dict(node) for raw_id, node in raw_nodes.items()}
 
     voters = membership.get("configs")
     if not isinstance(voters, list):
@@ -127,7 +141,9 @@ def parse_group_metrics(metrics: t.Mapping[str, t.Any]) -> RaftGroupView:
         last_log=_parse_non_negative_int(metrics.get("last_log_index")),
         applied=_parse_log_index(metrics.get("last_applied")),
         voters=tuple(_parse_node_ids(ids) for ids in voters if isinstance(ids, list)),
-        nodes={i: str(node.get("rpc_addr", "")) for i, node in nodes.items() if i is not None},
+        nodes={
+            node_id: str(node.get("rpc_addr", "")) for node_id, node in nodes.items() if node_id is not None
+        },
         quorum_ack_ms=_parse_non_negative_int(metrics.get("millis_since_quorum_ack")),
         running="Ok" in _coerce_to_dict(metrics.get("running_state")),
         vote=_format_vote(_coerce_to_dict(metrics.get("vote"))),
@@ -141,14 +157,14 @@ def parse_group_metrics(metrics: t.Mapping[str, t.Any]) -> RaftGroupView:
 
 
 def _format_vote(vote: dict[str, t.Any]) -> str:
-    """``term 3 for 1, committed``; empty where it is unknown."""
-    given = _coerce_to_dict(vote.get("leader_id"))
-    term = _parse_non_negative_int(given.get("term"))
-    voted_for = _parse_non_negative_int(given.get("node_id", given.get("voted_for")))
+    """Return a raft vote as text, such as ``term 3 for 1, committed``. Empty if the vote is unknown."""
+    leader_id = _coerce_to_dict(vote.get("leader_id"))
+    term = _parse_non_negative_int(leader_id.get("term"))
+    voted_for = _parse_non_negative_int(leader_id.get("node_id", leader_id.get("voted_for")))
     if term is None or voted_for is None:
         return ""
-    said = f"term {term} for {voted_for}"
-    return f"{said}, committed" if vote.get("committed") is True else said
+    text = f"term {term} for {voted_for}"
+    return f"{text}, committed" if vote.get("committed") is True else text
 
 
 def _parse_non_negative_int(value: object) -> int | None:
@@ -157,14 +173,14 @@ def _parse_non_negative_int(value: object) -> int | None:
     return value if value >= 0 else None
 
 
-def _parse_log_index(entry: object) -> int | None:
-    """Where a log entry is."""
-    return _parse_non_negative_int(_coerce_to_dict(entry).get("index"))
+def _parse_log_index(log_id: object) -> int | None:
+    """Return the index in an openraft log id, or None if it has none."""
+    return _parse_non_negative_int(_coerce_to_dict(log_id).get("index"))
 
 
 def _coerce_to_dict(value: object) -> dict[str, t.Any]:
     return value if isinstance(value, dict) else {}
 
 
-def _parse_node_ids(config: list[t.Any]) -> frozenset[int]:
-    return frozenset(i for i in map(_parse_non_negative_int, config) if i is not None)
+def _parse_node_ids(raw_ids: list[t.Any]) -> frozenset[int]:
+    return frozenset(node_id for node_id in map(_parse_non_negative_int, raw_ids) if node_id is not None)

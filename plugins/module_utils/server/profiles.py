@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One description per server generation: the only place that knows a path, port or key of the server.
+"""The profiles: one description per server generation, with its paths, ports and configuration keys.
 
-Facts: RobustMQ's sources at v0.1.28 and v0.4.11 and measurements on the running v0.4.11; the ``contract``
-is the service that this collection's documentation describes.
+The facts come from RobustMQ's source at v0.1.28 and v0.4.11, and from measurements on a running v0.4.11. The
+``contract`` profile is the service that this collection's documentation describes.
 """
 
 from __future__ import annotations
@@ -13,15 +13,15 @@ from dataclasses import dataclass, field, replace
 
 Version = tuple[int, int, int]
 
-# What a member has of the entries that a snapshot of raft stood for, once it was filled by one: all of them;
-# none; what they set, but nothing that they deleted is gone.
+# What a member has after it installs a raft snapshot:
+# - complete: the effect of every entry that the snapshot covers;
+# - empty: the effect of none of those entries;
+# - additive: the records that those entries wrote, but also the records that they deleted.
 SNAPSHOT_COMPLETE, SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED = "complete", "empty", "additive"
 
 
 class RaftSnapshotBehavior(t.NamedTuple):
-    """What a server's snapshots carry, and how many entries behind a member has to be before it is filled by
-    one.
-    """
+    """How complete a server's raft snapshots are, and the lag at which the leader sends a member one."""
 
     completeness: str = SNAPSHOT_COMPLETE
     lag_threshold_entries: int = 0
@@ -30,129 +30,128 @@ class RaftSnapshotBehavior(t.NamedTuple):
 DEFAULT_SNAPSHOT_BEHAVIOR = RaftSnapshotBehavior()
 
 
-# What the keys of a store may begin with. A list of its records wants at least one whole character, and there
-# are too many others to ask for each.
+# The key prefixes that are listed. A list request needs a prefix of at least one full character, and there
+# are too many characters outside printable ASCII to request each one.
 ASCII_KEY_PREFIXES = "".join(map(chr, range(0x20, 0x7F)))
-INTERNAL_KEY_PREFIX = "/"  # what the keys begin with under which the server keeps records of its own
+INTERNAL_KEY_PREFIX = "/"  # the server stores its internal records under keys with this prefix
 
 LOG_LEVELS = ("trace", "debug", "info", "warn", "error")
 
 
 @dataclass(frozen=True)
 class Profile:
-    """How one generation is started, configured, reached and asked."""
+    """How one generation of the server is started, configured, reached and queried."""
 
     name: str
     container_name: str
-    first_ordinal: int  # ordinals count from here; RobustMQ's ids start at 1
+    first_ordinal: int  # the StatefulSet's first ordinal; RobustMQ's raft ids start at 1
     binary_path: str
-    argument_templates: tuple[str, ...]  # where the program is told of {config} and {data}
-    # the configuration that all members share, of the cluster's name and of raft id -> address
+    argument_templates: tuple[str, ...]  # command arguments, with {config} and {data} as path placeholders
+    # Builds the configuration that all members share, from the cluster name and a map of raft id -> address.
     base_config_builder: t.Callable[[Profile, str, dict[str, str]], dict[str, t.Any]]
     config_dir: str
     config_file: str
     data_dir: str
     grpc_port: int
-    engine_port: int | None  # of a new cluster's storage engine; ``defaults`` knows the port of any other
+    # The storage engine's port in a new cluster. The ``defaults`` module finds it for an existing cluster.
+    engine_port: int | None
     http_port: int | None
     ready_path: str | None
     alive_path: str | None
-    # from this release on a path says that its ports listen: enough for a probe, no proof of health
+    # A readiness path and the first release that has it. The path reports only that the server's ports are
+    # listening. That is enough for a readiness probe, but does not show that the member is healthy.
     versioned_readiness_path: tuple[Version, str] | None
-    raft_status_path: str  # gRPC method that answers raft metrics
-    single_raft_group_name: str | None  # the name to give the one group of a reply without names
-    kv_service: str  # gRPC service with the methods Set, Get, Delete
-    kv_raft_group: str  # the raft group that keeps them
-    raft_groups: tuple[str, ...]  # that every member has; there may be more, as the configuration says
-    # gRPC methods, for the leader of all groups, that take a member out of every group and bring one in
+    raft_status_path: str  # the gRPC method that returns the raft metrics
+    single_raft_group_name: str | None  # the name to use if the server reports one unnamed raft group
+    kv_service: str  # the gRPC service with the methods Set, Get and Delete
+    kv_raft_group: str  # the raft group that stores the key-value records
+    raft_groups: tuple[str, ...]  # the groups that every member has; the configuration can add more
+    # The gRPC methods that remove a member from all raft groups and add one. They must be called on a member
+    # that leads all groups.
     leave_cluster_path: str
     join_cluster_path: str
-    change_membership_path: str  # or the one that names all voters; empty where there are the others
-    # and the one that makes a learner, where a new member waits to be taken in; empty where it joins by
-    # itself
+    # The gRPC method that sets the full list of voters. Empty if the server has the two methods above.
+    change_membership_path: str
+    # The gRPC method that adds a new member as a learner. Empty if a new member joins by itself.
     add_learner_path: str
-    env_prefix: str  # of variables that override a key of the server's file; empty where none is known
-    node_id_env_var: str | None  # set per pod from its index, where the server cannot tell its id itself
-    advertised_address_key: (
-        str  # the key of the address that a node registers for other nodes; empty if there is none
-    )
+    env_prefix: str  # prefix of environment variables that override configuration keys; empty if unknown
+    node_id_env_var: str | None  # set from the pod index, if the server cannot determine its own raft id
+    # The configuration key for the address that a node registers for other nodes. Empty if there is none.
+    advertised_address_key: str
     quorum_ack_stale_ms: int
-    election_timeout_range_ms: tuple[
-        int, int
-    ]  # shortest and longest election timeout, where the configuration names none
-    # how long a restarted member is away, its image on the node, as measured where its pod came up within a
-    # second
+    election_timeout_range_ms: tuple[int, int]  # minimum and maximum, unless the configuration sets them
+    # How long a restarted member is down. Measured with the image already on the node and a pod that started
+    # within a second.
     restart_downtime_ms: int
-    election_settle_ms: int  # from the first vote until writes are taken again
-    # elections that a returning member costs on average: one that was cut off has raised its term
+    election_settle_ms: int  # the time from the first vote until the cluster accepts writes again
+    # The average number of elections that a returning member causes. An isolated member raises its term.
     elections_per_restart: float
-    # how long a leader may go on calling a returned member at its old address; 0: it finds the new one at
-    # once
+    # How long a leader can keep calling a restarted member at its old address. 0: the leader finds the new
+    # address immediately.
     reconnect_seconds: int
-    storage_format_change_versions: tuple[
-        tuple[int, int, int], ...
-    ]  # versions that do not find the data of those before them
-    max_minor_version_jump: int  # how many minor releases an update may span
-    termination_grace_seconds: int  # how long a member may take to stop by itself
-    logger_config_file: str  # beside the configuration: where its log goes to; empty where it needs none
-    has_per_target_log_levels: (
-        bool  # does an appender of it have a level for each part of the program, or one for all?
-    )
-    writes_logs: bool  # does it write a log at all?
-    # run in the container first, where the server does not heed SIGTERM; by a shell, which the image may lack
+    # The versions that cannot find the data of earlier versions.
+    storage_format_change_versions: tuple[tuple[int, int, int], ...]
+    max_minor_version_jump: int  # how many minor releases one upgrade may advance
+    termination_grace_seconds: int  # how long a member may take to shut down gracefully
+    # The file that sets the log destination, in the configuration directory. Empty if the server needs none.
+    logger_config_file: str
+    has_per_target_log_levels: bool  # True: a log appender has one level per module; False: one for all
+    writes_logs: bool  # False if the server never logs anything
+    # The preStop hook for a server that ignores SIGTERM. It needs a shell, which the image may not have.
     pre_stop_command: tuple[str, ...]
-    # key of the administrator's login -> variable that replaces it in the file; none without an administrator
+    # Key of the administrator credentials -> the environment variable that overrides it in the configuration.
+    # Empty if the server has no administrator.
     admin_credential_env_vars: t.Mapping[str, str]
-    # files of the data directory that name the member; without any it starts on any member's copy
+    # Files in the data directory that identify the member. If there are none, a member can start on a copy of
+    # any other member's volume.
     identity_files: tuple[str, ...]
-    peers_config_key: tuple[str, ...] = ("node", "nodes")  # where its configuration lists the members
+    peers_config_key: tuple[str, ...] = ("node", "nodes")  # path of the key that lists the members
     raft_snapshots: RaftSnapshotBehavior = DEFAULT_SNAPSHOT_BEHAVIOR
-    env: t.Mapping[str, str] = field(default_factory=dict)  # of its container; the operator's goes before it
-    disk_flush_delay_seconds: int = (
-        0  # how long the disk may lack what was acknowledged; 0: the server syncs it
-    )
-    listable_key_prefixes: str = ASCII_KEY_PREFIXES  # of keys whose records a member lists
-    # What follows ``OWN_RECORDS`` in the keys of its own records, where a list that has one of them fails;
-    # empty where they are listed like all others.
+    # Environment variables for the server container. The user's variables take precedence.
+    env: t.Mapping[str, str] = field(default_factory=dict)
+    # How long an acknowledged write can take to reach the disk. 0: the server syncs before it acknowledges.
+    disk_flush_delay_seconds: int = 0
+    listable_key_prefixes: str = ASCII_KEY_PREFIXES  # first characters of the keys that a member can list
+    # The characters that follow ``INTERNAL_KEY_PREFIX`` in the keys of internal records, if a list request
+    # that matches such a record fails. Empty if internal records can be listed like any others.
     unlistable_internal_prefixes: str = ""
-    uncompared_data_description: str = ""  # what no call lists, in words
-    # what a leader's turn costs clients beyond the time without writes, as far as known
+    uncompared_data_description: str = ""  # text for the user about the data that no call lists
+    # Text for the user about the known effects of a leader restart on clients, apart from the write pause.
     client_impact_warning: str = ""
     # From this release on, a new member exits if the only peer it reaches has no data; None: never.
     join_guard_min_version: Version | None = None
 
     @property
     def compared_key_prefixes(self) -> str:
-        """What the keys begin with by whose records members are compared."""
+        """The first characters of the keys whose records are compared between members."""
         return self.listable_key_prefixes + (INTERNAL_KEY_PREFIX if self.unlistable_internal_prefixes else "")
 
     def member_id(self, ordinal: int) -> int:
-        """Raft id of an ordinal: ids start at 1 in every generation."""
+        """Return the raft id of the member with this ordinal. Raft ids start at 1 in every generation."""
         return ordinal - self.first_ordinal + 1
 
     def build_command(self) -> list[str]:
-        """The container's command, word for word."""
+        """Return the server container's command, including its arguments."""
         paths = {"config": f"{self.config_dir}/{self.config_file}", "data": self.data_dir}
-        arguments = [each.format(**paths) for each in self.argument_templates]
+        arguments = [template.format(**paths) for template in self.argument_templates]
         return [self.binary_path, *arguments]
 
     @property
     def log_dir(self) -> str:
-        """Where the server makes its folder of logs: on the volume, which is all that its user is sure to
-        own.
-        """
+        """The server's log directory, on the data volume: the only place that its user is sure to own."""
         return f"{self.data_dir}/logs"
 
     def find_readiness_path(self, version: Version | None) -> str | None:
-        """What a readiness probe asks of this release; None where there is only the port."""
+        """Return the HTTP path for this release's readiness probe, or None if only a TCP probe works."""
         if self.ready_path or self.versioned_readiness_path is None or version is None:
             return self.ready_path
-        first, path = self.versioned_readiness_path
-        return path if version >= first else None
+        first_version, path = self.versioned_readiness_path
+        return path if version >= first_version else None
 
     def build_log_config(self) -> dict[str, t.Any]:
-        """The part of the configuration without which a server with a log of its own does not start as an
-        unprivileged user.
+        """Return the ``[log]`` table, or an empty dict if the server has no logger file.
+
+        A server with a logger file does not start as an unprivileged user without this table.
         """
         if not self.logger_config_file:
             return {}
@@ -166,12 +165,14 @@ class Profile:
 
     @property
     def advertised_address_env_var(self) -> str:
-        """The environment variable that overrides ``address_key``."""
+        """The environment variable that overrides ``advertised_address_key``."""
         return self.build_env_var_name(self.advertised_address_key)
 
     def build_admin_config(self) -> dict[str, t.Any]:
-        """The keys that the administrator's variables replace. No text, so that a server without them does
-        not start: any text would be a login.
+        """Return the ``[admin]`` table with placeholders that the credential environment variables override.
+
+        The placeholders are deliberately not strings, so the server does not start without the variables.
+        Any string would work as a credential.
         """
         return (
             {"admin": dict.fromkeys(self.admin_credential_env_vars, False)}
@@ -180,50 +181,56 @@ class Profile:
         )
 
     def build_logger_file_config(self, level: str) -> dict[str, t.Any]:
-        """The tables of the logger's file: the console alone, which is where Kubernetes reads; empty where
-        the server needs none.
+        """Return the tables of the logger file, or an empty dict if the server needs no such file.
+
+        The server logs only to the console, which is where Kubernetes reads logs.
         """
         if not self.logger_config_file:
             return {}
-        told: dict[str, t.Any] = {"level": level}
-        # the server logs its whole configuration as it starts, logins and all; that part of it says nothing
-        # else
+        level_settings: dict[str, t.Any] = {"level": level}
+        # At startup the server logs its entire configuration, including credentials. The module that does so
+        # logs nothing else, so it is limited to errors.
         if self.has_per_target_log_levels:
-            told = {
+            level_settings = {
                 "targets": [{"path": "", "level": level}, {"path": "broker_server::common", "level": "error"}]
             }
-        return {"stdout": {"kind": "console", **told}}
+        return {"stdout": {"kind": "console", **level_settings}}
 
-    def build_base_config(self, cluster: str, peers: t.Mapping[int, str]) -> dict[str, t.Any]:
-        """The configuration that every member shares, before the operator's own keys.
+    def build_base_config(self, cluster_name: str, peers: t.Mapping[int, str]) -> dict[str, t.Any]:
+        """Return the configuration that all members share, before the user's settings are merged in.
 
-        :param cluster: the cluster's name.
         :param peers: raft id -> ``host:port`` of every member.
         """
-        addresses = {str(i): address for i, address in sorted(peers.items())}
-        return self.base_config_builder(self, cluster, addresses)
+        addresses = {str(raft_id): address for raft_id, address in sorted(peers.items())}
+        return self.base_config_builder(self, cluster_name, addresses)
 
 
-def _build_placement_center_config(profile: Profile, cluster: str, nodes: dict[str, str]) -> dict[str, t.Any]:
-    node: dict[str, t.Any] = {"node_id": 1, "nodes": nodes} if profile.node_id_env_var else {"nodes": nodes}
+def _build_placement_center_config(
+    profile: Profile, cluster_name: str, addresses: dict[str, str]
+) -> dict[str, t.Any]:
+    node_table: dict[str, t.Any] = (
+        {"node_id": 1, "nodes": addresses} if profile.node_id_env_var else {"nodes": addresses}
+    )
     return {
-        "cluster_name": cluster,
-        "node": node,
+        "cluster_name": cluster_name,
+        "node": node_table,
         "network": {"local_ip": "0.0.0.0", "grpc_port": profile.grpc_port, "http_port": 1227},
         "rocksdb": {"data_path": profile.data_dir},
     }
 
 
-def _build_broker_server_config(profile: Profile, cluster: str, nodes: dict[str, str]) -> dict[str, t.Any]:
+def _build_broker_server_config(
+    profile: Profile, cluster_name: str, addresses: dict[str, str]
+) -> dict[str, t.Any]:
     return {
-        "cluster_name": cluster,
-        "broker_id": 1,  # replaced per pod: the override only reaches a key that stands in the file
-        "roles": ["meta", "engine"],  # "meta" alone does not survive its first start
+        "cluster_name": cluster_name,
+        "broker_id": 1,  # overridden per pod; an environment variable overrides only a key in the file
+        "roles": ["meta", "engine"],  # with only "meta", the server exits at its first start
         "grpc_port": profile.grpc_port,
         "http_port": profile.http_port,
         "data_path": profile.data_dir,
-        "meta_addrs": nodes,
-        # As many worker threads as cores (the default) stalls small machines for good.
+        "meta_addrs": addresses,
+        # With the default of one worker thread per core, the server hangs permanently on small machines.
         "runtime": {"server_worker_threads": 16},
         "meta_runtime": {"meta_worker_threads": 16},
         "storage_runtime": {"data_path": [f"{profile.data_dir}/engine"]},
@@ -276,8 +283,8 @@ _CONTRACT_PROFILE = Profile(
 )
 
 
-# Until Linux has written what no program syncs: that waits for 30 s, is looked after each 5 s, and xfs
-# has a log that waits for 30 s more.
+# How long Linux can take to write unsynced data to disk. Dirty pages expire after 30 s, writeback runs every
+# 5 s, and the XFS log can wait another 30 s.
 LINUX_WRITEBACK_SECONDS = 75
 
 PROFILES: dict[str, Profile] = {
@@ -303,25 +310,26 @@ PROFILES: dict[str, Profile] = {
         restart_downtime_ms=2200,
         election_settle_ms=400,
         elections_per_restart=0.5,
-        # its connection attempts have no limit of their own, so that the kernel's counts
+        # The server sets no connect timeout, so the kernel's timeout applies.
         reconnect_seconds=140,
         env_prefix="PLACEMENT_CENTER_",
-        # It has as many worker threads as the container has processors; with one of them it hangs for good
-        # as it starts; its configuration has no key that counts.
+        # The server starts one worker thread per CPU of the container. With a single thread, it hangs
+        # permanently at startup. No configuration key has an effect on the number of threads.
         env={"TOKIO_WORKER_THREADS": "16"},
         node_id_env_var="PLACEMENT_CENTER_NODE_NODE_ID",
         termination_grace_seconds=30,
         logger_config_file="logger.toml",
         writes_logs=False,
-        # It only ever listens for SIGINT, and the first process of a container has no default.
+        # The server handles only SIGINT, and PID 1 of a container has no default action for SIGTERM.
         pre_stop_command=("/bin/sh", "-c", "kill -INT 1"),
         identity_files=(),
         disk_flush_delay_seconds=LINUX_WRITEBACK_SECONDS,
-        raft_snapshots=RaftSnapshotBehavior(
-            SNAPSHOT_KEEPS_DELETED, 1000
-        ),  # one each 5,000 entries, of which the last 1,000 are kept
+        # The server takes a snapshot every 5,000 entries, and keeps the last 1,000 entries in its log.
+        raft_snapshots=RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000),
         listable_key_prefixes=ASCII_KEY_PREFIXES.replace(INTERNAL_KEY_PREFIX, ""),
-        uncompared_data_description="the server's own records, keys that begin beyond ASCII",
+        uncompared_data_description=(
+            "the server's internal records; keys that start with a non-ASCII character"
+        ),
         unlistable_internal_prefixes="cijmo",  # clusters, config, idempotent, journal, mqtt, offset
     ),
     "v0_4": replace(
@@ -336,12 +344,10 @@ PROFILES: dict[str, Profile] = {
         config_file="server.toml",
         http_port=58080,
         engine_port=1779,
-        ready_path=None,  # what it has only knows that ports listen
+        ready_path=None,  # the server's readiness endpoint checks only that its ports are listening
         alive_path=None,
-        versioned_readiness_path=(
-            (0, 4, 12),
-            "/health/ready",
-        ),  # before it, /api/health/ready answers kubelet 401
+        # Earlier releases have only /api/health/ready, which answers the kubelet with HTTP 401.
+        versioned_readiness_path=((0, 4, 12), "/health/ready"),
         env_prefix="ROBUST_MQ_SERVER_",
         node_id_env_var="ROBUST_MQ_SERVER_BROKER_ID",
         advertised_address_key="broker_ip",
@@ -350,66 +356,74 @@ PROFILES: dict[str, Profile] = {
             key: f"ROBUST_MQ_SERVER_ADMIN_{key.upper()}" for key in ("username", "password", "jwt_secret")
         },
         election_timeout_range_ms=(10000, 20000),
-        restart_downtime_ms=2500,  # 1.9 s were seen on a quick node, 3.3 to 3.8 s on slow ones
-        termination_grace_seconds=30,  # its own watchdog ends it after 20
+        restart_downtime_ms=2500,  # measured: 1.9 s on a fast node, 3.3 to 3.8 s on slow ones
+        termination_grace_seconds=30,  # the server's own watchdog exits after 20 s
         logger_config_file="logger.toml",
         has_per_target_log_levels=True,
         identity_files=(),
-        disk_flush_delay_seconds=LINUX_WRITEBACK_SECONDS,  # up to v0.4.11
-        # One each 100 entries; installing it recovers nothing (v0.4.11, and the head after it).
+        disk_flush_delay_seconds=LINUX_WRITEBACK_SECONDS,  # releases up to v0.4.11 do not sync their log
+        # The server takes a snapshot every 100 entries. Installing a snapshot restores no records (seen on
+        # v0.4.11 and on the main branch after it).
         raft_snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000),
         client_impact_warning=(
-            "MQTT clients feel the leader's turn for longer than writes wait: new topics are slow for about a"
-            " minute after it, longer on busy nodes"
+            "Restarting the leader affects MQTT clients for longer than writes pause. New topics are slow for"
+            " about a minute afterwards, and for longer on busy nodes."
         ),
         uncompared_data_description=(
-            "messages, transient sessions, offsets of groups other than 200 MQTT subscriptions and share"
-            " groups, details of the other records (see the page on status)"
+            "messages; transient sessions; offsets, except those of the first 200 share groups and MQTT"
+            " subscriptions; details of other records (see 'What the content checks compare' in the"
+            " documentation)"
         ),
         join_guard_min_version=(0, 4, 4),
-        storage_format_change_versions=(
-            (0, 4, 1),
-        ),  # the data directory and its key were renamed, without a migration
+        # v0.4.1 renamed the data directory and its configuration key, without a migration.
+        storage_format_change_versions=((0, 4, 1),),
     ),
 }
 
 
 def find_server_container(spec: dict[str, t.Any], name: str) -> dict[str, t.Any]:
-    """The member's container, in a pod or its template: the one of that name. A set made by hand may call it
-    otherwise, and others may stand before it: then the one that starts a server that is known, then the one
-    that mounts a claim, then the first.
+    """Return the server container of a pod spec.
+
+    A hand-written StatefulSet can use another container name, and can list other containers first. In order
+    of preference, the result is:
+
+    1. the container with the given name;
+    2. a container that starts a known server binary;
+    3. a container that mounts a PVC;
+    4. the first container.
     """
-    every: list[dict[str, t.Any]] = spec["containers"]
-    programs = {_basename(profile.binary_path) for profile in PROFILES.values()}
+    containers: list[dict[str, t.Any]] = spec["containers"]
+    server_binaries = {_basename(profile.binary_path) for profile in PROFILES.values()}
     volumes = spec.get("volumes") or ()
-    passing = {each["name"] for each in volumes if "persistentVolumeClaim" not in each}
+    non_pvc_volumes = {volume["name"] for volume in volumes if "persistentVolumeClaim" not in volume}
 
-    def rank(each: dict[str, t.Any]) -> tuple[bool, bool, bool]:
-        command = [*(each.get("command") or ()), *(each.get("args") or ())]
-        starts_a_server = bool(command) and _basename(command[0]) in programs
+    def rank_container(container: dict[str, t.Any]) -> tuple[bool, bool, bool]:
+        command = [*(container.get("command") or ()), *(container.get("args") or ())]
+        starts_server = bool(command) and _basename(command[0]) in server_binaries
 
-        mounted = {mount["name"] for mount in each.get("volumeMounts") or ()}
-        mounts_a_claim = bool(mounted - passing)
-        return each["name"] == name, starts_a_server, mounts_a_claim
+        mounted_volumes = {mount["name"] for mount in container.get("volumeMounts") or ()}
+        mounts_pvc = bool(mounted_volumes - non_pvc_volumes)
+        return container["name"] == name, starts_server, mounts_pvc
 
-    return max(every, key=rank)
+    return max(containers, key=rank_container)
 
 
 def detect_profile_from_container(container: t.Mapping[str, t.Any]) -> Profile | None:
-    """The profile whose server a member's container starts; None where its command leaves a doubt."""
+    """Return the profile of the server that a container starts, or None if it is unknown or ambiguous."""
     command = [*(container.get("command") or ()), *(container.get("args") or ())]
-    variables = {each["name"] for each in container.get("env") or ()}
-    program = _basename(command[0]) if command else ""
+    env_names = {variable["name"] for variable in container.get("env") or ()}
+    binary = _basename(command[0]) if command else ""
 
-    def as_ours(profile: Profile) -> bool:
+    def matches_rendered_container(profile: Profile) -> bool:
         if profile.node_id_env_var:
-            return profile.node_id_env_var in variables
+            return profile.node_id_env_var in env_names
         return profile.build_command() == command
 
-    known = [profile for profile in PROFILES.values() if _basename(profile.binary_path) == program]
-    if len(known) > 1:  # one name for two servers: ours are told apart by what else we give them
-        known = [profile for profile in known if as_ours(profile)]
-    return known[0] if len(known) == 1 else None
+    candidates = [profile for profile in PROFILES.values() if _basename(profile.binary_path) == binary]
+    # Two servers share a binary name. The variables and arguments that this collection sets distinguish them.
+    if len(candidates) > 1:
+        candidates = [profile for profile in candidates if matches_rendered_container(profile)]
+    return candidates[0] if len(candidates) == 1 else None
 
 
 def _basename(path: str) -> str:

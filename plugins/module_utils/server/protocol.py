@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""gRPC and gRPC-Web: frames, messages, and the requests for keys and for membership. Pure.
+"""Encoding and parsing of gRPC-web frames, key requests and membership requests. This module does no I/O.
 
-Requests that change something are for the leader, which goes through the groups one by one and undoes nothing
-where one of them refuses. ``written`` understands its answers.
+A request that changes something must go to the raft leader. The leader applies it to one raft group after
+the other, and does not roll back if a group rejects it. ``parse_write_reply`` parses the leader's reply.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ from .profiles import Profile
 
 GRPC_WEB_HEADERS = {"Content-Type": "application/grpc-web+proto", "X-Grpc-Web": "1"}
 TRAILER_FRAME_FLAG = 0x80
-GRPC_UNIMPLEMENTED = 12  # gRPC status
+GRPC_UNIMPLEMENTED = 12  # a gRPC status code
 
 
 class MalformedReply(ValueError):
-    """The answer is not what the profile's server says; the text tells how."""
+    """A member's reply is not what this profile's server should send. The message says what is wrong."""
 
 
 class NotImplementedByServer(MalformedReply):
@@ -30,125 +30,129 @@ class NotImplementedByServer(MalformedReply):
 
 
 class GrpcStatus(t.NamedTuple):
-    """How a call ended: ``code`` 0 is success, None where the answer does not say."""
+    """The status of a gRPC call. ``code`` is 0 for success, and None if the reply has no status."""
 
     code: int | None
     message: str
 
 
 def encode_string_request(*strings: str) -> bytes:
-    """A framed message whose fields 1, 2, ... are these strings."""
-    return encode_frame(b"".join(encode_string_field(number, each) for number, each in enumerate(strings, 1)))
+    """Return a framed protobuf message whose fields 1, 2, ... are these strings."""
+    return encode_frame(b"".join(encode_string_field(field, value) for field, value in enumerate(strings, 1)))
 
 
 def encode_frame(message: bytes) -> bytes:
-    """The body of a request: one data frame."""
+    """Wrap a protobuf message in one gRPC-web data frame, which is the body of a request."""
     return b"\0" + len(message).to_bytes(4, "big") + message
 
 
 def encode_string_field(field: int, value: str) -> bytes:
-    """A string field."""
+    """Encode a protobuf string field."""
     return _encode_length_delimited_field(field, value.encode())
 
 
 def encode_uint_field(field: int, value: int) -> bytes:
-    """A field with an unsigned number, or a truth value."""
+    """Encode a protobuf field that contains an unsigned integer or a boolean."""
     return bytes([field << 3]) + _encode_varint(value)
 
 
 def encode_message_field(field: int, message: bytes) -> bytes:
-    """A field with a message of its own."""
+    """Encode a protobuf field that contains a nested message."""
     return _encode_length_delimited_field(field, message)
 
 
 def encode_packed_uints_field(field: int, values: t.Iterable[int]) -> bytes:
-    """A repeated field of unsigned numbers, packed."""
+    """Encode a packed repeated protobuf field of unsigned integers."""
     return _encode_length_delimited_field(field, b"".join(map(_encode_varint, values)))
 
 
 def parse_grpc_status(headers: t.Mapping[str, str], body: bytes) -> GrpcStatus:
-    """How a call ended stands in the trailers or, where there is no message, among the headers."""
-    said = {name.lower(): value for name, value in headers.items()}
+    """Return the gRPC status from the trailers, or from the headers if the reply has no message."""
+    metadata = {name.lower(): value for name, value in headers.items()}
     for flag, frame in _split_frames(body):
         if flag & TRAILER_FRAME_FLAG:
             for line in frame.decode("utf-8", "replace").splitlines():
                 name, _colon, value = line.partition(":")
-                said[name.strip().lower()] = value.strip()
+                metadata[name.strip().lower()] = value.strip()
 
-    words = format_safe_excerpt(unquote(said.get("grpc-message", "")))
-    return GrpcStatus(parse_non_negative_int(said.get("grpc-status", "")), words)
+    message = format_safe_excerpt(unquote(metadata.get("grpc-message", "")))
+    return GrpcStatus(parse_non_negative_int(metadata.get("grpc-status", "")), message)
 
 
 def extract_first_message(body: bytes) -> bytes:
-    """The first data frame of a reply: one flag byte, four bytes of length, the message.
+    """Return the message in the first frame of a reply, after the flag byte and the four length bytes.
 
-    :raises MalformedReply: there is none.
+    :raises MalformedReply: the reply does not start with a complete, uncompressed data frame.
     """
     if len(body) < 5 or body[0] & TRAILER_FRAME_FLAG:
-        raise MalformedReply(f"no gRPC-web data frame in {len(body)} bytes: {format_body_excerpt(body)}")
+        raise MalformedReply(
+            f"The member's reply ({len(body)} bytes) has no gRPC-web data frame: {format_body_excerpt(body)}."
+        )
 
     compressed = body[0]
     size = int.from_bytes(body[1:5], "big")
-    found = body[5 : 5 + size]
-    if compressed or len(found) < size:
-        raise MalformedReply(f"a frame of {size} bytes, cut short or compressed, in {len(body)}")
-    return found
+    message = body[5 : 5 + size]
+    if compressed or len(message) < size:
+        raise MalformedReply(
+            f"The member's reply ({len(body)} bytes) has a truncated or compressed frame of {size} bytes."
+        )
+    return message
 
 
-def decode_first_string_field(found: bytes) -> str:
-    """Protobuf field 1 as a string: tag 0x0a, the length as a varint, the bytes.
+def decode_first_string_field(message: bytes) -> str:
+    """Return protobuf field 1 as a string. Its encoding is the tag 0x0a, a varint length, and the bytes.
 
-    :raises MalformedReply: there is none.
+    :raises MalformedReply: the field is absent or truncated.
     """
-    if not found or found[0] != 0x0A:
-        raise MalformedReply("no string field in the reply")
+    if not message or message[0] != 0x0A:
+        raise MalformedReply("The member's reply does not have the expected string field.")
 
     size = shift = 0
-    for at in range(1, min(len(found), 11)):
-        size |= (found[at] & 0x7F) << shift
+    for offset in range(1, min(len(message), 11)):
+        size |= (message[offset] & 0x7F) << shift
         shift += 7
-        if not found[at] & 0x80:
-            said = found[at + 1 : at + 1 + size]
-            if len(said) < size:
+        if not message[offset] & 0x80:
+            value = message[offset + 1 : offset + 1 + size]
+            if len(value) < size:
                 break
-            return said.decode("utf-8", "replace")
-    raise MalformedReply("the reply's string is cut short")
+            return value.decode("utf-8", "replace")
+    raise MalformedReply("The string field in the member's reply is truncated.")
 
 
 def format_body_excerpt(body: bytes) -> str:
-    """The beginning of an answer, for a message."""
+    """Return the start of a reply body, quoted and redacted, for use in an error message."""
     return repr(format_safe_excerpt(body[:80].decode("utf-8", "replace"))) if body else "an empty body"
 
 
 def _split_frames(body: bytes) -> t.Iterator[tuple[int, bytes]]:
-    at = 0
-    while at + 5 <= len(body):
-        end = at + 5 + int.from_bytes(body[at + 1 : at + 5], "big")
+    offset = 0
+    while offset + 5 <= len(body):
+        end = offset + 5 + int.from_bytes(body[offset + 1 : offset + 5], "big")
         if end > len(body):
-            return  # cut short: what is missing was not said
-        yield body[at], body[at + 5 : end]
-        at = end
+            return  # ignore a truncated frame
+        yield body[offset], body[offset + 5 : end]
+        offset = end
 
 
-def _encode_length_delimited_field(number: int, data: bytes) -> bytes:
-    return bytes([number << 3 | 2]) + _encode_varint(len(data)) + data
+def _encode_length_delimited_field(field: int, data: bytes) -> bytes:
+    return bytes([field << 3 | 2]) + _encode_varint(len(data)) + data
 
 
 def _encode_varint(value: int) -> bytes:
-    """Seven bits a byte, the lowest first; the eighth says that more follow."""
-    found = bytearray()
+    """Encode a protobuf varint: seven bits per byte, lowest first. The high bit marks that more follow."""
+    encoded = bytearray()
     while value > 0x7F:
-        found.append(value & 0x7F | 0x80)
+        encoded.append(value & 0x7F | 0x80)
         value >>= 7
-    found.append(value)
-    return bytes(found)
+    encoded.append(value)
+    return bytes(encoded)
 
 
 _FORWARD_TO_LEADER_PATTERN = re.compile(r"forward request to: Some\(([0-9]+)\)")
 
 
 class WriteResult(t.NamedTuple):
-    """A member's answer to a write: acknowledged, or not, with the raft id that it names as leader."""
+    """A member's reply to a write. ``leader_id`` is set if the member rejected it and named the leader."""
 
     acknowledged: bool
     leader_id: int | None
@@ -156,87 +160,97 @@ class WriteResult(t.NamedTuple):
 
 
 def encode_set_request(key: str, value: str) -> bytes:
-    """Body of ``Set``."""
+    """Return the body of a ``Set`` request."""
     return encode_string_request(key, value)
 
 
 def encode_key_request(key: str) -> bytes:
-    """Body of ``Get`` and ``Delete``."""
+    """Return the body of a ``Get`` or ``Delete`` request."""
     return encode_string_request(key)
 
 
 def parse_write_reply(status: int, headers: t.Mapping[str, str], body: bytes) -> WriteResult:
-    """Was it acknowledged? Only a status of 0 says so."""
+    """Parse the reply to a write. Only gRPC status 0 counts as an acknowledgement."""
     if status != 200:
         return WriteResult(False, None, f"HTTP {status}: {format_body_excerpt(body)}")
-    ended = parse_grpc_status(headers, body)
-    named = _FORWARD_TO_LEADER_PATTERN.search(ended.message)
+    grpc_status = parse_grpc_status(headers, body)
+    leader_match = _FORWARD_TO_LEADER_PATTERN.search(grpc_status.message)
     return WriteResult(
-        acknowledged=ended.code == 0,
-        leader_id=parse_non_negative_int(named[1]) if named else None,
-        message=f"grpc-status {ended.code}: {ended.message}",
+        acknowledged=grpc_status.code == 0,
+        leader_id=parse_non_negative_int(leader_match[1]) if leader_match else None,
+        message=f"grpc-status {grpc_status.code}: {grpc_status.message}",
     )
 
 
 def parse_get_reply(status: int, headers: t.Mapping[str, str], body: bytes) -> str:
-    """The value that a ``Get`` brought; empty where the member has none.
+    """Return the value in the reply to a ``Get``, or an empty string if the member does not have the key.
 
-    :raises MalformedReply: it is no answer to a ``Get``.
+    :raises MalformedReply: the call failed, or the reply is not valid.
     """
     if status != 200:
-        raise MalformedReply(f"HTTP {status}: {format_body_excerpt(body)}")
-    ended = parse_grpc_status(headers, body)
-    if ended.code != 0:
-        raise MalformedReply(f"grpc-status {ended.code}: {ended.message}")
-    found = extract_first_message(body)
-    return decode_first_string_field(found) if found else ""
+        raise MalformedReply(f"The member answered with HTTP {status}: {format_body_excerpt(body)}.")
+    grpc_status = parse_grpc_status(headers, body)
+    if grpc_status.code != 0:
+        raise MalformedReply(
+            f"The member answered with grpc-status {grpc_status.code}: {grpc_status.message}"
+        )
+    message = extract_first_message(body)
+    return decode_first_string_field(message) if message else ""
 
 
 class GrpcCall(t.NamedTuple):
-    """What is sent to the leader."""
+    """The method path and the framed body of a gRPC request."""
 
     path: str
     body: bytes
 
 
-def build_leave_call(profile: Profile, member: int, voters: t.Iterable[int]) -> GrpcCall:
-    """Take a member out; ``voters`` are all that the one group of an older server has now."""
+def build_leave_call(profile: Profile, member_id: int, voters: t.Iterable[int]) -> GrpcCall:
+    """Return the request that removes a member from the raft membership.
+
+    :param voters: the current voters. Only RobustMQ 0.1, which has a single raft group, needs them.
+    """
     if profile.change_membership_path:
-        others = set(voters) - {member}
+        remaining_voters = set(voters) - {member_id}
         return GrpcCall(
             profile.change_membership_path,
-            _encode_change_membership_request(others, retain_as_learners=False),
+            _encode_change_membership_request(remaining_voters, retain_as_learners=False),
         )
-    return GrpcCall(profile.leave_cluster_path, encode_frame(encode_uint_field(1, member)))
+    return GrpcCall(profile.leave_cluster_path, encode_frame(encode_uint_field(1, member_id)))
 
 
-def build_join_call(profile: Profile, member: int, address: str, voters: t.Iterable[int]) -> GrpcCall:
-    """Finish the join of a member that some group knows at this address; the older server's makes a voter of
-    a learner.
+def build_join_call(profile: Profile, member_id: int, address: str, voters: t.Iterable[int]) -> GrpcCall:
+    """Return the request that completes the join of a member that some raft group knows at this address.
+
+    On RobustMQ 0.1, the request promotes a learner to a voter.
     """
     if profile.change_membership_path:
         return GrpcCall(
             profile.change_membership_path,
-            _encode_change_membership_request({*voters, member}, retain_as_learners=True),
+            _encode_change_membership_request({*voters, member_id}, retain_as_learners=True),
         )
     return GrpcCall(
         profile.join_cluster_path,
-        encode_frame(encode_uint_field(1, member) + encode_string_field(2, address)),
+        encode_frame(encode_uint_field(1, member_id) + encode_string_field(2, address)),
     )
 
 
-def build_add_learner_call(profile: Profile, member: int, address: str) -> GrpcCall:
-    """Make a learner of a member that no group knows, where it does not ask for that itself; it is filled
-    meanwhile, and does not vote.
+def build_add_learner_call(profile: Profile, member_id: int, address: str) -> GrpcCall:
+    """Return the request that adds a new member as a learner, which receives the data but does not vote.
+
+    This is needed on servers where a member that no raft group knows does not ask to join by itself.
     """
-    node = encode_string_field(1, address) + encode_uint_field(2, member)
-    learner = encode_uint_field(1, member) + encode_message_field(2, node) + encode_uint_field(3, 0)
+    node = encode_string_field(1, address) + encode_uint_field(2, member_id)
+    learner = encode_uint_field(1, member_id) + encode_message_field(2, node) + encode_uint_field(3, 0)
     return GrpcCall(profile.add_learner_path, encode_frame(learner))
 
 
 def _encode_change_membership_request(voters: t.Collection[int], retain_as_learners: bool) -> bytes:
-    """:param retain: whoever is no voter any more stays as a learner."""
-    wanted = encode_packed_uints_field(1, sorted(voters))
+    """Return the body of ``ChangeMembership``.
+
+    :param retain_as_learners: keep the members that are no longer voters as learners.
+    """
+    message = encode_packed_uints_field(1, sorted(voters))
     if retain_as_learners:
-        wanted += encode_uint_field(2, 1)
-    return encode_frame(wanted)
+        message += encode_uint_field(2, 1)
+    return encode_frame(message)

@@ -1,12 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The records that brokers store in RobustMQ 0.4: the calls that list them, and what identifies each. Pure.
+"""The records that brokers store in RobustMQ 0.4: the calls that list them, and what identifies each.
 
 ``GetPrefix`` shows nothing of the raft groups ``data_N`` and ``offset_N``, so each kind has its own call.
 Records are bincode. The fields that are read here are the same from v0.4.0 to v0.4.12.
 
 An identity includes the record's id or creation time where it has one. A record that is deleted and created
 again between two readings is then a different record, and is not expected in a copy taken in between.
+
+This module does no I/O.
 """
 
 from __future__ import annotations
@@ -34,7 +36,7 @@ _SHARED_SUBSCRIPTION_PREFIXES = (b"$share/", b"$queue/")
 
 
 class _RecordReader:
-    """Reads a record from the front."""
+    """A reader for the fields of a bincode record, from first to last."""
 
     def __init__(self, record: bytes) -> None:
         self._record = record
@@ -43,7 +45,7 @@ class _RecordReader:
     def read_bytes(self, size: int) -> bytes:
         start, self._position = self._position, self._position + size
         if self._position > len(self._record):
-            raise MalformedReply("a record has an unknown layout")
+            raise MalformedReply("The member returned a broker record with an unknown layout.")
         return self._record[start : self._position]
 
     def read_strings(self, count: int) -> list[bytes]:
@@ -54,9 +56,9 @@ class _RecordReader:
 
 
 def _slice_leading_strings(record: bytes, count: int) -> bytes:
-    fields = _RecordReader(record)
-    fields.read_strings(count)
-    return fields.get_consumed_bytes()
+    reader = _RecordReader(record)
+    reader.read_strings(count)
+    return reader.get_consumed_bytes()
 
 
 def _identify_by_name(record: bytes) -> bytes:
@@ -70,7 +72,7 @@ def _identify_by_id(record: bytes) -> bytes:
 
 
 def _identify_topic(record: bytes) -> bytes | None:
-    """Return None for a topic that is marked for deletion: the server removes it without being asked."""
+    """Return the topic's identity, or None if it is marked for deletion and the server will remove it."""
     identity = _identify_by_id(record)
     return None if record[-_TIMESTAMP_BYTES - 1] else identity
 
@@ -81,25 +83,28 @@ def _identify_subscription(record: bytes) -> bytes:
 
 
 def _identify_session(record: bytes) -> bytes | None:
-    """Return None for a transient session, which only some members have, and only in memory."""
-    fields = _RecordReader(record)
-    fields.read_strings(2)
-    name = fields.get_consumed_bytes()
-    fields.read_bytes(_TIMESTAMP_BYTES + 1)  # expiry interval, whether there is a last will
-    if fields.read_bytes(1) != b"\0":
-        fields.read_bytes(_TIMESTAMP_BYTES)  # delay of the last will
-    created = fields.read_bytes(_TIMESTAMP_BYTES)
-    return name + created if fields.read_bytes(1) != b"\0" else None
+    """Return the session's tenant, name and creation time, or None for a transient session.
+
+    Only some members have a transient session, and only in memory.
+    """
+    reader = _RecordReader(record)
+    reader.read_strings(2)
+    name = reader.get_consumed_bytes()
+    reader.read_bytes(_TIMESTAMP_BYTES + 1)  # expiry interval, whether there is a last will
+    if reader.read_bytes(1) != b"\0":
+        reader.read_bytes(_TIMESTAMP_BYTES)  # delay of the last will
+    created_at = reader.read_bytes(_TIMESTAMP_BYTES)
+    return name + created_at if reader.read_bytes(1) != b"\0" else None
 
 
 def _identify_nats_subscription(record: bytes) -> bytes:
     """Return the broker, the tenant, the connection, the subscription id and the subject."""
-    fields = _RecordReader(record)
-    fields.read_bytes(8)
-    fields.read_strings(1)
-    fields.read_bytes(8)
-    fields.read_strings(2)
-    return fields.get_consumed_bytes()
+    reader = _RecordReader(record)
+    reader.read_bytes(8)
+    reader.read_strings(1)
+    reader.read_bytes(8)
+    reader.read_strings(2)
+    return reader.get_consumed_bytes()
 
 
 def _sort_bytes(record: bytes) -> bytes:
@@ -110,13 +115,13 @@ def _sort_bytes(record: bytes) -> bytes:
 class RecordKind(t.NamedTuple):
     """How the records of one kind are listed and compared."""
 
-    list_method_path: str  # gRPC method that lists all of them for an empty request
+    list_method_path: str  # the gRPC method that lists all records of this kind for an empty request
     extract_identity: t.Callable[[bytes], bytes | None]  # None: the record is not compared
-    # What must be equal in two copies of one record; None where only the identity is compared.
+    # Returns the bytes that must be equal in two copies of a record. None: only the identity is compared.
     extract_version: t.Callable[[bytes], bytes] | None = None
 
 
-# The names are keys in backup manifests. They are longer than one character, unlike the initials of keys.
+# The names are keys in backup manifests. They are longer than one character, unlike the key prefixes.
 RECORD_KINDS: t.Mapping[str, RecordKind] = {
     TOPICS: RecordKind(f"{_MQTT_SERVICE}/ListTopic", _identify_topic, _sort_bytes),
     USERS: RecordKind(f"{_MQTT_SERVICE}/ListUser", _identify_by_name, bytes),
@@ -133,7 +138,7 @@ RECORD_KINDS: t.Mapping[str, RecordKind] = {
     "agents": RecordKind(f"{_MQ9_SERVICE}/ListAgent", bytes),
 }
 RECORD_KIND_NAMES = (*RECORD_KINDS, OFFSETS)
-# One raft entry can remove any number of these. It removes at most one record of each other kind.
+# One raft entry can remove any number of records of these kinds, but at most one of each other kind.
 KINDS_DELETED_IN_BULK = frozenset({SUBSCRIPTIONS, NATS_SUBSCRIPTIONS, OFFSETS})
 
 
@@ -157,9 +162,8 @@ class ConsumerGroup(t.NamedTuple):
 
     def extract_identity_and_version(self, offset: bytes) -> tuple[bytes, bytes]:
         """Return the identity and the version of one offset of the reply."""
-        shard = protocol.decode_first_string_field(
-            b"\x0a" + offset[1:]
-        ).encode()  # field 2, which comes first
+        # The shard name is field 2, which comes first. Replace its tag to decode it as field 1.
+        shard = protocol.decode_first_string_field(b"\x0a" + offset[1:]).encode()
         group = b"\0".join(self)
         return group + shard, group + offset
 
@@ -177,10 +181,13 @@ class ConsumerGroupCollector:
         self.has_subscriptions = False
         self._owner_ids_by_prefix: dict[tuple[bytes, bytes], bytes] = {}
         self._wildcard_groups: list[ConsumerGroup] = []
-        self._first_topic_levels_by_tenant: dict[bytes, set[bytes]] = {}  # of the topics, by tenant
+        self._first_topic_levels_by_tenant: dict[bytes, set[bytes]] = {}
 
     def add_record(self, kind: str, record: bytes) -> None:
-        """Take a record of one of the ``SOURCES``. :raises MalformedReply: its layout is unknown."""
+        """Add a record whose kind is one of ``SOURCE_RECORD_KINDS``.
+
+        :raises MalformedReply: the record has an unknown layout.
+        """
         first, second, third = _RecordReader(record).read_strings(3)
         if kind == TOPICS:
             self._first_topic_levels_by_tenant.setdefault(second, set()).add(third.partition(b"/")[0])
@@ -189,31 +196,33 @@ class ConsumerGroupCollector:
         else:
             self._add_subscription(first, second, third, b"subscription " + record[-_TIMESTAMP_BYTES:][::-1])
 
-    def _add_subscription(self, tenant: bytes, client: bytes, topic_filter: bytes, origin: bytes) -> None:
+    def _add_subscription(
+        self, tenant: bytes, client_id: bytes, topic_filter: bytes, owner_id: bytes
+    ) -> None:
         self.has_subscriptions = True
         if topic_filter.startswith(_SHARED_SUBSCRIPTION_PREFIXES):
             return
-        name = b"directly_sub_" + client + b"_" + topic_filter
+        name = b"directly_sub_" + client_id + b"_" + topic_filter
         if b"/" in topic_filter:
-            self._add_prefix(tenant, name.rpartition(b"/")[0], origin)
+            self._add_prefix(tenant, name.rpartition(b"/")[0], owner_id)
         elif topic_filter in (b"#", b"+"):
-            self._wildcard_groups.append(ConsumerGroup(tenant, name + b"_", origin))
+            self._wildcard_groups.append(ConsumerGroup(tenant, name + b"_", owner_id))
         else:
-            self._add_prefix(tenant, name + b"_" + topic_filter, origin)
+            self._add_prefix(tenant, name + b"_" + topic_filter, owner_id)
 
-    def _add_prefix(self, tenant: bytes, prefix: bytes, origin: bytes) -> None:
-        """Keep the oldest subscription as the origin, so that later ones do not change identities."""
+    def _add_prefix(self, tenant: bytes, prefix: bytes, owner_id: bytes) -> None:
+        """Add a group prefix. Its oldest subscription stays its owner, so newer ones change no identities."""
         if tenant and prefix:
             self._owner_ids_by_prefix[tenant, prefix] = min(
-                origin, self._owner_ids_by_prefix.get((tenant, prefix), origin)
+                owner_id, self._owner_ids_by_prefix.get((tenant, prefix), owner_id)
             )
 
     def __iter__(self) -> t.Iterator[ConsumerGroup]:
-        """Yield the share groups, then the subscriptions from the oldest, then those to all topics."""
-        for (tenant, prefix), origin in sorted(
+        """Yield the share groups, then the subscriptions (oldest first), then the wildcard subscriptions."""
+        for (tenant, prefix), owner_id in sorted(
             self._owner_ids_by_prefix.items(), key=lambda item: item[::-1]
         ):
-            yield ConsumerGroup(tenant, prefix, origin)
+            yield ConsumerGroup(tenant, prefix, owner_id)
         for group in sorted(self._wildcard_groups):
             for level in sorted(self._first_topic_levels_by_tenant.get(group.tenant, ())):
                 yield group._replace(name_prefix=group.name_prefix + level)

@@ -33,7 +33,7 @@ def read_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[
 def read_offsets(kube: Kube, namespace: str, pod: str, profile: Profile, shard: Shard) -> Offsets | None:
     """Return the offsets of this member's own copy of a shard, or None if the member has no record of it.
 
-    :raises Forbidden, Unreachable, MalformedReply: the member cannot be asked, or lacks the call.
+    :raises Forbidden, Unreachable, MalformedReply: the request failed, or the server does not have the call.
     """
     return shards.decode_offsets(
         _call_streaming_method(kube, namespace, pod, profile, shards.build_offsets_call(shard))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Message shards of RobustMQ 0.4: the requests that list them, and the decoding of the replies. Pure.
+"""Message shards of RobustMQ 0.4: the requests that list them, and the decoding of the replies.
 
 Raft replicates where a shard is placed, but not the messages in it. Those are stored only on the nodes that
 the shard lists as replicas. A node is a member or a broker.
@@ -8,6 +8,8 @@ the shard lists as replicas. A node is a member or a broker.
 Each reply is a protobuf message that wraps one bincode record: little-endian integers of fixed width, and a
 64-bit count before each string and list. A record does not name its version, so a segment is decoded with
 each known layout until one consumes the record exactly.
+
+This module does no I/O.
 """
 
 from __future__ import annotations
@@ -46,9 +48,8 @@ class Shard(t.NamedTuple):
     in_sync_replicas: tuple[int, ...]
     available: bool = True  # False: the leader is down and no in-sync replica could take over
     in_memory: bool = False  # True: the messages are on no volume, and a restart of the node drops them
-    updates_in_sync_replicas: bool = (
-        True  # False: stored in segment files, whose in-sync list only a leader change updates
-    )
+    # False: the shard is stored in segment files, and only a leader change updates its in-sync list.
+    updates_in_sync_replicas: bool = True
 
 
 class Offsets(t.NamedTuple):
@@ -82,18 +83,20 @@ def decode_offsets(messages: t.Sequence[bytes]) -> Offsets | None:
     :raises MalformedReply: the reply is not a valid answer.
     """
     if len(messages) != 1:
-        raise MalformedReply(f"expected one message with offsets, got {len(messages)}")
+        raise MalformedReply(
+            f"The reply with the shard's offsets has {len(messages)} messages instead of one."
+        )
     fields = _decode_protobuf_fields(messages[0])
     end, start, available = (fields.get(number, 0) for number in (1, 3, 4))
     if not isinstance(start, int) or not isinstance(end, int):
-        raise MalformedReply("an offset is not a number")
+        raise MalformedReply("The member returned a shard offset that is not a number.")
     return Offsets(start, end) if available == 1 else None
 
 
-def build_unregister_call(node: int) -> protocol.GrpcCall:
-    """Return the request that takes a node out of the replicas of every shard."""
+def build_unregister_call(node_id: int) -> protocol.GrpcCall:
+    """Return the request that removes a node from the replicas of every shard."""
     path = "/meta.service.common.MetaServiceService/UnRegisterNode"
-    return protocol.GrpcCall(path, protocol.encode_frame(protocol.encode_uint_field(3, node)))
+    return protocol.GrpcCall(path, protocol.encode_frame(protocol.encode_uint_field(3, node_id)))
 
 
 def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list[bytes]:
@@ -102,10 +105,12 @@ def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list
     :raises MalformedReply: the call failed, or the reply is incomplete.
     """
     if status != 200:
-        raise MalformedReply(f"HTTP {status}: {protocol.format_body_excerpt(body)}")
-    ended = protocol.parse_grpc_status(headers, body)
-    if ended.code != 0:
-        raise MalformedReply(f"grpc-status {ended.code}: {ended.message}")
+        raise MalformedReply(f"The member answered with HTTP {status}: {protocol.format_body_excerpt(body)}.")
+    grpc_status = protocol.parse_grpc_status(headers, body)
+    if grpc_status.code != 0:
+        raise MalformedReply(
+            f"The member answered with grpc-status {grpc_status.code}: {grpc_status.message}"
+        )
 
     messages = []
     reader = _ByteReader(body)
@@ -115,7 +120,7 @@ def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list
         if flag == 0:
             messages.append(frame)
         elif flag != protocol.TRAILER_FRAME_FLAG:
-            raise MalformedReply("the reply has a compressed frame")
+            raise MalformedReply("The member's reply has a compressed gRPC frame, which is not supported.")
     return messages
 
 
@@ -166,10 +171,10 @@ class _ByteReader:
     def read_bytes(self, size: int) -> bytes:
         end = self.position + size
         if end > len(self._data):
-            raise MalformedReply("a shard record is cut short")
-        taken = self._data[self.position : end]
+            raise MalformedReply("The member returned a truncated shard record.")
+        chunk = self._data[self.position : end]
         self.position = end
-        return taken
+        return chunk
 
     def read_integer(self, size: int) -> int:
         return int.from_bytes(self.read_bytes(size), "little")
@@ -181,7 +186,7 @@ class _ByteReader:
             value |= (byte & 0x7F) << shift
             if not byte & 0x80:
                 return value
-        raise MalformedReply("a number is longer than 64 bits")
+        raise MalformedReply("The member's reply has a protobuf integer that is longer than 64 bits.")
 
     def read_string(self) -> str:
         return self.read_bytes(self.read_integer(8)).decode("utf-8", "replace")
@@ -197,7 +202,7 @@ def _decode_protobuf_fields(message: bytes) -> dict[int, int | bytes]:
     while not reader.is_at_end():
         number, wire_type = divmod(reader.read_varint(), 8)
         if wire_type not in (0, 2):
-            raise MalformedReply(f"unexpected protobuf wire type {wire_type}")
+            raise MalformedReply(f"The member's reply has the unexpected protobuf wire type {wire_type}.")
         value = reader.read_varint()
         fields[number] = reader.read_bytes(value) if wire_type == 2 else value
     return fields
@@ -206,7 +211,7 @@ def _decode_protobuf_fields(message: bytes) -> dict[int, int | bytes]:
 def _extract_bincode_record(message: bytes) -> bytes:
     record = _decode_protobuf_fields(message).get(1)
     if not isinstance(record, bytes):
-        raise MalformedReply("a reply contains no shard record")
+        raise MalformedReply("The member's reply contains no shard record.")
     return record
 
 
@@ -255,15 +260,15 @@ def _decode_segment(record: bytes) -> _Segment:
         replicas.append(reader.read_integer(8))
         reader.read_string()  # data directory
 
-    for layout in (_read_layout_0_4_5, _read_layout_0_4_4, _read_layout_0_4_0):
-        rest = _ByteReader(record, reader.position)
+    for read_layout in (_read_layout_0_4_5, _read_layout_0_4_4, _read_layout_0_4_0):
+        state_reader = _ByteReader(record, reader.position)
         try:
-            state = layout(rest)
+            state = read_layout(state_reader)
         except MalformedReply:
             continue
-        if rest.is_at_end() and state.status < _SEGMENT_STATE_COUNT:
-            return _Segment(name, number, tuple(replicas), state, layout)
-    raise MalformedReply("a segment record has an unknown layout")
+        if state_reader.is_at_end() and state.status < _SEGMENT_STATE_COUNT:
+            return _Segment(name, number, tuple(replicas), state, read_layout)
+    raise MalformedReply("The member returned a segment record with an unknown layout.")
 
 
 def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, int]]:

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""TOML out (the standard library only reads it) and back in. Keys keep their order, scalars before tables."""
+"""Parsing and rendering of TOML. The standard library can only parse it.
+
+Rendering keeps the order of keys, except that a table's own values come before its subtables.
+"""
 
 from __future__ import annotations
 
@@ -14,34 +17,37 @@ _BARE_KEY_PATTERN = re.compile(r"[A-Za-z0-9_-]+")
 
 
 def parse(text: str) -> dict[str, t.Any]:
-    """:raises tomllib.TOMLDecodeError: it is no TOML, or none that has an end."""
+    """Parse a TOML document.
+
+    :raises tomllib.TOMLDecodeError: the text is not valid TOML, or is nested too deeply.
+    """
     try:
         return tomllib.loads(text)
     except RecursionError:
-        raise tomllib.TOMLDecodeError("it is nested too deep") from None
+        raise tomllib.TOMLDecodeError("The document is nested too deeply") from None
 
 
 def render(table: t.Mapping[str, t.Any]) -> str:
-    """A document of nested tables.
+    """Return nested tables as a TOML document.
 
-    :raises TypeError: a value has no TOML form (``None``, say).
+    :raises TypeError: TOML cannot represent one of the values, for example ``None``.
     """
     return "\n\n".join(_render_sections(table, ())) + "\n"
 
 
 def _render_sections(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.Iterator[str]:
-    """The table's own lines under its heading, then its tables."""
-    lines = []
+    """Yield the section with the table's header and own values, then the sections of its subtables."""
+    header = []
     if path:
         name = ".".join(map(_format_key, path))
-        lines.append(f"[{name}]")
-    own = [
+        header.append(f"[{name}]")
+    assignments = [
         f"{_format_key(key)} = {_format_value(value)}"
         for key, value in table.items()
         if not _needs_own_section(value)
     ]
-    if own or not table:
-        yield "\n".join([*lines, *own])
+    if assignments or not table:
+        yield "\n".join([*header, *assignments])
 
     for key, value in table.items():
         if _needs_own_section(value):
@@ -49,7 +55,7 @@ def _render_sections(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.I
 
 
 def _needs_own_section(value: object) -> bool:
-    """A table of names gets a block; one of numbers (a list of peers) stays on its line."""
+    """Return whether the value is a table with named keys. A table with numeric keys (peers) stays inline."""
     if not isinstance(value, t.Mapping):
         return False
     return not all(str(key).isdigit() for key in value)
@@ -61,7 +67,7 @@ def _format_key(key: object) -> str:
 
 
 def quote_string(text: str) -> str:
-    """A basic string with its quotes, on one line whatever is in it."""
+    """Return the text as a quoted TOML basic string, escaped so that it always fits on one line."""
     return json.dumps(text, ensure_ascii=False).replace("\x7f", "\\u007f")
 
 
@@ -76,6 +82,6 @@ def _format_value(value: object) -> str:
     if isinstance(value, (list, tuple)):
         return f"[{', '.join(map(_format_value, value))}]"
     if isinstance(value, t.Mapping):
-        pairs = [f"{_format_key(key)} = {_format_value(each)}" for key, each in value.items()]
+        pairs = [f"{_format_key(key)} = {_format_value(item)}" for key, item in value.items()]
         return f"{{ {', '.join(pairs)} }}" if pairs else "{}"
-    raise TypeError(f"{value!r} has no TOML form")
+    raise TypeError(f"TOML cannot represent the value {value!r}.")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Versions of the server: what a tag says, and which releases may follow one another. Pure."""
+"""Server versions: parsing of image tags, and the rules for changing versions. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ _PLACEMENT_CENTER_IMAGE_PATTERN = re.compile(r"(.+[-_.])?placement-center")
 
 
 def parse_image_tag(image: str) -> str:
-    """The image's tag, else the beginning of its digest."""
+    """Return the image's tag, or the start of its digest if it has no tag. Empty if it has neither."""
     name, _at, digest = image.partition("@")
-    _repository, _colon, found = name.rpartition("/")[2].partition(":")
-    return found or digest[:19]
+    _repository, _colon, tag = name.rpartition("/")[2].partition(":")
+    return tag or digest[:19]
 
 
 def parse_image_version(image: str) -> Version | None:
-    """The version that an image's tag names; None where it names none."""
+    """Return the version in the image's tag, or None if the tag is not a version."""
     match = _VERSION_TAG_PATTERN.fullmatch(parse_image_tag(image))
     if match is None:
         return None
@@ -33,20 +33,20 @@ def parse_image_version(image: str) -> Version | None:
 
 
 def detect_profile_from_image(image: str) -> str:
-    """Return the profile that an image's name identifies; empty if the name leaves a doubt.
+    """Return the profile that an image's name identifies; empty if the name is unknown or ambiguous.
 
     Only the last part of the repository counts, because a mirror has its own host and path.
     """
     name, version = _parse_repository_name(image), parse_image_version(image)
     if _OFFICIAL_IMAGE_PATTERN.fullmatch(name):
         return "v0_4" if version is None or version[:2] == (0, 4) else ""
-    if _PLACEMENT_CENTER_IMAGE_PATTERN.fullmatch(name):  # RobustMQ 0.1 has another program of this name
+    if _PLACEMENT_CENTER_IMAGE_PATTERN.fullmatch(name):  # RobustMQ 0.1 has a different binary of this name
         return "" if version is not None and version[:2] == (0, 1) else "contract"
     return ""
 
 
 def is_official_image(image: str) -> bool:
-    """Check whether the image is from RobustMQ's repository or a mirror of it, in any version."""
+    """Return whether the image is from RobustMQ's repository or a mirror of it, in any version."""
     return bool(_OFFICIAL_IMAGE_PATTERN.fullmatch(_parse_repository_name(image)))
 
 
@@ -55,63 +55,86 @@ def _parse_repository_name(image: str) -> str:
 
 
 def check_version_change(
-    profile: Profile, running: t.Collection[str], wanted: str, downgrade: bool, unknown: bool
+    profile: Profile,
+    running_images: t.Collection[str],
+    target_image: str,
+    allow_downgrade: bool,
+    allow_unknown_version: bool,
 ) -> list[Refused]:
-    """Why ``wanted`` may not follow the images that members run now.
+    """Return the failed preconditions for changing from the running images to the target image.
 
-    :param downgrade: an older version is meant. :param unknown: an image without a version is meant.
+    An empty list means that the change is allowed.
+
+    :param allow_downgrade: accept a target that is older than a running version.
+    :param allow_unknown_version: accept an image whose tag is not a version.
     """
-    if set(running) == {wanted}:
+    if set(running_images) == {target_image}:
         return []
-    new = parse_image_version(wanted)
-    versions = {image: parse_image_version(image) for image in running}
-    every = {**versions, wanted: new}
-    nameless = sorted(image for image, version in every.items() if version is None)
+    target = parse_image_version(target_image)
+    running_versions = {image: parse_image_version(image) for image in running_images}
+    all_versions = {**running_versions, target_image: target}
+    unversioned_images = sorted(image for image, version in all_versions.items() if version is None)
 
-    if new is None or nameless:
+    if target is None or unversioned_images:
         hint = (
-            "use a tag with a version; or, if you know that one may follow the other, say"
-            " ``allow_unknown_version: true`` (``pc_allow_unknown_version=true``)"
+            "Use an image tag that contains a version. If you know that the versions are compatible, set"
+            " ``pc_allow_unknown_version=true`` (module option ``allow_unknown_version``)."
         )
-        text = f"no version can be read from {', '.join(nameless)}"
-        return [] if unknown else [Refused("version_unknown", text, hint)]
-
-    known = sorted(v for image, v in versions.items() if v and image != wanted) or [new]
-    oldest = known[0]
-    newest = known[-1]
-
-    found = []
-    if moved := _check_storage_format_change(
-        profile, min(oldest, new), max(newest, new), parse_image_tag(wanted)
-    ):
-        found.append(moved)
-    if new < newest and not downgrade:
-        text = f"{parse_image_tag(wanted)} is older than {_format_version(newest)}, which a member runs"
-        hint = "use the playbook rollback, or say ``allow_downgrade: true`` (``pc_allow_downgrade=true``)"
-        found.append(Refused("downgrade", text, hint))
-    if new[0] != oldest[0] or new[1] - oldest[1] > profile.max_minor_version_jump:
         text = (
-            f"{_format_version(oldest)} to {parse_image_tag(wanted)} skips releases: at most {profile.max_minor_version_jump} minor release"
-            " at a time"
+            "Cannot check the version change: there is no version in the image tag of"
+            f" {', '.join(unversioned_images)}."
         )
-        found.append(Refused("version_skew", text, "update to the releases between first"))
-    return found
+        return [] if allow_unknown_version else [Refused("version_unknown", text, hint)]
+
+    current_versions = sorted(
+        version for image, version in running_versions.items() if version and image != target_image
+    ) or [target]
+    oldest = current_versions[0]
+    newest = current_versions[-1]
+
+    refusals = []
+    if format_refusal := _check_storage_format_change(
+        profile, min(oldest, target), max(newest, target), parse_image_tag(target_image)
+    ):
+        refusals.append(format_refusal)
+    if target < newest and not allow_downgrade:
+        text = (
+            f"Cannot change to version {parse_image_tag(target_image)}: it is older than"
+            f" {_format_version(newest)}, which a member runs."
+        )
+        # The playbook name is not in backticks, because the command to paste must repeat the same playbook.
+        hint = (
+            "To downgrade anyway, set ``pc_allow_downgrade=true`` (module option ``allow_downgrade``). To"
+            " undo an upgrade, use the rollback playbook instead."
+        )
+        refusals.append(Refused("downgrade", text, hint))
+    if target[0] != oldest[0] or target[1] - oldest[1] > profile.max_minor_version_jump:
+        text = (
+            f"Cannot change from version {_format_version(oldest)} to {parse_image_tag(target_image)}:"
+            " that skips releases. An upgrade can advance at most"
+            f" {profile.max_minor_version_jump} minor release at a time."
+        )
+        refusals.append(Refused("version_skew", text, "Upgrade to each intermediate minor release first."))
+    return refusals
 
 
 def _check_storage_format_change(
-    profile: Profile, low: Version, high: Version, wanted: str
+    profile: Profile, older: Version, newer: Version, target_tag: str
 ) -> Refused | None:
-    """A version between the two that keeps its data elsewhere: it would open an empty database."""
-    moved = next(
-        (version for version in profile.storage_format_change_versions if low < version <= high), None
+    """Return a failed precondition if the storage format changed between the two versions, else None.
+
+    After such a change, the server does not find the existing data and opens an empty database.
+    """
+    changed_in = next(
+        (version for version in profile.storage_format_change_versions if older < version <= newer), None
     )
-    if moved is None:
+    if changed_in is None:
         return None
     text = (
-        f"{_format_version(moved)} keeps its data in another place or form than the versions before it:"
-        f" {wanted} would open an empty database"
+        f"Cannot change to version {target_tag}: it would open an empty database, because version"
+        f" {_format_version(changed_in)} changed the location or format of the server's data."
     )
-    hint = "make a new cluster and move the data with the server's own means"
+    hint = "Create a new cluster, and migrate the data with RobustMQ's own tools."
     return Refused("storage_format_moved", text, hint)
 
 
