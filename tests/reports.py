@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Receipts as operations have left them, and what a report is made of: tests of its rooms and of its page
-share them.
-"""
+"""Sample receipts and report content, shared by the unit tests and the browser tests of the report."""
 
 from __future__ import annotations
 
@@ -19,53 +17,53 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import ReportContent
 
 RECEIPTS = pathlib.Path(__file__).parent / "receipts"
-ALL = ("rollback", "hold", "update", "growth")  # the newest first
+ALL = ("rollback", "hold", "update", "growth")  # newest first
 NOW = datetime(2026, 11, 25, 4, tzinfo=UTC).timestamp()
 HOSTILE = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>]]></style></svg>{{ 7 * 7 }}&amp;\u202e"
 
 
 def said(name: str) -> t.Any:
-    """A receipt as its file has it."""
+    """Return the parsed JSON of a sample file in tests/receipts."""
     return json.loads((RECEIPTS / f"{name}.json").read_text())
 
 
 def drawn(name: str) -> OperationReport:
-    """A receipt's facts."""
-    found = parse_receipt(said(name))
-    assert found is not None
-    return found
+    """Return the OperationReport of a sample receipt."""
+    report = parse_receipt(said(name))
+    assert report is not None
+    return report
 
 
 def content(*names: str) -> ReportContent:
-    """A report of these receipts, and of the backups."""
+    """Return report content with the named sample receipts and the sample backups."""
     return ReportContent(
-        "placement-center in robustmq",
-        [drawn(n) for n in names],
-        [parse_backup(b) for b in said("backups")],
+        "placement-center in namespace robustmq",
+        [drawn(name) for name in names],
+        [parse_backup(backup) for backup in said("backups")],
         "",
         NOW,
     )
 
 
 def poisoned(value: t.Any) -> t.Any:
-    """The same with something hostile in every text that is no time, and in no key."""
+    """Return a copy with markup injected into every string value, except timestamps and the state."""
     if isinstance(value, dict):
-        kept = ("started", "ended", "begun", "created", "proven", "state")
-        return {k: v if k in kept else poisoned(v) for k, v in value.items()}
+        unchanged_keys = ("started", "ended", "begun", "created", "proven", "state")
+        return {key: item if key in unchanged_keys else poisoned(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [poisoned(v) for v in value]
+        return [poisoned(item) for item in value]
     return HOSTILE + value if isinstance(value, str) else value
 
 
-def contrast(one: t.Sequence[float], other: t.Sequence[float]) -> float:
-    """WCAG 2's ratio of two colours, red, green and blue from 0 to 255."""
-    low, high = sorted((_luminance(one), _luminance(other)))
+def contrast(first_colour: t.Sequence[float], second_colour: t.Sequence[float]) -> float:
+    """Return the WCAG 2 contrast ratio of two RGB colours whose channels range from 0 to 255."""
+    low, high = sorted((_compute_luminance(first_colour), _compute_luminance(second_colour)))
     return (high + 0.05) / (low + 0.05)
 
 
-def _luminance(colour: t.Sequence[float]) -> float:
+def _compute_luminance(colour: t.Sequence[float]) -> float:
     red, green, blue = (
-        p / 12.92 if p <= 0.04045 else ((p + 0.055) / 1.055) ** 2.4
-        for p in (part / 255 for part in colour[:3])
+        fraction / 12.92 if fraction <= 0.04045 else ((fraction + 0.055) / 1.055) ** 2.4
+        for fraction in (channel / 255 for channel in colour[:3])
     )
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue

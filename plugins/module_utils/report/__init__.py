@@ -1,3 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The playbook report: receipts as pages and pictures."""
+"""Render receipts (operation records) and backups as an HTML page and an SVG image."""

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pictures of bars that share a scale, each with its name and its figure. Pure."""
+"""Draw the bar charts: forecast against measured values, and PVC expansion times. Pure."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ ROW_HEIGHT = 22.0
 
 
 class Bar(t.NamedTuple):
-    """One row: its name, its length and how that is said."""
+    """One row of a bar chart. ``length`` is the plotted value, and ``value_text`` is its label."""
 
     name: str
     length: float
@@ -35,82 +35,84 @@ class Bar(t.NamedTuple):
     css_class: str
 
 
-def draw_bar_group(name: str, rows: t.Sequence[Bar], across: float, y: float) -> tuple[list[Shape], float]:
-    """A heading over rows that share a scale, and where they end."""
-    found: list[Shape] = [draw_truncated_label(0, y + 15, name, NORMAL_FONT_SIZE, "strong", across)]
+def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) -> tuple[list[Shape], float]:
+    """Return a heading and bars that share one scale, and the y coordinate of their bottom."""
+    shapes: list[Shape] = [draw_truncated_label(0, y + 15, heading, NORMAL_FONT_SIZE, "strong", width)]
     y += 24
-    names = [ellipsize(row.name, SMALL_FONT_SIZE, across - 8) for row in rows]
-    figures = [ellipsize(row.value_text, SMALL_FONT_SIZE, across / 2) for row in rows]
+    names = [ellipsize(bar.name, SMALL_FONT_SIZE, width - 8) for bar in bars]
+    value_texts = [ellipsize(bar.value_text, SMALL_FONT_SIZE, width / 2) for bar in bars]
 
     left = max(60.0, *map(estimate_text_width, names)) + 12
-    stacked = left > across / 3  # the names are too long to stand beside their bars
-    if stacked:
+    is_stacked = left > width / 3  # long names go above their bars
+    if is_stacked:
         left = 1.0
-    widest = max(map(estimate_text_width, figures))
-    room = max(0.0, across - left - widest - 12)
-    longest = max(row.length for row in rows) or 1.0
+    value_width = max(map(estimate_text_width, value_texts))
+    max_bar_width = max(0.0, width - left - value_width - 12)
+    max_length = max(bar.length for bar in bars) or 1.0
 
-    for row, called, figure in zip(rows, names, figures):
-        if stacked:
-            found.append(Label(0, y + 12, called, SMALL_FONT_SIZE, "soft"))
+    for bar, name, value_text in zip(bars, names, value_texts):
+        if is_stacked:
+            shapes.append(Label(0, y + 12, name, SMALL_FONT_SIZE, "soft"))
             y += 18
         else:
-            found.append(Label(0, y + 13, called, SMALL_FONT_SIZE, "soft"))
+            shapes.append(Label(0, y + 13, name, SMALL_FONT_SIZE, "soft"))
 
-        found.append(draw_line(left, y, left, y + ROW_HEIGHT - 4, "edge"))
-        length = room * row.length / longest
-        if row.length:
-            drawn = max(1.5, length)
-            found.append(Box(left, y + 2, drawn, ROW_HEIGHT - 8, row.css_class))
-        found.append(Label(left + length + 8, y + 13, figure, SMALL_FONT_SIZE, "plain"))
+        shapes.append(draw_line(left, y, left, y + ROW_HEIGHT - 4, "edge"))
+        bar_width = max_bar_width * bar.length / max_length
+        if bar.length:
+            visible_width = max(1.5, bar_width)
+            shapes.append(Box(left, y + 2, visible_width, ROW_HEIGHT - 8, bar.css_class))
+        shapes.append(Label(left + bar_width + 8, y + 13, value_text, SMALL_FONT_SIZE, "plain"))
         y += ROW_HEIGHT
-    return found, y + 10
+    return shapes, y + 10
 
 
-def draw_forecast_comparison(op: OperationReport, across: float) -> Picture | None:
-    """Forecast beside measured; None where there is nothing of either."""
-    compared = formatting.list_forecast_comparisons(op)
-    if not any(each.forecast or each.measured for each in compared):
-        return None  # bars of no length show nothing; the table says it
+def draw_forecast_comparison(operation: OperationReport, width: float) -> Picture | None:
+    """Return the chart of forecast and measured values, or None if all values are zero or unknown."""
+    comparisons = formatting.list_forecast_comparisons(operation)
+    if not any(comparison.forecast or comparison.measured for comparison in comparisons):
+        return None  # all bars would be empty; the table still shows the values
 
-    beside = across >= NARROW_LAYOUT_WIDTH and len(compared) > 1
-    room = (across - 40) / 2 if beside else across
+    is_side_by_side = width >= NARROW_LAYOUT_WIDTH and len(comparisons) > 1
+    group_width = (width - 40) / 2 if is_side_by_side else width
 
-    found: list[Shape] = []
-    said = []
-    x = y = low = 0.0
-    for each in compared:
-        forecast, measured = each.formatted_values
-        said.append(f"{each.name}: forecast {forecast}, measured {measured}")
-        rows = [
-            Bar("forecast", each.forecast or 0.0, forecast, "expected"),
-            Bar("measured", each.measured or 0.0, measured, "came"),
+    shapes: list[Shape] = []
+    descriptions = []
+    x = y = bottom = 0.0
+    for comparison in comparisons:
+        forecast, measured = comparison.formatted_values
+        descriptions.append(f"{comparison.name}: forecast {forecast}, measured {measured}")
+        bars = [
+            Bar("forecast", comparison.forecast or 0.0, forecast, "expected"),
+            Bar("measured", comparison.measured or 0.0, measured, "came"),
         ]
 
-        shapes, end = draw_bar_group(each.name, rows, room, y)
-        found += translate_shapes(shapes, x, 0.0)
-        low = max(low, end)
-        if beside:
-            x += room + 40
+        group_shapes, group_bottom = draw_bar_group(comparison.name, bars, group_width, y)
+        shapes += translate_shapes(group_shapes, x, 0.0)
+        bottom = max(bottom, group_bottom)
+        if is_side_by_side:
+            x += group_width + 40
         else:
-            y = low
-    return Picture(across, low, tuple(found), "Forecast and measured", "; ".join(said))
+            y = bottom
+    return Picture(width, bottom, tuple(shapes), "Forecast and measured values", "; ".join(descriptions))
 
 
-def draw_pvc_expansion(op: OperationReport, across: float) -> Picture:
-    """A bar for each claim that was grown."""
-    rows = [_build_pvc_bar(claim) for claim in op.pvcs]
+def draw_pvc_expansion(operation: OperationReport, width: float) -> Picture:
+    """Return a chart of how long each PVC's expansion took."""
+    bars = [_build_pvc_bar(pvc) for pvc in operation.pvcs]
 
-    shapes, low = draw_bar_group("Seconds from being asked to having the size", rows, across, 0.0)
-    about = "; ".join(f"{row.name}: {row.value_text}" for row in rows)
-    return Picture(across, low, tuple(shapes), f"{formatting.format_title(op)}: each claim", about)
+    shapes, bottom = draw_bar_group("Time from resize request to new size", bars, width, 0.0)
+    description = "; ".join(f"{bar.name}: {bar.value_text}" for bar in bars)
+    return Picture(
+        width, bottom, tuple(shapes), f"{formatting.format_title(operation)}: time for each PVC", description
+    )
 
 
-def _build_pvc_bar(claim: PvcExpansion) -> Bar:
-    has = claim.size_after or "?"
-    if claim.duration_seconds is None:
-        return Bar(claim.name, 0.0, f"has {has}", "expected")
+def _build_pvc_bar(pvc: PvcExpansion) -> Bar:
+    new_size = pvc.size_after or "?"
+    if pvc.duration_seconds is None:
+        return Bar(pvc.name, 0.0, f"size is {new_size}", "expected")
 
-    had = claim.size_before or "?"
-    took = formatting.format_duration(claim.duration_seconds)
-    return Bar(claim.name, claim.duration_seconds, f"{had} → {has} in {took}", "came")
+    old_size = pvc.size_before or "?"
+    duration = formatting.format_duration(pvc.duration_seconds)
+    return Bar(pvc.name, pvc.duration_seconds, f"{old_size} → {new_size} in {duration}", "came")

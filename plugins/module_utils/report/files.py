@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A report from the receipts' places to its files: the edge that reads and writes."""
+"""Read receipts from the cluster or from files, and render and write the report files."""
 
 from __future__ import annotations
 
@@ -19,80 +19,88 @@ from .style import SUMMARY_IMAGE_CSS
 from .summary_image import draw_summary_image
 from .svg import render_svg
 
-MAX_RECEIPT_BYTES = 2_000_000  # bytes of a receipt's file
-MAX_RECEIPTS = 20  # receipts that are read
-MAX_PAGE_BYTES = 1_000_000  # bytes of a page
+MAX_RECEIPT_BYTES = 2_000_000
+MAX_RECEIPTS = 20  # the most receipts that one report can be asked for
+MAX_PAGE_BYTES = 1_000_000
 
 
 def read_stored_receipts(
-    kube: Kube, namespace: str, name: str, wanted: t.Sequence[str]
+    kube: Kube, namespace: str, name: str, requested: t.Sequence[str]
 ) -> list[OperationReport]:
-    """What the cluster keeps: all, or those that are named by their operation or their key.
+    """Return receipts from the cluster's receipts ConfigMap. Invalid receipts are skipped.
 
-    :raises Refused: one that is named is not there.
+    :param requested: operation IDs or ConfigMap keys; empty means all receipts.
+    :raises Refused: a requested receipt does not exist.
     """
-    known = [
-        (found, _list_receipt_aliases(said))
-        for said in receipts_and_events.list_stored_receipts(kube, namespace, name)
-        if (found := parse_receipt(said)) is not None
+    stored = [
+        (report, _list_receipt_aliases(receipt))
+        for receipt in receipts_and_events.list_stored_receipts(kube, namespace, name)
+        if (report := parse_receipt(receipt)) is not None
     ]
 
-    for each in wanted:
-        if not any(each in names for _found, names in known):
-            have = ", ".join(sorted(found.id for found, _names in known)) or "none at all"
+    for requested_name in requested:
+        if not any(requested_name in aliases for _report, aliases in stored):
+            stored_ids = ", ".join(sorted(report.id for report, _aliases in stored)) or "none"
             raise Refused(
                 "receipt_missing",
-                f"no receipt {each} is kept in {namespace}/{name}-receipts; there is {have}",
+                f"Cannot find receipt {requested_name} in ConfigMap {namespace}/{name}-receipts."
+                f" Stored receipts: {stored_ids}.",
             )
-    return [found for found, names in known if not wanted or names.intersection(wanted)]
+    return [report for report, aliases in stored if not requested or aliases.intersection(requested)]
 
 
-def _list_receipt_aliases(said: t.Mapping[str, t.Any]) -> set[str]:
-    operation = str(said.get("operation"))
-    key = format_receipt_filename(str(said.get("started")), operation)
+def _list_receipt_aliases(receipt: t.Mapping[str, t.Any]) -> set[str]:
+    operation = str(receipt.get("operation"))
+    key = format_receipt_filename(str(receipt.get("started")), operation)
     return {operation, key, key.removesuffix(".json")}
 
 
 def read_receipt_file(path: str) -> OperationReport:
-    """One receipt from a file.
+    """Read and parse one receipt file.
 
-    :raises BadInput: it cannot be read, or is none.
+    :raises BadInput: the file cannot be read, is too large, or is not a valid receipt.
     """
     try:
         with open(os.path.expanduser(path), encoding="utf-8") as file:
-            said = file.read(MAX_RECEIPT_BYTES + 1)
-        found = parse_receipt(parse_json(said)) if len(said) <= MAX_RECEIPT_BYTES else None
+            text = file.read(MAX_RECEIPT_BYTES + 1)
+        report = parse_receipt(parse_json(text)) if len(text) <= MAX_RECEIPT_BYTES else None
     except OSError as exc:
         raise BadInput(
-            "files", path, f"cannot be read: {exc.strerror}", "name a receipt that this user may read"
+            "files",
+            path,
+            f"the file cannot be read: {exc.strerror}.",
+            "Set ``pc_receipt_files`` to receipt files that exist and that the current user can read.",
         ) from exc
     except ValueError:
-        found = None
+        report = None
 
-    if found is None:
-        raise BadInput("files", path, "is no receipt", reason="receipt_unreadable")
-    return found
+    if report is None:
+        raise BadInput("files", path, "the file is not a valid receipt.", reason="receipt_unreadable")
+    return report
 
 
 def render_report(content: ReportContent) -> tuple[str, str]:
-    """The page, and the picture for chats and tickets. Receipts that are too full are left out of the page,
-    the oldest first.
+    """Return the HTML page and the SVG summary image.
+
+    If the page exceeds ``MAX_PAGE_BYTES``, the oldest receipts are omitted from it. The newest always stays.
     """
     picture = draw_summary_image(content.title, content.operations, content.backups, content.now)
-    drawn = render_svg(picture, style=SUMMARY_IMAGE_CSS)
+    svg = render_svg(picture, style=SUMMARY_IMAGE_CSS)
 
-    told = render_page(content)
-    while len(told.encode()) > MAX_PAGE_BYTES and len(content.operations) > 1:
-        newer = content.operations[:-1]
-        content = content._replace(operations=newer, omitted_receipt_count=content.omitted_receipt_count + 1)
-        told = render_page(content)
-    return told, f"{drawn}\n"
+    html = render_page(content)
+    while len(html.encode()) > MAX_PAGE_BYTES and len(content.operations) > 1:
+        newer_operations = content.operations[:-1]
+        content = content._replace(
+            operations=newer_operations, omitted_receipt_count=content.omitted_receipt_count + 1
+        )
+        html = render_page(content)
+    return html, f"{svg}\n"
 
 
 def write_if_changed(path: str, text: str, check_mode: bool) -> bool:
-    """Write it where it is not what stands there; True if that is, or in check mode would be, a change.
+    """Write the file unless it already contains ``text``. Return whether it changed, or would in check mode.
 
-    :raises BadInput: nothing can be written there.
+    :raises BadInput: the file cannot be written.
     """
     try:
         with open(path, encoding="utf-8") as file:
@@ -108,7 +116,7 @@ def write_if_changed(path: str, text: str, check_mode: bool) -> bool:
             raise BadInput(
                 "dest",
                 path,
-                f"cannot be written: {exc.strerror}",
-                "name a folder that this user may write to",
+                f"the file cannot be written: {exc.strerror}.",
+                "Set ``pc_report_dest`` to a directory that the current user can write to.",
             ) from exc
     return True

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Operations and backups in plain words, as the page and the picture say them. Pure."""
+"""The text about operations and backups that the HTML page and the SVG image share. Pure."""
 
 from __future__ import annotations
 
@@ -17,170 +17,195 @@ OPERATION_TITLES = {
     "rollback": "Rollback",
     "restart": "Restart",
     "drain": "Drain",
-    "expand": "Growth of the volumes",
-    "replace_member": "New volume",
-    "node_off": "Dead node",
+    "expand": "Volume expansion",
+    "replace_member": "Volume replacement",
+    "node_off": "Move off a dead node",
     "restore": "Restore",
-    "scale": "Number of members",
-    "gather": "Leaders gathered",
+    "scale": "Scaling",
+    "gather": "Leadership transfer",
     "hibernate": "Hibernation",
-    "wake": "Waking",
-    "fence": "Fence",
-    "unfence": "Fence lifted",
+    "wake": "Wake from hibernation",
+    "fence": "Member fencing",
+    "unfence": "Member unfencing",
     "recover": "Recovery",
-    "resize": "Resize in place",
+    "resize": "In-place resize",
 }
-# What a kind that does not go member by member says once it is done; {} is what it was about.
+# Headlines of completed operations that have no per-member steps. {} is the operation's ``target_name``.
 COMPLETION_MESSAGES = {
-    "replace_member": "{} serves from a new volume.",
-    "node_off": "{} has left a node that is out of service.",
-    "restore": "The members serve from backup {}.",
-    "scale": "{} has as many members as were asked for.",
-    "gather": "Leaders of {} have given up their groups.",
-    "hibernate": "{} is asleep.",
-    "wake": "{} is awake.",
-    "fence": "A member of {} is kept from starting.",
-    "unfence": "Every member of {} serves again.",
-    "recover": "The members of {} that are left have their volumes.",
-    "resize": "Pods of {} have other resources, without a restart.",
+    "replace_member": "Member {} is serving from a new volume.",
+    "node_off": "Member {} was moved off a node that is out of service.",
+    "restore": "The cluster was restored from backup {} and is serving.",
+    "scale": "Cluster {} has the requested number of members.",
+    "gather": "Raft leadership in cluster {} was moved to one member.",
+    "hibernate": "Cluster {} is hibernated.",
+    "wake": "Cluster {} is running again after hibernation.",
+    "fence": "A member of cluster {} is fenced: it is prevented from starting.",
+    "unfence": "Every member of cluster {} is serving again.",
+    "recover": "The surviving members of cluster {} have their volumes.",
+    "resize": "The resources of the pods in cluster {} were changed without a restart.",
 }
-# What a state is called, and what it means for whoever looks: good, bad or note.
+# How to continue an operation that stopped on request, by its state.
+RESUME_HINTS = {
+    "canary": "To continue, run the same upgrade again with pc_canary=false.",
+    "paused": "To continue, run the pause playbook with pc_paused=false, then run the operation again.",
+}
+# Each state's label and severity. The severity is "good", "bad" or "note", and is also a CSS class.
 STATE_BADGES = {
     "done": ("Done", "good"),
-    "canary": ("One member first", "note"),
+    "canary": ("Canary updated", "note"),
     "paused": ("Paused", "note"),
-    "undone": ("Undone", "note"),
-    "rolled_back": ("Undone", "note"),
-    "held": ("Held", "bad"),
+    "undone": ("Rolled back", "note"),
+    "rolled_back": ("Rolled back", "note"),
+    "held": ("Stopped", "bad"),
     "failed": ("Failed", "bad"),
-    "rolling": ("Did not end", "bad"),
+    "rolling": ("Not finished", "bad"),
 }
 SEVERITY_SYMBOLS = {"good": "✓", "bad": "!", "note": "-"}
-# What a member does until the phase of that name is reached.
+# What a member is doing until it reaches each phase. Keep these short: they are drawn inside the bars.
 PHASE_LABELS = {
-    "gate": "waits",
-    "gone": "stops",
-    "created": "pod is made",
-    "joined": "starts, joins",
-    "caught_up": "catches up",
-    "ready": "gets Ready",
-    "stable": "proves itself",
+    "gate": "waiting",
+    "gone": "stopping",
+    "created": "creating pod",
+    "joined": "start and join",
+    "caught_up": "catching up",
+    "ready": "getting Ready",
+    "stable": "stability check",
 }
 BACKUP_GRADE_LABELS = {
-    "A": "a member that had stopped",
-    "B": "a snapshot",
-    "C": "files that were being written",
+    "A": "copy of a stopped member",
+    "B": "volume snapshot",
+    "C": "files copied during writes",
 }
 VERIFICATION_LEVEL_LABELS = (
     "not verified",
     "every file was read back",
-    "the server has opened it",
+    "opened by the server",
     "a cluster was restored from it",
 )
 BYTE_UNITS = ("bytes", "KiB", "MiB", "GiB", "TiB")
 
 
-def get_state_badge(op: OperationReport) -> tuple[str, str]:
-    """The state's word and its meaning."""
-    return STATE_BADGES.get(op.state, (op.state, "note"))
+def get_state_badge(operation: OperationReport) -> tuple[str, str]:
+    """Return the label and the severity of the operation's state."""
+    return STATE_BADGES.get(operation.state, (operation.state, "note"))
 
 
-def format_title(op: OperationReport) -> str:
-    """What it was, and from which version to which."""
-    kind = OPERATION_TITLES.get(op.kind, op.kind)
-    if op.pvcs:
-        size = op.pvcs[0].size_after
+def format_title(operation: OperationReport) -> str:
+    """Return the kind of operation with its target, new PVC size or version change."""
+    kind = OPERATION_TITLES.get(operation.kind, operation.kind)
+    if operation.pvcs:
+        size = operation.pvcs[0].size_after
         return f"{kind} to {size}" if size else kind
 
-    if op.target_name:
-        return f"{kind}: {op.target_name}"
-    before = _format_versions(step.version_before for step in op.steps)
-    after = _format_versions(step.version_after for step in op.steps)
+    if operation.target_name:
+        return f"{kind}: {operation.target_name}"
+    before = _format_versions(step.version_before for step in operation.steps)
+    after = _format_versions(step.version_after for step in operation.steps)
     if before and after and before != after:
         return f"{kind} {before} → {after}"
-    only = after or before
-    return f"{kind} of {only}" if only else kind
+    version = after or before
+    return f"{kind} (version {version})" if version else kind
 
 
-def _format_versions(found: t.Iterable[str]) -> str:
-    """Each of them once."""
-    return ", ".join(sorted({version for version in found if version}))
+def _format_versions(versions: t.Iterable[str]) -> str:
+    """Return the distinct versions as a sorted, comma-separated list."""
+    return ", ".join(sorted({version for version in versions if version}))
 
 
-def format_headline(op: OperationReport) -> str:
-    """What happened, in a sentence or two."""
-    if op.state == "done" and op.pvcs:
-        return f"Every claim has {op.pvcs[0].size_after}."
-    if op.target_name:
-        return _format_single_target_headline(op)
+def format_headline(operation: OperationReport) -> str:
+    """Return a short text that says how the operation ended."""
+    if operation.state == "done" and operation.pvcs:
+        return f"Every PVC now has a size of {operation.pvcs[0].size_after}."
+    if operation.target_name:
+        return _format_single_target_headline(operation)
 
-    moved = format_count(op.completed_member_count, "member")
-    if op.state == "done":
-        proof = "each proven before the next" if op.completed_member_count > 1 else "and has proven itself"
-        return f"{moved} went and came back, {proof}."
-    if op.state in ("canary", "paused"):
-        return f"It stopped after {moved}, as it was told to. Run it again to go on."
+    restarted_members = format_count(operation.completed_member_count, "member")
+    if operation.state == "done":
+        check_result = (
+            "Each member passed its stability check before the next was restarted."
+            if operation.completed_member_count > 1
+            else "The stability check passed."
+        )
+        return f"Restarted {restarted_members}. {check_result}"
+    if operation.state in RESUME_HINTS:
+        resume_hint = RESUME_HINTS[operation.state]
+        return f"The operation stopped as requested after restarting {restarted_members}. {resume_hint}"
 
-    stuck = next((step for step in reversed(op.steps) if not step.is_done), None)
-    where = f"with member {stuck.ordinal} on its way" if stuck else "before the next member"
-    stopped = f"It stopped {where}: {op.reason or 'no reason was noted'}."
-    if op.completed_member_count:
-        return f"{stopped} {moved} had gone before."
-    return f"{stopped} It touched no other member." if stuck else stopped
+    unfinished_step = next((step for step in reversed(operation.steps) if not step.is_done), None)
+    when = (
+        f"while restarting member {unfinished_step.ordinal}"
+        if unfinished_step
+        else "before it reached the next member"
+    )
+    stopped = f"The operation stopped {when} (reason: {operation.reason or 'not recorded'})."
+    if operation.completed_member_count:
+        return f"{stopped} It had already restarted {restarted_members}."
+    return f"{stopped} No other member was changed." if unfinished_step else stopped
 
 
-def _format_single_target_headline(op: OperationReport) -> str:
-    """What happened in an operation on one thing."""
-    if op.state == "done":
-        return COMPLETION_MESSAGES.get(op.kind, "{} is done.").format(op.target_name)
-    if op.state in ("undone", "rolled_back"):
-        why = f": {op.reason}" if op.reason else ""
-        return f"It was undone{why}. Everything is as it was."
-    return f"It stopped: {op.reason or 'no reason was noted'}."
+def _format_single_target_headline(operation: OperationReport) -> str:
+    """Return the headline of an operation that has a target instead of per-member steps."""
+    if operation.state == "done":
+        return COMPLETION_MESSAGES.get(operation.kind, "The operation on {} is complete.").format(
+            operation.target_name
+        )
+    if operation.state in ("undone", "rolled_back"):
+        reason_suffix = f" (reason: {operation.reason})" if operation.reason else ""
+        return f"The operation was rolled back{reason_suffix}. All of its changes were undone."
+    return f"The operation stopped (reason: {operation.reason or 'not recorded'})."
 
 
 def get_hint(code: str) -> str:
-    """What to do about a reason code; nothing where no more is known than the code says."""
+    """Return the hint for a reason code as plain text, or "" if the code has no hint."""
     return get_rule(code).next.replace("``", "")
 
 
-def list_key_metrics(op: OperationReport) -> list[tuple[str, str]]:
-    """The numbers that are looked for first: name and value."""
-    found = [("Took", format_duration(op.duration_seconds))]
-    if op.pvcs:
-        grown = sum(claim.duration_seconds is not None for claim in op.pvcs)
-        return [*found, ("Claims grown", f"{grown} of {len(op.pvcs)}")]
-    if op.target_name:
-        return found
+def list_key_metrics(operation: OperationReport) -> list[tuple[str, str]]:
+    """Return the (label, value) pairs that are shown above an operation's charts."""
+    metrics = [("Duration", format_duration(operation.duration_seconds))]
+    if operation.pvcs:
+        expanded_count = sum(pvc.duration_seconds is not None for pvc in operation.pvcs)
+        return [*metrics, ("PVCs expanded", f"{expanded_count} of {len(operation.pvcs)}")]
+    if operation.target_name:
+        return metrics
 
-    found.append(("Members", f"{op.completed_member_count} of {len(op.member_ordinals)} moved"))
-    if "longest_gap_ms" in op.write_probe_stats:
-        found.append(("Longest write gap", format_milliseconds(op.write_probe_stats["longest_gap_ms"])))
-    if "acknowledged" in op.write_probe_stats:
-        found.append(("Writes", f"{op.write_probe_stats['acknowledged']:,.0f}{_format_lost_writes(op)}"))
-    if "median" in op.write_latency_ms:
-        found.append(("Median of a write", format_milliseconds(op.write_latency_ms["median"])))
-    if "elections" in op.measured:
-        found.append(("Elections", f"{op.measured['elections']:g}"))
+    metrics.append(
+        ("Members restarted", f"{operation.completed_member_count} of {len(operation.member_ordinals)}")
+    )
+    if "longest_gap_ms" in operation.write_probe_stats:
+        metrics.append(
+            ("Longest write gap", format_milliseconds(operation.write_probe_stats["longest_gap_ms"]))
+        )
+    if "acknowledged" in operation.write_probe_stats:
+        metrics.append(
+            (
+                "Acknowledged writes",
+                f"{operation.write_probe_stats['acknowledged']:,.0f}{_format_lost_writes(operation)}",
+            )
+        )
+    if "median" in operation.write_latency_ms:
+        metrics.append(("Median write latency", format_milliseconds(operation.write_latency_ms["median"])))
+    if "elections" in operation.measured:
+        metrics.append(("Leader elections", f"{operation.measured['elections']:g}"))
 
-    behind = [step.max_lag_entries for step in op.steps if step.max_lag_entries is not None]
-    if behind:
-        found.append(("Most behind", format_count(max(behind), "entry", "entries")))
-    return found
+    peak_lags = [step.max_lag_entries for step in operation.steps if step.max_lag_entries is not None]
+    if peak_lags:
+        metrics.append(("Peak raft lag", format_count(max(peak_lags), "entry", "entries")))
+    return metrics
 
 
-def _format_lost_writes(op: OperationReport) -> str:
-    """What reading back has shown; nothing where nobody tried."""
-    if op.has_unverified_writes:
-        return ", not read back"
-    lost = op.write_probe_stats.get("lost")
-    if lost is None:
+def _format_lost_writes(operation: OperationReport) -> str:
+    """Return a suffix that says whether writes were lost, or "" if no read-back was attempted."""
+    if operation.has_unverified_writes:
+        return " (not checked for loss)"
+    lost_key_count = operation.write_probe_stats.get("lost")
+    if lost_key_count is None:
         return ""
-    return f", lost in {format_count(int(lost), 'key')}" if lost else ", 0 lost"
+    return f" (losses in {format_count(int(lost_key_count), 'key')})" if lost_key_count else " (0 lost)"
 
 
 class ForecastComparison(t.NamedTuple):
-    """One figure, as it was forecast and as it came; ``unit`` is ``s`` or nothing."""
+    """The forecast and the measured value of one metric. ``unit`` is "s", or "" for a count."""
 
     name: str
     forecast: float | None
@@ -189,61 +214,65 @@ class ForecastComparison(t.NamedTuple):
 
     @property
     def formatted_values(self) -> tuple[str, str]:
-        """Both in words."""
+        """The forecast and the measured value as text."""
         return _format_amount(self.forecast, self.unit), _format_amount(self.measured, self.unit)
 
 
-def list_forecast_comparisons(op: OperationReport) -> list[ForecastComparison]:
-    """Forecast beside measured, where one of them is known."""
-    found = []
-    for name, key, unit, size in (
-        ("Writes waited in all", "write_gap_ms", "s", 1000.0),
-        ("Elections", "elections", "", 1.0),
+def list_forecast_comparisons(operation: OperationReport) -> list[ForecastComparison]:
+    """Return a comparison for each metric that has a forecast or a measured value."""
+    comparisons = []
+    for name, key, unit, divisor in (
+        ("Total write gap", "write_gap_ms", "s", 1000.0),
+        ("Leader elections", "elections", "", 1.0),
     ):
-        if key in op.forecast or key in op.measured:
-            forecast = op.forecast[key] / size if key in op.forecast else None
-            measured = op.measured[key] / size if key in op.measured else None
-            found.append(ForecastComparison(name, forecast, measured, unit))
+        if key in operation.forecast or key in operation.measured:
+            forecast = operation.forecast[key] / divisor if key in operation.forecast else None
+            measured = operation.measured[key] / divisor if key in operation.measured else None
+            comparisons.append(ForecastComparison(name, forecast, measured, unit))
 
-    return found
+    return comparisons
 
 
 def _format_amount(value: float | None, unit: str) -> str:
-    """A number with its unit; unknown is said."""
+    """Return the number with its unit, or "unknown" for None."""
     return format_duration(value) if value is None or unit == "s" else f"{value:g}"
 
 
-def format_latency(found: t.Mapping[str, float]) -> str:
-    """The middle one, and the slow ones."""
-    known = [
-        f"{name} {format_milliseconds(found[name])}" for name in ("median", "p99", "max") if name in found
+def format_latency(latency_ms: t.Mapping[str, float]) -> str:
+    """Return the median, p99 and maximum latency where recorded, or "unknown" if none is."""
+    parts = [
+        f"{name} {format_milliseconds(latency_ms[name])}"
+        for name in ("median", "p99", "max")
+        if name in latency_ms
     ]
-    return ", ".join(known) or "unknown"
+    return ", ".join(parts) or "unknown"
 
 
-def format_leadership(led: LeadershipPeriod) -> str:
-    """Which groups, and in which term."""
-    groups = [f"{group} (term {'?' if term is None else term})" for group, term in led.groups]
+def format_leadership(period: LeadershipPeriod) -> str:
+    """Return a label such as "leads metadata_0 (term 4)"."""
+    groups = [f"{group} (term {'?' if term is None else term})" for group, term in period.groups]
     return f"leads {', '.join(groups)}"
 
 
 def format_version_change(step: MemberStep) -> str:
-    """From which version to which, as far as it came."""
+    """Return a label such as "0.3.0 → 0.4.0", with "?" for an unknown version."""
     return _use_nonbreaking_spaces(f"{step.version_before or '?'} → {step.version_after or '?'}")
 
 
 def format_downtime(step: MemberStep) -> str:
-    """How long it was out of its groups."""
-    return "not back" if step.downtime_ms is None else f"away {format_milliseconds(step.downtime_ms)}"
+    """Return a label that says how long the member was out of its raft groups."""
+    return (
+        "did not rejoin" if step.downtime_ms is None else f"down for {format_milliseconds(step.downtime_ms)}"
+    )
 
 
 def format_duration(seconds: float | None) -> str:
-    """As exactly as it is read; unknown is said."""
+    """Return a rounded duration such as "2.9 s" or "3 min 4 s", or "unknown" for None."""
     return "unknown" if seconds is None else _use_nonbreaking_spaces(_format_seconds(seconds))
 
 
 def format_milliseconds(ms: float | None) -> str:
-    """The same of what a receipt tells in milliseconds."""
+    """Return a duration in milliseconds as rounded text, or "unknown" for None."""
     return format_duration(None if ms is None else ms / 1000)
 
 
@@ -253,66 +282,71 @@ def _format_seconds(seconds: float) -> str:
         return f"{ms:.1f} ms" if 0 < ms < 9.95 else f"{ms:.0f} ms"
     if seconds < 9.95:
         return f"{seconds:.1f} s"
-    whole = round(seconds)
-    if whole < 60:
-        return f"{whole} s"
-    minutes, rest = divmod(whole, 60)
+    rounded_seconds = round(seconds)
+    if rounded_seconds < 60:
+        return f"{rounded_seconds} s"
+    minutes, extra_seconds = divmod(rounded_seconds, 60)
     if minutes < 60:
-        return f"{minutes} min {rest} s" if rest else f"{minutes} min"
+        return f"{minutes} min {extra_seconds} s" if extra_seconds else f"{minutes} min"
     hours, minutes = divmod(minutes, 60)
     return f"{hours} h {minutes} min" if minutes else f"{hours} h"
 
 
-def _use_nonbreaking_spaces(words: str) -> str:
-    """A line never breaks between a number and its unit."""
-    return words.replace(" ", "\u00a0")
+def _use_nonbreaking_spaces(text: str) -> str:
+    """Replace spaces so that a line cannot break between a number and its unit."""
+    return text.replace(" ", "\u00a0")
 
 
-def format_timestamp(at: float) -> str:
-    """A time that everybody reads alike."""
-    return f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M:%S} UTC"
+def format_timestamp(unix_time: float) -> str:
+    """Return a Unix time as a date and time in UTC."""
+    return f"{datetime.fromtimestamp(unix_time, UTC):%Y-%m-%d %H:%M:%S} UTC"
 
 
-def format_age(created: float | None, now: float) -> str:
-    """How old, in hours or days: what changes with every second would make every page another."""
-    if created is None:
+def format_age(created_at: float | None, now: float) -> str:
+    """Return an age in whole hours or days, or "unknown" for None.
+
+    A finer unit would change the report on every run.
+    """
+    if created_at is None:
         return "unknown"
-    hours = max(0, int((now - created) // 3600))
+    hours = max(0, int((now - created_at) // 3600))
     if not hours:
         return "under an hour"
     return format_count(hours, "hour") if hours < 48 else format_count(hours // 24, "day")
 
 
-def format_bytes(number: float) -> str:
-    """Bytes for people."""
-    unit = 0
-    while number >= 1024 and unit < len(BYTE_UNITS) - 1:
-        number /= 1024
-        unit += 1
-    if not unit:
-        return f"{number:.0f} {BYTE_UNITS[0]}"
-    return f"{number:.1f} {BYTE_UNITS[unit]}"
+def format_bytes(size: float) -> str:
+    """Return a size with a binary unit, such as "3.2 GiB"."""
+    unit_index = 0
+    while size >= 1024 and unit_index < len(BYTE_UNITS) - 1:
+        size /= 1024
+        unit_index += 1
+    if not unit_index:
+        return f"{size:.0f} {BYTE_UNITS[0]}"
+    return f"{size:.1f} {BYTE_UNITS[unit_index]}"
 
 
-def format_count(number: int, one: str, more: str = "") -> str:
-    """A number and what it counts."""
-    several = more or f"{one}s"
-    return f"{number:,} {one if number == 1 else several}"
+def format_count(count: int, singular: str, plural: str = "") -> str:
+    """Return a count with its noun, such as "3 members". The default plural adds an "s"."""
+    plural_form = plural or f"{singular}s"
+    return f"{count:,} {singular if count == 1 else plural_form}"
 
 
 def summarize_newest_backup(backups: t.Sequence[BackupSummary], now: float) -> tuple[str, str]:
-    """The backup that would be restored: a sentence, and whether that is good."""
-    counts = [backup for backup in backups if backup.is_usable]
-    if not counts:
-        return "No backup that counts is known.", "bad"
+    """Return a summary of the newest usable backup and the last restore test, and its severity."""
+    usable_backups = [backup for backup in backups if backup.is_usable]
+    if not usable_backups:
+        return "No usable backup was found.", "bad"
 
-    first = max(counts, key=lambda backup: backup.created_at or 0.0)
-    said = (
-        f"The newest backup that counts is {format_age(first.created_at, now)} old,"
-        f" grade {first.grade}, level {first.verification_level}"
+    newest = max(usable_backups, key=lambda backup: backup.created_at or 0.0)
+    summary = (
+        f"Newest usable backup: {format_age(newest.created_at, now)} old,"
+        f" grade {newest.grade}, verification level {newest.verification_level}"
     )
 
-    proofs = [backup.restore_tested_at for backup in backups if backup.restore_tested_at is not None]
-    if not proofs:
-        return f"{said}; no restore was ever proven.", "note"
-    return f"{said}; the last proven restore is {format_age(max(proofs), now)} old.", "good"
+    restore_test_times = [
+        backup.restore_tested_at for backup in backups if backup.restore_tested_at is not None
+    ]
+    if not restore_test_times:
+        return f"{summary}. No restore test has passed yet.", "note"
+    return f"{summary}. Restore last tested {format_age(max(restore_test_times), now)} ago.", "good"

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Receipts and backups as facts to draw, whatever a file may say. Pure."""
+"""The data that a report shows, parsed from untrusted receipts and backup listings. Pure."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from .parse import (
 
 
 class HoldReason(t.NamedTuple):
-    """A reason that held a step up."""
+    """A reason why the operation stopped during a member's step."""
 
     code: str
     message: str
@@ -36,7 +36,11 @@ class HoldReason(t.NamedTuple):
 
 
 class PvcExpansion(t.NamedTuple):
-    """A claim that was to grow; ``seconds`` from being asked to having the size."""
+    """The expansion of one PVC.
+
+    ``duration_seconds`` is the time from the resize request until the PVC had its new size, or None if the
+    receipt does not record that time.
+    """
 
     name: str
     ordinal: int | None
@@ -46,7 +50,7 @@ class PvcExpansion(t.NamedTuple):
 
 
 class BackupSummary(t.NamedTuple):
-    """A backup, as it is told; times are Unix seconds."""
+    """One backup, as the report shows it. Times are Unix seconds."""
 
     id: str
     created_at: float | None
@@ -62,7 +66,7 @@ class BackupSummary(t.NamedTuple):
 
 @dataclass(frozen=True)
 class MemberStep:
-    """One member's turn; ``start`` and ``end`` in seconds since the operation began."""
+    """One member's restart. Start and end are seconds since the operation started."""
 
     ordinal: int
     start_seconds: float
@@ -80,18 +84,21 @@ class MemberStep:
 
     @property
     def is_done(self) -> bool:
-        """It came to its end."""
+        """Whether every phase of the step finished."""
         return not any(phase.kind == "stuck" for phase in self.phases)
 
     @property
     def max_lag_entries(self) -> int | None:
-        """Entries that it was behind at the worst; None where it never said."""
+        """The member's highest lag in raft log entries; None if the member never reported its lag."""
         return max((entries for _at, entries in self.lag_samples if entries is not None), default=None)
 
 
 @dataclass(frozen=True)
 class OperationReport:
-    """All that is drawn of one receipt; ``started`` is Unix time, what is unknown None or absent."""
+    """Everything that the report shows about one receipt.
+
+    ``started_at`` is a Unix time. An unknown value is None, or is absent from its mapping.
+    """
 
     id: str
     kind: str
@@ -104,81 +111,80 @@ class OperationReport:
     member_ordinals: tuple[int, ...] = ()
     steps: tuple[MemberStep, ...] = ()
     leadership_periods: tuple[LeadershipPeriod, ...] = ()
-    write_gaps: tuple[tuple[float, float], ...] = ()  # when writes stopped, and for how long
+    write_gaps: tuple[tuple[float, float], ...] = ()  # (start, duration) in seconds
     write_probe_stats: t.Mapping[str, float] = field(default_factory=dict)
-    has_unverified_writes: bool = False  # what was written could not be read back
+    has_unverified_writes: bool = False  # the write probe could not read its keys back
     write_latency_ms: t.Mapping[str, float] = field(default_factory=dict)
     forecast: t.Mapping[str, float] = field(default_factory=dict)
     measured: t.Mapping[str, float] = field(default_factory=dict)
     pvcs: tuple[PvcExpansion, ...] = ()
     notes: tuple[str, ...] = ()
-    target_name: str = (
-        ""  # the member or backup that an operation was about which does not go member by member
-    )
+    # The member, cluster or backup that the operation acted on. Empty if it went member by member.
+    target_name: str = ""
 
     @property
     def timeline_end_seconds(self) -> float:
-        """Where the picture ends: nothing that is known lies behind it."""
-        known = [
+        """The end of the time axis: the latest recorded time, and at least 1 second."""
+        end_times = [
             *(step.end_seconds for step in self.steps),
-            *(at + length for at, length in self.write_gaps),
-            *(claim.duration_seconds or 0.0 for claim in self.pvcs),
+            *(start + duration for start, duration in self.write_gaps),
+            *(pvc.duration_seconds or 0.0 for pvc in self.pvcs),
         ]
-        return max([self.duration_seconds or 0.0, *known, 1.0])
+        return max([self.duration_seconds or 0.0, *end_times, 1.0])
 
     @property
     def completed_member_count(self) -> int:
-        """How many members have come to the end of a step."""
+        """The number of members that finished a step."""
         return len({step.ordinal for step in self.steps if step.is_done})
 
     @property
     def hold_reasons(self) -> tuple[HoldReason, ...]:
-        """Those of all steps, in their order."""
+        """The stop reasons of all steps, in step order."""
         return tuple(hold for step in self.steps for hold in step.hold_reasons)
 
 
-def parse_receipt(said: t.Any) -> OperationReport | None:
-    """The facts of a receipt; None where it is none."""
-    receipt = parse_dict(said)
-    name = parse_text(receipt.get("operation"))
+def parse_receipt(value: t.Any) -> OperationReport | None:
+    """Return the report data of a receipt, or None if the value is not a valid receipt."""
+    receipt = parse_dict(value)
+    operation_id = parse_text(receipt.get("operation"))
     state = parse_text(receipt.get("state"))
-    started = parse_timestamp(receipt.get("started"))
-    ended = parse_timestamp(receipt.get("ended"))
-    if not name or not state or started is None:
+    started_at = parse_timestamp(receipt.get("started"))
+    ended_at = parse_timestamp(receipt.get("ended"))
+    if not operation_id or not state or started_at is None:
         return None
-    seconds = None if ended is None else max(0.0, ended - started)
+    duration_seconds = None if ended_at is None else max(0.0, ended_at - started_at)
 
-    told = [
+    raw_steps = [
         step for step in parse_dict_list(receipt.get("steps")) if (parse_int(step.get("ordinal")) or 0) >= 0
     ]
-    steps = tuple(_parse_step(step, started, seconds) for step in told)
-    leaders = [
+    steps = tuple(_parse_step(step, started_at, duration_seconds) for step in raw_steps)
+    leader_changes = [
         change
-        for row, step in zip(told, steps)
-        for change in parse_leader_changes(row, step.start_seconds, step.end_seconds)
+        for raw_step, step in zip(raw_steps, steps)
+        for change in parse_leader_changes(raw_step, step.start_seconds, step.end_seconds)
     ]
-    end = max([seconds or 0.0, *(step.end_seconds for step in steps)])
-    led = build_leadership_periods(leaders, end)
+    end_seconds = max([duration_seconds or 0.0, *(step.end_seconds for step in steps)])
+    periods = build_leadership_periods(leader_changes, end_seconds)
 
-    writer = parse_dict(receipt.get("writer"))
+    write_probe = parse_dict(receipt.get("writer"))
     facts = parse_dict(receipt.get("facts"))
-    figures = parse_number_dict(writer)
+    probe_stats = parse_number_dict(write_probe)
     return OperationReport(
-        id=name,
-        kind=name.partition("-")[0],
+        id=operation_id,
+        kind=operation_id.partition("-")[0],
         namespace=parse_text(receipt.get("namespace")),
         cluster_name=parse_text(receipt.get("name")),
         state=state,
         reason=parse_text(receipt.get("reason")),
-        started_at=started,
-        duration_seconds=seconds,
-        member_ordinals=_collect_member_ordinals(receipt, steps, led),
+        started_at=started_at,
+        duration_seconds=duration_seconds,
+        member_ordinals=_collect_member_ordinals(receipt, steps, periods),
         steps=steps,
-        leadership_periods=led,
-        write_gaps=_parse_write_gaps(writer, steps[0].start_seconds if steps else 0.0),
-        write_probe_stats=figures,
-        has_unverified_writes="lost" in writer and "lost" not in figures,
-        write_latency_ms=parse_number_dict(writer.get("latency_ms")),
+        leadership_periods=periods,
+        write_gaps=_parse_write_gaps(write_probe, steps[0].start_seconds if steps else 0.0),
+        write_probe_stats=probe_stats,
+        has_unverified_writes="lost" in write_probe and "lost" not in probe_stats,
+        write_latency_ms=parse_number_dict(write_probe.get("latency_ms")),
         forecast=parse_number_dict(receipt.get("forecast")),
         measured=parse_number_dict(receipt.get("measured")),
         pvcs=_parse_pvc_expansions(facts),
@@ -189,69 +195,80 @@ def parse_receipt(said: t.Any) -> OperationReport | None:
 
 
 def _collect_member_ordinals(
-    receipt: ReadOnlyDict, steps: t.Sequence[MemberStep], led: t.Sequence[LeadershipPeriod]
+    receipt: ReadOnlyDict, steps: t.Sequence[MemberStep], periods: t.Sequence[LeadershipPeriod]
 ) -> tuple[int, ...]:
-    """All of them where the receipt tells them, else those of which it tells something."""
-    named = {parse_int(ordinal) for ordinal in parse_list(receipt.get("members"))}
-    named |= {step.ordinal for step in steps}
-    named |= {lead.member for lead in led}
-    ordinals = [ordinal for ordinal in named if ordinal is not None and ordinal >= 0]
+    """Return the sorted ordinals from the receipt's member list, its steps and its raft leaders."""
+    candidates = {parse_int(ordinal) for ordinal in parse_list(receipt.get("members"))}
+    candidates |= {step.ordinal for step in steps}
+    candidates |= {period.member for period in periods}
+    ordinals = [ordinal for ordinal in candidates if ordinal is not None and ordinal >= 0]
     return tuple(sorted(ordinals))
 
 
-def _parse_write_gaps(writer: ReadOnlyDict, first: float) -> tuple[tuple[float, float], ...]:
-    """When writes stopped and for how long, in seconds; the writer begins with the ``first`` step."""
-    found = []
-    for stop in parse_dict_list(writer.get("stops")):
-        after = parse_number(stop.get("after_ms"))
-        lasted = parse_number(stop.get("ms"))
-        if after is not None and lasted is not None and after >= 0 and lasted > 0:
-            found.append((first + after / 1000, lasted / 1000))
-    return tuple(found)
+def _parse_write_gaps(
+    write_probe: ReadOnlyDict, probe_start_seconds: float
+) -> tuple[tuple[float, float], ...]:
+    """Return the start and the duration of each write gap, in seconds.
+
+    :param probe_start_seconds: the start of the first step, which is when the write probe starts.
+    """
+    gaps = []
+    for gap in parse_dict_list(write_probe.get("stops")):
+        offset_ms = parse_number(gap.get("after_ms"))
+        duration_ms = parse_number(gap.get("ms"))
+        if offset_ms is not None and duration_ms is not None and offset_ms >= 0 and duration_ms > 0:
+            gaps.append((probe_start_seconds + offset_ms / 1000, duration_ms / 1000))
+    return tuple(gaps)
 
 
-def _parse_step(said: ReadOnlyDict, started: float, seconds: float | None) -> MemberStep:
-    """:param started: of the operation, in Unix time. :param seconds: how long that took."""
-    begun = parse_timestamp(said.get("begun")) or started
-    start = max(0.0, begun - started)
-    ends = {phase: start + at for phase, at in parse_phase_end_times(said).items()}
-    latest = max([seconds or 0.0, start, *ends.values()])
-    end = ends.get("stable", latest)
+def _parse_step(
+    raw_step: ReadOnlyDict, operation_started_at: float, operation_seconds: float | None
+) -> MemberStep:
+    """Parse one step of a receipt. An unfinished step lasts until the end of the operation.
 
-    counts = parse_dict(said.get("elections"))
-    elections = [n for n in map(parse_int, counts.values()) if n is not None]
-    before = parse_dict(said.get("before"))
-    after = parse_dict(said.get("after"))
+    :param operation_started_at: the operation's start, as a Unix time.
+    :param operation_seconds: the operation's duration, or None if it is unknown.
+    """
+    step_started_at = parse_timestamp(raw_step.get("begun")) or operation_started_at
+    start = max(0.0, step_started_at - operation_started_at)
+    phase_ends = {phase: start + offset for phase, offset in parse_phase_end_times(raw_step).items()}
+    latest = max([operation_seconds or 0.0, start, *phase_ends.values()])
+    end = phase_ends.get("stable", latest)
+
+    elections_by_group = parse_dict(raw_step.get("elections"))
+    elections = [count for count in map(parse_int, elections_by_group.values()) if count is not None]
+    before = parse_dict(raw_step.get("before"))
+    after = parse_dict(raw_step.get("after"))
 
     return MemberStep(
-        ordinal=parse_int(said.get("ordinal")) or 0,
+        ordinal=parse_int(raw_step.get("ordinal")) or 0,
         start_seconds=start,
         end_seconds=end,
-        phases=split_into_phases(start, end, ends),
+        phases=split_into_phases(start, end, phase_ends),
         version_before=parse_image_tag(parse_text(before.get("image"))),
         version_after=parse_image_tag(parse_text(after.get("image"))),
-        lag_samples=_parse_lag_samples(said, start),
-        hold_reasons=tuple(map(_parse_hold_reason, parse_dict_list(said.get("holds")))),
-        groups_led_before=tuple(map(parse_text, parse_list(said.get("led")))),
+        lag_samples=_parse_lag_samples(raw_step, start),
+        hold_reasons=tuple(map(_parse_hold_reason, parse_dict_list(raw_step.get("holds")))),
+        groups_led_before=tuple(map(parse_text, parse_list(raw_step.get("led")))),
         elections=sum(elections) if elections else None,
-        downtime_ms=parse_number(said.get("away_ms")),
-        write_gap_ms=parse_number(said.get("write_gap_ms")),
-        write_latency_ms=parse_number_dict(said.get("write_latency_ms")),
+        downtime_ms=parse_number(raw_step.get("away_ms")),
+        write_gap_ms=parse_number(raw_step.get("write_gap_ms")),
+        write_latency_ms=parse_number_dict(raw_step.get("write_latency_ms")),
     )
 
 
-def _parse_lag_samples(said: ReadOnlyDict, start: float) -> tuple[tuple[float, int | None], ...]:
-    """How far the member was behind, by seconds since the operation began."""
-    found = []
-    for point in parse_list(said.get("lag")):
+def _parse_lag_samples(raw_step: ReadOnlyDict, step_start: float) -> tuple[tuple[float, int | None], ...]:
+    """Return (seconds since the operation started, lag in entries) pairs. A lag of None means no answer."""
+    samples = []
+    for point in parse_list(raw_step.get("lag")):
         if not isinstance(point, (list, tuple)) or len(point) != 2:
             continue
 
-        at = parse_number(point[0])
+        offset = parse_number(point[0])
         entries = parse_int(point[1])
-        if at is not None and at >= 0 and (entries is None or entries >= 0):
-            found.append((start + at, entries))
-    return tuple(found)
+        if offset is not None and offset >= 0 and (entries is None or entries >= 0):
+            samples.append((step_start + offset, entries))
+    return tuple(samples)
 
 
 def _parse_hold_reason(hold: ReadOnlyDict) -> HoldReason:
@@ -261,28 +278,28 @@ def _parse_hold_reason(hold: ReadOnlyDict) -> HoldReason:
 
 
 def _parse_pvc_expansions(facts: ReadOnlyDict) -> tuple[PvcExpansion, ...]:
-    before = {
+    old_size_by_pvc = {
         parse_text(planned.get("claim")): parse_text(planned.get("from"))
         for planned in parse_dict_list(facts.get("plan"))
     }
-    found = []
-    for claim in parse_dict_list(facts.get("claims")):
-        name = parse_text(claim.get("claim"))
-        found.append(
+    expansions = []
+    for pvc in parse_dict_list(facts.get("claims")):
+        name = parse_text(pvc.get("claim"))
+        expansions.append(
             PvcExpansion(
                 name=name,
-                ordinal=parse_int(claim.get("ordinal")),
-                size_before=before.get(name, ""),
-                size_after=parse_text(claim.get("size")),
-                duration_seconds=parse_number(claim.get("seconds")),
+                ordinal=parse_int(pvc.get("ordinal")),
+                size_before=old_size_by_pvc.get(name, ""),
+                size_after=parse_text(pvc.get("size")),
+                duration_seconds=parse_number(pvc.get("seconds")),
             )
         )
-    return tuple(found)
+    return tuple(expansions)
 
 
-def parse_backup(said: t.Any) -> BackupSummary:
-    """One row of what is known of backups."""
-    row = parse_dict(said)
+def parse_backup(value: t.Any) -> BackupSummary:
+    """Return the summary of one backup from the list that ``pc_backup_info`` returns."""
+    row = parse_dict(value)
     return BackupSummary(
         id=parse_text(row.get("id")),
         created_at=parse_timestamp(row.get("created")),

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a receipt: values of the types that are expected, and times on one axis. Pure."""
+"""Parse the untrusted values in a receipt, and put its times on one time axis. Pure."""
 
 from __future__ import annotations
 
@@ -13,73 +13,82 @@ from ..compat import UTC
 from ..operation.receipt import STEP_PHASES
 from ..redact import sanitize_line
 
-MAX_ITEMS = 60  # of anything
-MAX_TEXT_CHARS = 600  # characters of a text
-MAX_NUMBER = 1e15  # of a number
+MAX_ITEMS = 60  # the most items that are read from a list or dict
+MAX_TEXT_CHARS = 600
+MAX_NUMBER = 1e15  # a number of this magnitude or more is treated as unknown
 
 
 def parse_text(value: t.Any) -> str:
-    """One line of a string; nothing of anything else."""
+    """Return a string as one printable line of limited length, or "" for any other type."""
     if not isinstance(value, str):
         return ""
     return sanitize_line(" ".join(value[: 4 * MAX_TEXT_CHARS].split()), MAX_TEXT_CHARS)
 
 
 def parse_number(value: t.Any) -> float | None:
-    """A number of a size that can be drawn."""
+    """Return the value as a float, or None if it is not a number or is too large to plot."""
     if isinstance(value, bool) or not isinstance(value, (int, float)):
         return None
     return float(value) if -MAX_NUMBER < value < MAX_NUMBER else None
 
 
 def parse_int(value: t.Any) -> int | None:
-    """A whole number."""
+    """Return the value if it is an integer that is small enough to plot, otherwise None."""
     return value if isinstance(value, int) and parse_number(value) is not None else None
 
 
 def parse_dict(value: t.Any) -> ReadOnlyDict:
-    """A table, by text."""
+    """Return a dict's first ``MAX_ITEMS`` entries without non-string keys, or {} for any other type."""
     if not isinstance(value, dict):
         return {}
-    first = itertools.islice(value.items(), MAX_ITEMS)
-    return {key: each for key, each in first if isinstance(key, str)}
+    entries = itertools.islice(value.items(), MAX_ITEMS)
+    return {key: item for key, item in entries if isinstance(key, str)}
 
 
 def parse_list(value: t.Any) -> list[t.Any]:
-    """A list's items."""
+    """Return a list's first ``MAX_ITEMS`` items, or [] for any other type."""
     return list(value[:MAX_ITEMS]) if isinstance(value, (list, tuple)) else []
 
 
 def parse_dict_list(value: t.Any) -> list[ReadOnlyDict]:
-    """A list's tables."""
+    """Return the items of a list that are dicts."""
     return [parse_dict(row) for row in parse_list(value) if isinstance(row, dict)]
 
 
 def parse_number_dict(value: t.Any) -> dict[str, float]:
-    """What is a number in a table."""
-    found = {}
-    for name, each in parse_dict(value).items():
-        said = parse_number(each)
-        if said is not None:
-            found[name] = said
-    return found
+    """Return the entries of a dict whose values are valid numbers."""
+    numbers = {}
+    for name, item in parse_dict(value).items():
+        number = parse_number(item)
+        if number is not None:
+            numbers[name] = number
+    return numbers
 
 
 def parse_timestamp(value: t.Any) -> float | None:
-    """Unix time of what a receipt or a manifest writes; None where it is no such time."""
+    """Return an ISO 8601 timestamp as a Unix time, or None if it is invalid. The default zone is UTC."""
     try:
-        at = datetime.fromisoformat(parse_text(value).replace("Z", "+00:00"))
-        return at.replace(tzinfo=at.tzinfo or UTC).timestamp()
+        timestamp = datetime.fromisoformat(parse_text(value).replace("Z", "+00:00"))
+        return timestamp.replace(tzinfo=timestamp.tzinfo or UTC).timestamp()
     except (ValueError, OverflowError):
         return None
 
 
 NEVER_REACHED = float("inf")
-PHASE_ORDER = ("gate", "gone", "created", "joined", "caught_up", "ready", "stable")  # as they mostly come
+# The order in which a member usually reaches the phases.
+PHASE_ORDER = ("gate", "gone", "created", "joined", "caught_up", "ready", "stable")
 
 
 class Phase(t.NamedTuple):
-    """Part of a step, named after what ends it; ``kind`` is away, back, proof, or (never ended) stuck."""
+    """One part of a member's step, named after the event that ends it.
+
+    ``kind`` selects the style in the chart:
+
+    - ``away``: the member is out of its raft groups.
+    - ``back``: the member has rejoined them, but its stability check has not started.
+    - ``proof``: the stability check is running.
+    - ``stuck``: the phase never ended.
+    """
 
     name: str
     kind: str
@@ -88,7 +97,7 @@ class Phase(t.NamedTuple):
 
 
 class LeadershipPeriod(t.NamedTuple):
-    """A member leads these groups, each in its term."""
+    """A period in which a member leads the same raft groups. ``groups`` has (name, term) pairs."""
 
     member: int
     start_seconds: float
@@ -97,7 +106,7 @@ class LeadershipPeriod(t.NamedTuple):
 
 
 class LeaderChange(t.NamedTuple):
-    """From then on this member leads the group; None is nobody."""
+    """A raft group's leader from ``at_seconds`` on. ``member`` is None if the group has no leader."""
 
     at_seconds: float
     group: str
@@ -106,122 +115,136 @@ class LeaderChange(t.NamedTuple):
 
 
 def parse_phase_end_times(step: ReadOnlyDict) -> dict[str, float]:
-    """Seconds into the step at which phases ended; an older receipt says how long each took."""
-    told = parse_number_dict(step.get("reached"))
-    found = {phase: told[phase] for phase in STEP_PHASES if phase in told and told[phase] >= 0}
-    return found or _derive_end_times_from_durations(step)
+    """Return when each phase ended, in seconds since the step started.
+
+    Older receipts record only the duration of each phase, so their end times are derived.
+    """
+    reached = parse_number_dict(step.get("reached"))
+    end_times = {phase: reached[phase] for phase in STEP_PHASES if phase in reached and reached[phase] >= 0}
+    return end_times or _derive_end_times_from_durations(step)
 
 
 def _derive_end_times_from_durations(step: ReadOnlyDict) -> dict[str, float]:
-    took = parse_number_dict(step.get("durations"))
-    away = parse_number(step.get("away_ms"))
+    durations = parse_number_dict(step.get("durations"))
+    downtime_ms = parse_number(step.get("away_ms"))
 
-    found: dict[str, float] = {}
-    passed = 0.0
+    end_times: dict[str, float] = {}
+    elapsed_seconds = 0.0
     for phase in STEP_PHASES:
-        if phase in took:
-            passed += max(0.0, took[phase])
-            found[phase] = passed
+        if phase in durations:
+            elapsed_seconds += max(0.0, durations[phase])
+            end_times[phase] = elapsed_seconds
 
-    # Durations have it behind readiness, though it mostly comes before.
-    if away is not None and "joined" in found:
-        found["joined"] = min(found["joined"], max(0.0, away / 1000))
+    # The durations list "joined" after "ready", but a member usually joins before it is Ready.
+    if downtime_ms is not None and "joined" in end_times:
+        end_times["joined"] = min(end_times["joined"], max(0.0, downtime_ms / 1000))
 
-    # So they have this, and when it was is not told.
-    if "stable" in found and found.get("caught_up") == found.get("ready"):
-        found.pop("caught_up", None)
-    return found
+    # They also list "caught_up" after "ready". If it took no time there, its real time is unknown.
+    if "stable" in end_times and end_times.get("caught_up") == end_times.get("ready"):
+        end_times.pop("caught_up", None)
+    return end_times
 
 
-def split_into_phases(start: float, end: float, ends: t.Mapping[str, float]) -> tuple[Phase, ...]:
-    """The step cut at the ``ends`` of its phases, which are counted like its start and end."""
-    joined = ends.get("joined", NEVER_REACHED)
-    found = []
-    at = start
-    for name in sorted(ends, key=lambda phase: (ends[phase], PHASE_ORDER.index(phase))):
-        until = ends[name]
-        if until <= at:
+def split_into_phases(start: float, end: float, phase_ends: t.Mapping[str, float]) -> tuple[Phase, ...]:
+    """Split a step into phases. If the step did not finish, the last phase has the kind ``stuck``.
+
+    :param phase_ends: when each phase ended, on the same time axis as ``start`` and ``end``.
+    """
+    joined_at = phase_ends.get("joined", NEVER_REACHED)
+    phases = []
+    phase_start = start
+    for name in sorted(phase_ends, key=lambda phase: (phase_ends[phase], PHASE_ORDER.index(phase))):
+        phase_end = phase_ends[name]
+        if phase_end <= phase_start:
             continue
 
-        kind = "away" if until <= joined else "back"
+        kind = "away" if phase_end <= joined_at else "back"
         if name == "stable":
             kind = "proof"
-        found.append(Phase(name, kind, at, until))
-        at = until
+        phases.append(Phase(name, kind, phase_start, phase_end))
+        phase_start = phase_end
 
-    if "stable" not in ends and end > at:
-        pending = next(name for name in PHASE_ORDER if name not in ends)
-        found.append(Phase(pending, "stuck", at, end))
-    return tuple(found)
+    if "stable" not in phase_ends and end > phase_start:
+        pending_phase = next(name for name in PHASE_ORDER if name not in phase_ends)
+        phases.append(Phase(pending_phase, "stuck", phase_start, end))
+    return tuple(phases)
 
 
 def parse_leader_changes(step: ReadOnlyDict, start: float, end: float) -> list[LeaderChange]:
-    """Who leads from when on; a receipt that is older than that tells it of the step's begin and end."""
-    told = parse_dict_list(step.get("leaders"))
-    if not told:
+    """Return the raft leader changes during a step.
+
+    Older receipts record the leaders only at the start and at the end of the step.
+    """
+    raw_changes = parse_dict_list(step.get("leaders"))
+    if not raw_changes:
         return [*_parse_legacy_leaders(step, "before", start), *_parse_legacy_leaders(step, "after", end)]
 
-    found = []
-    for change in told:
-        at = parse_number(change.get("at"))
-        if at is not None:
+    changes = []
+    for change in raw_changes:
+        offset = parse_number(change.get("at"))
+        if offset is not None:
             member = parse_int(change.get("member"))
             term = parse_int(change.get("term"))
-            found.append(LeaderChange(start + at, parse_text(change.get("group")), member, term))
-    return found
+            changes.append(LeaderChange(start + offset, parse_text(change.get("group")), member, term))
+    return changes
 
 
-def _parse_legacy_leaders(step: ReadOnlyDict, side: str, at: float) -> t.Iterator[LeaderChange]:
-    """Of one side of an older receipt's step, which names them by raft id."""
+def _parse_legacy_leaders(step: ReadOnlyDict, side: str, at_seconds: float) -> t.Iterator[LeaderChange]:
+    """Yield the leaders from an older receipt's step, which identifies them by raft ID (ordinal + 1).
+
+    :param side: ``before`` or ``after`` the member's restart.
+    """
     groups = parse_dict(step.get(side)).get("groups")
-    for group, said in parse_dict(groups).items():
-        facts = parse_dict(said)
-        leader = parse_int(facts.get("leader"))
-        term = parse_int(facts.get("term"))
-        member = None if leader is None else leader - 1
-        yield LeaderChange(at, parse_text(group), member, term)
+    for group, raw_status in parse_dict(groups).items():
+        status = parse_dict(raw_status)
+        leader_raft_id = parse_int(status.get("leader"))
+        term = parse_int(status.get("term"))
+        member = None if leader_raft_id is None else leader_raft_id - 1
+        yield LeaderChange(at_seconds, parse_text(group), member, term)
 
 
 class GroupLeadership(t.NamedTuple):
-    """For so long a member leads this one group in this term."""
+    """A period in which a member leads one raft group in one term."""
 
     start_seconds: float
     end_seconds: float
     group_and_term: tuple[str, int | None]
 
 
-def build_leadership_periods(told: t.Iterable[LeaderChange], end: float) -> tuple[LeadershipPeriod, ...]:
-    """Per member, the spans in which it leads the same groups in the same terms."""
-    spans: dict[int, list[GroupLeadership]] = {}
-    ordered = sorted(told, key=lambda change: (change.group, change.at_seconds))
-    for change, after in zip(ordered, [*ordered[1:], None]):
+def build_leadership_periods(changes: t.Iterable[LeaderChange], end: float) -> tuple[LeadershipPeriod, ...]:
+    """Return the periods in which each member leads the same raft groups in the same terms."""
+    leaderships_by_member: dict[int, list[GroupLeadership]] = {}
+    ordered = sorted(changes, key=lambda change: (change.group, change.at_seconds))
+    for change, next_change in zip(ordered, [*ordered[1:], None]):
         until = end
-        if after and after.group == change.group:
-            until = after.at_seconds
+        if next_change and next_change.group == change.group:
+            until = next_change.at_seconds
         if change.member is not None and until > change.at_seconds:
-            span = GroupLeadership(change.at_seconds, until, (change.group, change.term))
-            spans.setdefault(change.member, []).append(span)
+            leadership = GroupLeadership(change.at_seconds, until, (change.group, change.term))
+            leaderships_by_member.setdefault(change.member, []).append(leadership)
 
-    found: list[LeadershipPeriod] = []
-    for member in sorted(spans):
-        found += _merge_group_leaderships(member, spans[member])
-    return tuple(found)
+    periods: list[LeadershipPeriod] = []
+    for member in sorted(leaderships_by_member):
+        periods += _merge_group_leaderships(member, leaderships_by_member[member])
+    return tuple(periods)
 
 
-def _merge_group_leaderships(member: int, spans: t.Sequence[GroupLeadership]) -> list[LeadershipPeriod]:
-    """One for as long as its groups stay the same."""
-    starts = {span.start_seconds for span in spans}
-    ends = {span.end_seconds for span in spans}
-    found: list[LeadershipPeriod] = []
+def _merge_group_leaderships(member: int, leaderships: t.Sequence[GroupLeadership]) -> list[LeadershipPeriod]:
+    """Combine a member's per-group leaderships into periods in which its groups and terms do not change."""
+    starts = {span.start_seconds for span in leaderships}
+    ends = {span.end_seconds for span in leaderships}
+    periods: list[LeadershipPeriod] = []
     for start, end in itertools.pairwise(sorted(starts | ends)):
-        led = [
-            span.group_and_term for span in spans if span.start_seconds <= start and end <= span.end_seconds
+        led_groups = [
+            span.group_and_term
+            for span in leaderships
+            if span.start_seconds <= start and end <= span.end_seconds
         ]
-        groups = tuple(sorted(led, key=str))
+        groups = tuple(sorted(led_groups, key=str))
 
-        if found and found[-1].groups == groups:
-            found[-1] = found[-1]._replace(end_seconds=end)
+        if periods and periods[-1].groups == groups:
+            periods[-1] = periods[-1]._replace(end_seconds=end)
         else:
-            found.append(LeadershipPeriod(member, start, end, groups))
+            periods.append(LeadershipPeriod(member, start, end, groups))
 
-    return [span for span in found if span.groups]
+    return [period for period in periods if period.groups]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_report``: reads receipts, and writes the page and the picture if they changed."""
+"""The ``pc_report`` module: read receipts, and write the HTML page and the SVG image if they changed."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import os
 import time
 import typing as t
 
-from .. import local_files as files_
+from .. import local_files
 from ..context import ModuleContext
 from ..errors import BadInput
 from . import files
@@ -19,54 +19,63 @@ from .parse import parse_text
 from .svg import import_drawsvg
 
 
-def write_report(job: ModuleContext) -> dict[str, t.Any]:
-    """Read, draw, write what is not there yet."""
-    import_drawsvg()  # told before a cluster is asked
-    want = job.params
-    ops = _load_operations(job)
-    known = None if want["backups"] is None else [parse_backup(b) for b in want["backups"]]
-    hour = time.time() // 3600 * 3600
+def write_report(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Render the report, write the files that changed, and return the module's result."""
+    import_drawsvg()  # report a missing library before the first request to the cluster
+    params = ctx.params
+    operations = _load_operations(ctx)
+    backups = None if params["backups"] is None else [parse_backup(backup) for backup in params["backups"]]
+    last_full_hour = time.time() // 3600 * 3600
     content = ReportContent(
-        f"{job.name} in {job.namespace}", ops, known, parse_text(want["backups_unknown"]), hour
+        f"{ctx.name} in namespace {ctx.namespace}",
+        operations,
+        backups,
+        parse_text(params["backups_unknown"]),
+        last_full_hour,
     )
-    page, picture = files.render_report(content)
-    base = os.path.join(
-        files_.resolve_output_directory("dest", want["dest"], "reports"), f"{job.namespace}-{job.name}"
+    html, svg = files.render_report(content)
+    base_path = os.path.join(
+        local_files.resolve_output_directory("dest", params["dest"], "reports"), f"{ctx.namespace}-{ctx.name}"
     )
     changed = [
-        files.write_if_changed(path, said, job.check_mode)
-        for path, said in ((f"{base}.html", page), (f"{base}.svg", picture))
+        files.write_if_changed(path, text, ctx.check_mode)
+        for path, text in ((f"{base_path}.html", html), (f"{base_path}.svg", svg))
     ]
-    told = "check mode: nothing was written" if job.check_mode else "written"
+    outcome = "check mode: nothing was written" if ctx.check_mode else "written"
     if not any(changed):
-        told = "nothing has changed"
+        outcome = "nothing has changed"
     return {
         "changed": any(changed),
-        "path": f"{base}.html",
-        "picture": f"{base}.svg",
-        "size": len(page.encode()),
-        "operations": [op.id for op in ops],
+        "path": f"{base_path}.html",
+        "picture": f"{base_path}.svg",
+        "size": len(html.encode()),
+        "operations": [operation.id for operation in operations],
         "summary": [
             *(
-                f"{format_timestamp(op.started_at)}  {format_title(op)}: {get_state_badge(op)[0]}"
-                for op in ops
+                f"{format_timestamp(operation.started_at)}  {format_title(operation)}:"
+                f" {get_state_badge(operation)[0]}"
+                for operation in operations
             ),
-            f"{base}.html: {told}",
+            f"{base_path}.html: {outcome}",
         ],
     }
 
 
-def _load_operations(job: ModuleContext) -> list[OperationReport]:
-    """Those that are asked for, the newest first."""
-    want = job.params
-    if len(want["files"]) + len(want["receipts"]) > files.MAX_RECEIPTS:
+def _load_operations(ctx: ModuleContext) -> list[OperationReport]:
+    """Return the requested operations, newest first.
+
+    :raises BadInput: too many receipts were requested.
+    """
+    params = ctx.params
+    if len(params["files"]) + len(params["receipts"]) > files.MAX_RECEIPTS:
         raise BadInput(
             "files",
-            len(want["files"]),
-            f"are too many: a page holds {files.MAX_RECEIPTS} receipts",
-            "make more than one page",
+            len(params["files"]),
+            f"one report can show at most {files.MAX_RECEIPTS} receipts, counting both files and"
+            " stored receipts.",
+            "Split the receipts in ``pc_receipt_files`` and ``pc_receipts`` across several reports.",
         )
-    found = [files.read_receipt_file(path) for path in want["files"]]
-    if want["receipts"] or not want["files"]:
-        found += files.read_stored_receipts(job.kube, job.namespace, job.name, want["receipts"])
-    return sorted(found, key=lambda op: (op.started_at, op.id), reverse=True)
+    operations = [files.read_receipt_file(path) for path in params["files"]]
+    if params["receipts"] or not params["files"]:
+        operations += files.read_stored_receipts(ctx.kube, ctx.namespace, ctx.name, params["receipts"])
+    return sorted(operations, key=lambda operation: (operation.started_at, operation.id), reverse=True)

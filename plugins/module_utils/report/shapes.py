@@ -1,37 +1,33 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Shapes of a picture, the width of words, and its legend. Pure."""
+"""The shapes that charts are made of, text measurement, and the chart legend. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 from dataclasses import dataclass
 
-DEFAULT_CHAR_WIDTH_EM = (
-    0.6  # width of a letter in the broadest of the fonts that systems have, measured in its height
-)
-SMALL_FONT_SIZE, NORMAL_FONT_SIZE = 11.5, 13.0  # letters
-NARROW_LAYOUT_WIDTH = (
-    600.0  # on a page not as wide as this, what stands side by side stands one below the other
-)
-WIDE_CHAR_WIDTH_EM, CJK_CHAR_WIDTH_EM = 0.95, 1.05  # of those that are broader
-BOLD_WIDTH_FACTOR = 1.12  # what is bold is broader too, as these classes are
+DEFAULT_CHAR_WIDTH_EM = 0.6  # a character's width in the widest system font, relative to the font size
+SMALL_FONT_SIZE, NORMAL_FONT_SIZE = 11.5, 13.0
+NARROW_LAYOUT_WIDTH = 600.0  # below this width, side-by-side elements are stacked vertically
+WIDE_CHAR_WIDTH_EM, CJK_CHAR_WIDTH_EM = 0.95, 1.05
+BOLD_WIDTH_FACTOR = 1.12  # the width of bold text relative to normal text
 BOLD_CSS_CLASSES = ("strong", "good", "bad", "note")
 
 
 class Box(t.NamedTuple):
-    """A rectangle; ``tip`` is told when it is pointed at."""
+    """A rectangle with an optional tooltip."""
 
     x: float
     y: float
     width: float
     height: float
     css_class: str
-    tip: str = ""
+    tooltip: str = ""
 
 
 class Label(t.NamedTuple):
-    """One line of words; ``anchor`` says which part of it stands at x."""
+    """One line of text. ``anchor`` says whether its start, middle or end is at ``x``."""
 
     x: float
     y: float
@@ -39,15 +35,15 @@ class Label(t.NamedTuple):
     font_size: float
     css_class: str
     anchor: str = "start"
-    tip: str = ""
+    tooltip: str = ""
 
 
 class Curve(t.NamedTuple):
-    """Lines through points, each a line of its own; ``closed`` fills it."""
+    """One or more separate polylines. If ``is_closed`` is True, each is closed so that it can be filled."""
 
     polylines: tuple[tuple[tuple[float, float], ...], ...]
     css_class: str
-    tip: str = ""
+    tooltip: str = ""
     is_closed: bool = False
 
 
@@ -56,7 +52,7 @@ Shape: t.TypeAlias = Box | Label | Curve
 
 @dataclass(frozen=True)
 class Picture:
-    """Shapes with the size of the whole; ``about`` says in words what is to be seen."""
+    """A drawing with its size and shapes. ``description`` is the text for screen readers."""
 
     width: float
     height: float
@@ -65,133 +61,143 @@ class Picture:
     description: str = ""
 
 
-def draw_line(x1: float, y1: float, x2: float, y2: float, css: str, tip: str = "") -> Curve:
-    """From one point to another."""
-    return Curve((((x1, y1), (x2, y2)),), css, tip)
+def draw_line(x1: float, y1: float, x2: float, y2: float, css_class: str, tooltip: str = "") -> Curve:
+    """Return a straight line between two points."""
+    return Curve((((x1, y1), (x2, y2)),), css_class, tooltip)
 
 
-def draw_hatching(box: Box, css: str, gap: float = 6.0) -> Curve:
-    """Slanted lines that fill a box."""
+def draw_hatching(box: Box, css_class: str, spacing: float = 6.0) -> Curve:
+    """Return diagonal lines that fill a box."""
     right = box.x + box.width
-    low = box.y + box.height
+    bottom = box.y + box.height
 
     lines: list[tuple[tuple[float, float], ...]] = []
-    count = int((box.width + box.height) / gap)
-    for n in range(1, count + 1):
-        # Each would rise from the foot of the box to its head; the sides of the box cut it off.
-        foot = box.x + n * gap
-        head = foot - box.height
-        cut_right = max(0.0, foot - right)
-        cut_left = max(0.0, box.x - head)
+    count = int((box.width + box.height) / spacing)
+    for index in range(1, count + 1):
+        # Each line runs from the bottom of the box to the top, and is clipped at the box's sides.
+        bottom_x = box.x + index * spacing
+        top_x = bottom_x - box.height
+        cut_right = max(0.0, bottom_x - right)
+        cut_left = max(0.0, box.x - top_x)
 
-        start = (min(foot, right), low - cut_right)
-        end = (max(box.x, head), box.y + cut_left)
+        start = (min(bottom_x, right), bottom - cut_right)
+        end = (max(box.x, top_x), box.y + cut_left)
         lines.append((start, end))
-    return Curve(tuple(lines), css)
+    return Curve(tuple(lines), css_class)
 
 
-def estimate_text_width(words: str, size: float = SMALL_FONT_SIZE) -> float:
-    """About how much room they take."""
-    return sum(map(_get_char_width_em, words)) * size
+def estimate_text_width(text: str, font_size: float = SMALL_FONT_SIZE) -> float:
+    """Return the approximate width of the text in pixels."""
+    return sum(map(_get_char_width_em, text)) * font_size
 
 
-def _get_char_width_em(letter: str) -> float:
-    if letter in "MW@%":
+def _get_char_width_em(char: str) -> float:
+    if char in "MW@%":
         return WIDE_CHAR_WIDTH_EM
-    return CJK_CHAR_WIDTH_EM if letter >= "\u2e80" else DEFAULT_CHAR_WIDTH_EM
+    return CJK_CHAR_WIDTH_EM if char >= "\u2e80" else DEFAULT_CHAR_WIDTH_EM
 
 
-def ellipsize(words: str, size: float, room: float) -> str:
-    """The words, or their beginning; nothing where that would say nothing."""
-    if estimate_text_width(words, size) <= room:
-        return words
-    for letters in range(len(words), 3, -1):
-        if estimate_text_width(f"{words[:letters]}…", size) <= room:
-            return f"{words[:letters].rstrip()}…"
+def ellipsize(text: str, font_size: float, max_width: float) -> str:
+    """Return the text, shortened with "…" to fit ``max_width``, or "" if fewer than four characters fit."""
+    if estimate_text_width(text, font_size) <= max_width:
+        return text
+    for length in range(len(text), 3, -1):
+        if estimate_text_width(f"{text[:length]}…", font_size) <= max_width:
+            return f"{text[:length].rstrip()}…"
     return ""
 
 
 def draw_truncated_label(
-    x: float, y: float, words: str, size: float, css: str, room: float, anchor: str = "start", tip: str = ""
+    x: float,
+    y: float,
+    text: str,
+    font_size: float,
+    css_class: str,
+    max_width: float,
+    anchor: str = "start",
+    tooltip: str = "",
 ) -> Label:
-    """One line of words, cut where the room ends."""
-    breadth = size * BOLD_WIDTH_FACTOR if css in BOLD_CSS_CLASSES else size
-    return Label(x, y, ellipsize(words, breadth, room), size, css, anchor, tip)
+    """Return a one-line label that is shortened to fit ``max_width``."""
+    effective_size = font_size * BOLD_WIDTH_FACTOR if css_class in BOLD_CSS_CLASSES else font_size
+    return Label(x, y, ellipsize(text, effective_size, max_width), font_size, css_class, anchor, tooltip)
 
 
-def wrap_text(words: str, size: float, room: float, most: int) -> list[str]:
-    """The words in lines; what does not fit into so many ends with a mark."""
+def wrap_text(text: str, font_size: float, max_width: float, max_lines: int) -> list[str]:
+    """Split the text into at most ``max_lines`` lines. The last line ends with "…" if text is cut off."""
     lines: list[str] = []
-    left = words.split()
-    while left and len(lines) < most:
-        taken = 1
-        while taken < len(left) and estimate_text_width(" ".join(left[: taken + 1]), size) <= room:
-            taken += 1
-        if len(lines) == most - 1:
-            taken = len(left)
-        lines.append(ellipsize(" ".join(left[:taken]), size, room))
-        left = left[taken:]
+    remaining_words = text.split()
+    while remaining_words and len(lines) < max_lines:
+        word_count = 1
+        while (
+            word_count < len(remaining_words)
+            and estimate_text_width(" ".join(remaining_words[: word_count + 1]), font_size) <= max_width
+        ):
+            word_count += 1
+        if len(lines) == max_lines - 1:
+            word_count = len(remaining_words)
+        lines.append(ellipsize(" ".join(remaining_words[:word_count]), font_size, max_width))
+        remaining_words = remaining_words[word_count:]
 
     return lines
 
 
-def translate_shapes(shapes: t.Iterable[Shape], right: float, down: float) -> list[Shape]:
-    """The same elsewhere."""
-    found: list[Shape] = []
+def translate_shapes(shapes: t.Iterable[Shape], dx: float, dy: float) -> list[Shape]:
+    """Return the shapes moved right by ``dx`` and down by ``dy``."""
+    moved_shapes: list[Shape] = []
     for shape in shapes:
         if isinstance(shape, Curve):
-            lines = [tuple((x + right, y + down) for x, y in points) for points in shape.polylines]
-            found.append(shape._replace(polylines=tuple(lines)))
+            lines = [tuple((x + dx, y + dy) for x, y in points) for points in shape.polylines]
+            moved_shapes.append(shape._replace(polylines=tuple(lines)))
         else:
-            found.append(shape._replace(x=shape.x + right, y=shape.y + down))
+            moved_shapes.append(shape._replace(x=shape.x + dx, y=shape.y + dy))
 
-    return found
+    return moved_shapes
 
 
 LEGEND_LABELS = {
-    "away": "away",
-    "back": "back, not Ready",
-    "proof": "proves itself",
-    "stuck": "never ended",
-    "lead": "leads",
-    "stop": "no writes",
+    "away": "down",
+    "back": "rejoined, not Ready",
+    "proof": "stability check",
+    "stuck": "not finished",
+    "lead": "raft leader",
+    "stop": "write gap (no write acknowledged)",
 }
-HATCH_SPACING = {"away": 6.0, "stuck": 12.0}  # between slanted lines
+HATCH_SPACING = {"away": 6.0, "stuck": 12.0}  # pixels between the diagonal lines, by phase kind
 
 
-def draw_diamond(x: float, y: float, tip: str = "") -> Curve:
-    """Where somebody begins to lead."""
+def draw_diamond(x: float, y: float, tooltip: str = "") -> Curve:
+    """Return the marker for the start of a leadership period."""
     top = (x, y - 5)
     right = (x + 5, y)
-    low = (x, y + 5)
+    bottom = (x, y + 5)
     left = (x - 5, y)
-    return Curve(((top, right, low, left),), "diamond", tip, is_closed=True)
+    return Curve(((top, right, bottom, left),), "diamond", tooltip, is_closed=True)
 
 
-def draw_legend(signs: t.Iterable[str], across: float, y: float) -> tuple[list[Shape], float]:
-    """What each sign means, in as many rows as it takes, and where they end."""
-    found: list[Shape] = []
+def draw_legend(symbols: t.Iterable[str], width: float, y: float) -> tuple[list[Shape], float]:
+    """Return the legend's shapes, wrapped into rows, and the y coordinate of its bottom."""
+    shapes: list[Shape] = []
     x = 0.0
-    for sign in signs:
-        meaning = LEGEND_LABELS[sign]
-        needed = 33 + estimate_text_width(meaning)
-        if x and x + needed > across:
+    for symbol in symbols:
+        text = LEGEND_LABELS[symbol]
+        entry_width = 33 + estimate_text_width(text)
+        if x and x + entry_width > width:
             x = 0.0
             y += 20
 
-        found += _draw_legend_symbol(sign, x, y)
-        found.append(Label(x + 33, y + 10, meaning, SMALL_FONT_SIZE, "soft"))
-        x += needed + 16
-    return found, y + 16
+        shapes += _draw_legend_symbol(symbol, x, y)
+        shapes.append(Label(x + 33, y + 10, text, SMALL_FONT_SIZE, "soft"))
+        x += entry_width + 16
+    return shapes, y + 16
 
 
-def _draw_legend_symbol(sign: str, x: float, y: float) -> list[Shape]:
-    if sign == "lead":
+def _draw_legend_symbol(symbol: str, x: float, y: float) -> list[Shape]:
+    if symbol == "lead":
         return [draw_line(x, y + 6, x + 26, y + 6, "lead"), draw_diamond(x + 8, y + 6)]
 
-    if sign == "stop":
+    if symbol == "stop":
         return [Box(x, y, 26, 12, "stop")]
-    box = Box(x, y, 26, 12, f"phase {sign}")
-    if sign not in HATCH_SPACING:
+    box = Box(x, y, 26, 12, f"phase {symbol}")
+    if symbol not in HATCH_SPACING:
         return [box]
-    return [box, draw_hatching(box, f"hatch {sign}", HATCH_SPACING[sign] * 0.75)]
+    return [box, draw_hatching(box, f"hatch {symbol}", HATCH_SPACING[symbol] * 0.75)]

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How pages and pictures look: one style for both, light and dark. Pure.
+"""The CSS of the HTML page and the SVG image, with a light and a dark palette. Pure.
 
-Colour is never the only sign: each has a word, a pattern or a form beside it. Words have a contrast of 4.5 to
-what is behind them, and more.
+Colour never carries information alone: a label, pattern or shape always accompanies it. All text has a
+contrast ratio of at least 4.5 against its background.
 """
 
 from __future__ import annotations
@@ -137,13 +137,13 @@ footer { max-width: 1120px; margin: 0 auto; padding: 4px 16px 32px; font-size: 1
 """.replace("FONT", FONT_FAMILY)
 
 
-def build_palette_css(where: str) -> str:
-    """The palette's variables, for a selector."""
+def build_palette_css(selector: str) -> str:
+    """Return CSS that defines the light and dark colour variables on a selector."""
     light, dark = (
         ";".join(f"--{name}:{value}" for name, value in palette.items())
         for palette in (LIGHT_PALETTE, DARK_PALETTE)
     )
-    return f"{where} {{{light}}} @media (prefers-color-scheme: dark) {{ {where} {{{dark}}} }}"
+    return f"{selector} {{{light}}} @media (prefers-color-scheme: dark) {{ {selector} {{{dark}}} }}"
 
 
 PAGE_CSS = f"{build_palette_css(':root')}{PAGE_LAYOUT_CSS}{CHART_CSS}"

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Shapes into SVG, by drawsvg: the only door to it."""
+"""Render shapes as SVG. This is the only file that imports drawsvg."""
 
 from __future__ import annotations
 
@@ -11,63 +11,66 @@ from .shapes import Box, Curve, Label, Picture, Shape
 
 
 def import_drawsvg() -> t.Any:
-    """drawsvg itself.
+    """Import and return the drawsvg library.
 
-    :raises MissingLibrary: it is not installed where this runs.
+    :raises MissingLibrary: drawsvg is not installed on the host that runs the module.
     """
     try:
         import drawsvg
     except ImportError as exc:
         raise compat.build_missing_library_error(
-            "a report is drawn by the Python package drawsvg", exc
+            "Cannot draw the report without the Python package drawsvg", exc
         ) from exc
     return drawsvg
 
 
-def render_svg(picture: Picture, css: str = "", style: str = "") -> str:
-    """The picture as text; ``css`` is its class, ``style`` goes into it where it stands alone.
+def render_svg(picture: Picture, css_class: str = "", style: str = "") -> str:
+    """Return the picture as SVG text.
 
-    The library puts words into elements with care, and values of attributes as they are: only numbers and
-    classes of ours go there.
+    drawsvg escapes the text of elements, but not attribute values. Attributes must therefore contain only
+    numbers and this package's own class names.
+
+    :param css_class: an additional class for the ``svg`` element.
+    :param style: a style sheet to embed, for an image that is not part of an HTML page.
     """
-    draw = import_drawsvg()
-    drawing = draw.Drawing(
+    drawsvg = import_drawsvg()
+    drawing = drawsvg.Drawing(
         _round_coordinate(picture.width),
         _round_coordinate(picture.height),
         role="img",
-        class_=f"pc {css}".strip(),
+        class_=f"pc {css_class}".strip(),
     )
 
-    drawing.append(draw.Title(picture.title))
+    drawing.append(drawsvg.Title(picture.title))
     if picture.description:
-        drawing.append(_build_desc_element(draw, picture.description))
+        drawing.append(_build_desc_element(drawsvg, picture.description))
     if style:
         drawing.append_css(style)
     for shape in picture.shapes:
-        drawing.append(_build_shape_element(draw, shape))
+        drawing.append(_build_shape_element(drawsvg, shape))
     return str(drawing.as_svg(header=""))
 
 
-def _build_desc_element(draw: t.Any, about: str) -> t.Any:
-    element = draw.Title(about)
+def _build_desc_element(drawsvg: t.Any, description: str) -> t.Any:
+    element = drawsvg.Title(description)
     element.TAG_NAME = "desc"
     return element
 
 
-def _build_shape_element(draw: t.Any, shape: Shape) -> t.Any:
+def _build_shape_element(drawsvg: t.Any, shape: Shape) -> t.Any:
     if isinstance(shape, Label):
         anchor = {} if shape.anchor == "start" else {"text_anchor": shape.anchor}
-        place = _round_coordinate(shape.x), _round_coordinate(shape.y)
-        made = draw.Text(shape.text, shape.font_size, *place, class_=shape.css_class, **anchor)
+        position = _round_coordinate(shape.x), _round_coordinate(shape.y)
+        element = drawsvg.Text(shape.text, shape.font_size, *position, class_=shape.css_class, **anchor)
     elif isinstance(shape, Box):
-        sides = map(_round_coordinate, (shape.x, shape.y, shape.width, shape.height))
-        made = draw.Rectangle(*sides, class_=shape.css_class)
+        geometry = map(_round_coordinate, (shape.x, shape.y, shape.width, shape.height))
+        element = drawsvg.Rectangle(*geometry, class_=shape.css_class)
     else:
-        made = draw.Path(d=_format_path_data(shape), class_=shape.css_class)
+        element = drawsvg.Path(d=_format_path_data(shape), class_=shape.css_class)
 
-    if getattr(shape, "tip", ""):
-        made.append_title(shape.tip)
-    return made
+    if getattr(shape, "tooltip", ""):
+        element.append_title(shape.tooltip)
+    return element
 
 
 def _format_path_data(curve: Curve) -> str:
@@ -80,5 +83,5 @@ def _format_path_data(curve: Curve) -> str:
 
 
 def _round_coordinate(number: float) -> float:
-    short = round(number, 1)
-    return int(short) if short == int(short) else short
+    rounded = round(number, 1)
+    return int(rounded) if rounded == int(rounded) else rounded

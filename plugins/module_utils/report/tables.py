@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a page says beside its pictures: the same facts as rows of words. Pure."""
+"""The tables of the HTML page, which show the charts' data as text. Pure."""
 
 from __future__ import annotations
 
@@ -10,126 +10,153 @@ from . import formatting
 from .model import BackupSummary, MemberStep, OperationReport
 from .parse import PHASE_ORDER, LeadershipPeriod
 
-MAX_TABLE_WIDTH_PX, CHAR_WIDTH_PX = (
-    920,
-    8,
-)  # pixels: of the narrowest screen on which rows are rows, and of a letter
+# The width of a table on the narrowest screen that does not stack a row's cells vertically.
+MAX_TABLE_WIDTH_PX = 920
+CHAR_WIDTH_PX = 8
 
 
 class Table(t.NamedTuple):
-    """A caption, the names of its columns, and its rows; the first cell of a row names it."""
+    """A table's caption, column names and rows. The first cell of a row is the row's header."""
 
     caption: str
     columns: tuple[str, ...]
     rows: tuple[tuple[str, ...], ...]
 
     @property
-    def crowded(self) -> bool:
-        """Its words are too long to stand beside each other unbroken; a row's name is never broken."""
-        letters = max((len(row[0]) for row in self.rows), default=0)
+    def is_too_wide(self) -> bool:
+        """Whether the table fits only if words are broken. A row's header counts as one word."""
+        char_count = max((len(row[0]) for row in self.rows), default=0)
         columns = list(zip(*self.rows))
         for column in columns[1:]:
-            parts = [part for cell in column for part in cell.split(" ")]
-            letters += max(map(len, parts))
+            words = [word for cell in column for word in cell.split(" ")]
+            char_count += max(map(len, words))
 
-        needed = 16 * len(self.columns) + CHAR_WIDTH_PX * letters
-        return needed > MAX_TABLE_WIDTH_PX
+        width_px = 16 * len(self.columns) + CHAR_WIDTH_PX * char_count
+        return width_px > MAX_TABLE_WIDTH_PX
 
 
-def build_operation_tables(op: OperationReport) -> list[Table]:
-    """All that the pictures of an operation show."""
-    found = []
-    if op.steps:
-        found += [_build_members_table(op), _build_phases_table(op)]
-    if op.pvcs:
-        found.append(_build_pvc_table(op))
-    if op.leadership_periods:
-        leads = [_build_leader_row(op, led) for led in op.leadership_periods]
-        found.append(Table("Leaders", ("Member", "Leads", "From", "To"), tuple(leads)))
-    if op.write_gaps:
-        stops = [
-            (formatting.format_duration(at), formatting.format_duration(long)) for at, long in op.write_gaps
+def build_operation_tables(operation: OperationReport) -> list[Table]:
+    """Return tables with all the data that the operation's charts show."""
+    tables = []
+    if operation.steps:
+        tables += [_build_members_table(operation), _build_phases_table(operation)]
+    if operation.pvcs:
+        tables.append(_build_pvc_table(operation))
+    if operation.leadership_periods:
+        leader_rows = [_build_leader_row(operation, period) for period in operation.leadership_periods]
+        tables.append(
+            Table(
+                "Raft leaders (times since the operation started)",
+                ("Member", "Raft groups", "From", "To"),
+                tuple(leader_rows),
+            )
+        )
+    if operation.write_gaps:
+        gap_rows = [
+            (formatting.format_duration(start), formatting.format_duration(duration))
+            for start, duration in operation.write_gaps
         ]
-        found.append(Table("Writes stopped", ("After", "For"), tuple(stops)))
+        tables.append(
+            Table("Write gaps (no write acknowledged)", ("Started after", "Duration"), tuple(gap_rows))
+        )
 
-    compared = [(each.name, *each.formatted_values) for each in formatting.list_forecast_comparisons(op)]
-    if compared:
-        found.append(Table("Forecast and measured", ("What", "Forecast", "Measured"), tuple(compared)))
-    return found
+    forecast_rows = [
+        (comparison.name, *comparison.formatted_values)
+        for comparison in formatting.list_forecast_comparisons(operation)
+    ]
+    if forecast_rows:
+        tables.append(
+            Table("Forecast and measured values", ("Metric", "Forecast", "Measured"), tuple(forecast_rows))
+        )
+    return tables
 
 
-def _build_pvc_table(op: OperationReport) -> Table:
+def _build_pvc_table(operation: OperationReport) -> Table:
     rows = []
-    for claim in op.pvcs:
-        before = claim.size_before or "unknown"
-        after = claim.size_after or "unknown"
-        rows.append((claim.name, before, after, formatting.format_duration(claim.duration_seconds)))
-    return Table("Claims", ("Claim", "From", "To", "Took"), tuple(rows))
+    for pvc in operation.pvcs:
+        old_size = pvc.size_before or "unknown"
+        new_size = pvc.size_after or "unknown"
+        rows.append((pvc.name, old_size, new_size, formatting.format_duration(pvc.duration_seconds)))
+    return Table("PVCs", ("PVC", "Old size", "New size", "Duration"), tuple(rows))
 
 
-def _build_leader_row(op: OperationReport, led: LeadershipPeriod) -> tuple[str, ...]:
-    name = f"{op.cluster_name}-{led.member}"
-    groups = formatting.format_leadership(led).removeprefix("leads ")
-    start = formatting.format_duration(led.start_seconds)
-    end = formatting.format_duration(led.end_seconds)
+def _build_leader_row(operation: OperationReport, period: LeadershipPeriod) -> tuple[str, ...]:
+    name = f"{operation.cluster_name}-{period.member}"
+    groups = formatting.format_leadership(period).removeprefix("leads ")
+    start = formatting.format_duration(period.start_seconds)
+    end = formatting.format_duration(period.end_seconds)
     return name, groups, start, end
 
 
-def _build_members_table(op: OperationReport) -> Table:
+def _build_members_table(operation: OperationReport) -> Table:
     columns = (
         "Member",
         "Version",
-        "Away",
+        "Downtime",
         "Longest write gap",
         "Write latency",
-        "Most behind",
-        "Elections",
-        "Led before",
+        "Peak raft lag",
+        "Leader elections",
+        "Groups led before restart",
     )
-    return Table("Members", columns, tuple(_build_member_row(op, step) for step in op.steps))
+    return Table("Members", columns, tuple(_build_member_row(operation, step) for step in operation.steps))
 
 
-def _build_phases_table(op: OperationReport) -> Table:
-    """How long each took."""
-    names = PHASE_ORDER[1:]
-    columns = ["Member", "Begun after"]
-    for name in names:
-        called = formatting.PHASE_LABELS[name]
-        columns.append(f"{called[0].upper()}{called[1:]}")
+def _build_phases_table(operation: OperationReport) -> Table:
+    """Return a table of how long each member spent in each phase."""
+    phase_names = PHASE_ORDER[1:]
+    columns = ["Member", "Started after"]
+    for name in phase_names:
+        label = formatting.PHASE_LABELS[name]
+        columns.append(f"{label[0].upper()}{label[1:]}")
 
     rows = []
-    for step in op.steps:
-        took = dict.fromkeys(names, "-")
+    for step in operation.steps:
+        durations = dict.fromkeys(phase_names, "-")
         for phase in step.phases:
-            unfinished = ", not over" if phase.kind == "stuck" else ""
-            took[phase.name] = (
-                f"{formatting.format_duration(phase.end_seconds - phase.start_seconds)}{unfinished}"
+            suffix = ", not finished" if phase.kind == "stuck" else ""
+            durations[phase.name] = (
+                f"{formatting.format_duration(phase.end_seconds - phase.start_seconds)}{suffix}"
             )
-        cells = (took[name] for name in names)
+        cells = (durations[name] for name in phase_names)
         rows.append(
-            (f"{op.cluster_name}-{step.ordinal}", formatting.format_duration(step.start_seconds), *cells)
+            (
+                f"{operation.cluster_name}-{step.ordinal}",
+                formatting.format_duration(step.start_seconds),
+                *cells,
+            )
         )
-    return Table("Phases", tuple(columns), tuple(rows))
+    return Table("Time in each phase", tuple(columns), tuple(rows))
 
 
-def _build_member_row(op: OperationReport, step: MemberStep) -> tuple[str, ...]:
-    most = step.max_lag_entries
+def _build_member_row(operation: OperationReport, step: MemberStep) -> tuple[str, ...]:
+    peak_lag = step.max_lag_entries
     return (
-        f"{op.cluster_name}-{step.ordinal}",
+        f"{operation.cluster_name}-{step.ordinal}",
         formatting.format_version_change(step),
-        "not back" if step.downtime_ms is None else formatting.format_milliseconds(step.downtime_ms),
+        "did not rejoin" if step.downtime_ms is None else formatting.format_milliseconds(step.downtime_ms),
         formatting.format_milliseconds(step.write_gap_ms),
         formatting.format_latency(step.write_latency_ms),
-        "unknown" if most is None else formatting.format_count(most, "entry", "entries"),
+        "unknown" if peak_lag is None else formatting.format_count(peak_lag, "entry", "entries"),
         "unknown" if step.elections is None else str(step.elections),
         ", ".join(step.groups_led_before) or "none",
     )
 
 
-def build_backups_table(known: t.Sequence[BackupSummary], now: float) -> Table:
-    """Every backup, with what it is worth."""
-    columns = ("Backup", "Made", "Age", "Grade", "Level", "Restore proven", "Kept", "Size", "Counts")
-    return Table("Backups", columns, tuple(_build_backup_row(backup, now) for backup in known))
+def build_backups_table(backups: t.Sequence[BackupSummary], now: float) -> Table:
+    """Return a table of all backups, with each backup's grade, verification level and usability."""
+    columns = (
+        "Backup",
+        "Created",
+        "Age",
+        "Grade",
+        "Verification level",
+        "Restore tested",
+        "Method, location",
+        "Size",
+        "Usable",
+    )
+    return Table("Backups", columns, tuple(_build_backup_row(backup, now) for backup in backups))
 
 
 def _build_backup_row(backup: BackupSummary, now: float) -> tuple[str, ...]:
@@ -155,35 +182,46 @@ def _build_backup_row(backup: BackupSummary, now: float) -> tuple[str, ...]:
     )
 
 
-def build_overview_rows(ops: t.Sequence[OperationReport]) -> list[tuple[str, ...]]:
-    """A row for each operation - when, how long, gap, elections, holds - and one for all together."""
+def build_overview_rows(operations: t.Sequence[OperationReport]) -> list[tuple[str, ...]]:
+    """Return one row for each operation, and a last row for all operations together.
+
+    The cells are start time, duration, longest write gap, leader elections and number of stop reasons.
+    """
     rows = [
         (
-            formatting.format_timestamp(op.started_at),
-            formatting.format_duration(op.duration_seconds),
-            *_format_impact_cells(op),
+            formatting.format_timestamp(operation.started_at),
+            formatting.format_duration(operation.duration_seconds),
+            *_format_impact_cells(operation),
         )
-        for op in ops
+        for operation in operations
     ]
-    took = [op.duration_seconds for op in ops if op.duration_seconds is not None]
-    gaps = [op.write_probe_stats["longest_gap_ms"] for op in ops if "longest_gap_ms" in op.write_probe_stats]
-    elections = [op.measured["elections"] for op in ops if "elections" in op.measured]
-    holds = [len(op.hold_reasons) for op in ops]
+    durations = [
+        operation.duration_seconds for operation in operations if operation.duration_seconds is not None
+    ]
+    longest_gaps_ms = [
+        operation.write_probe_stats["longest_gap_ms"]
+        for operation in operations
+        if "longest_gap_ms" in operation.write_probe_stats
+    ]
+    elections = [
+        operation.measured["elections"] for operation in operations if "elections" in operation.measured
+    ]
+    hold_counts = [len(operation.hold_reasons) for operation in operations]
 
-    last = (
+    totals_row = (
         "",
-        formatting.format_duration(sum(took)),
-        formatting.format_milliseconds(max(gaps, default=None)),
+        formatting.format_duration(sum(durations)),
+        formatting.format_milliseconds(max(longest_gaps_ms, default=None)),
         f"{sum(elections):g}" if elections else "unknown",
-        str(sum(holds)),
+        str(sum(hold_counts)),
     )
-    return [*rows, last]
+    return [*rows, totals_row]
 
 
-def _format_impact_cells(op: OperationReport) -> tuple[str, str, str]:
-    elections = op.measured.get("elections")
+def _format_impact_cells(operation: OperationReport) -> tuple[str, str, str]:
+    elections = operation.measured.get("elections")
     return (
-        formatting.format_milliseconds(op.write_probe_stats.get("longest_gap_ms")),
+        formatting.format_milliseconds(operation.write_probe_stats.get("longest_gap_ms")),
         "unknown" if elections is None else f"{elections:g}",
-        str(len(op.hold_reasons)),
+        str(len(operation.hold_reasons)),
     )

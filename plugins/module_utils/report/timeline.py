@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The picture of an operation: one lane for each member over time. Pure."""
+"""Draw an operation's timeline chart, with one horizontal lane for each member. Pure."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from .shapes import (
 )
 
 LABEL_COLUMN_WIDTH = 172.0
-BAR_HEIGHT, LEADER_ROW_HEIGHT, LAG_CURVE_HEIGHT = 24.0, 18.0, 24.0  # heights
+BAR_HEIGHT, LEADER_ROW_HEIGHT, LAG_CURVE_HEIGHT = 24.0, 18.0, 24.0
 TICK_INTERVALS_SECONDS = (
     0.1,
     0.2,
@@ -59,338 +59,355 @@ TICK_INTERVALS_SECONDS = (
 
 @dataclass(frozen=True)
 class TimeAxis:
-    """The scale of time across the picture."""
+    """The horizontal axis of a timeline, which maps seconds to x coordinates."""
 
     width: float
     total_seconds: float
 
     @property
     def is_narrow(self) -> bool:
-        """There is no room beside the lanes."""
+        """Whether the chart is too narrow for a label column to the left of the lanes."""
         return self.width < NARROW_LAYOUT_WIDTH
 
     @property
     def left_x(self) -> float:
-        """Where time begins."""
+        """The x coordinate of the operation's start."""
         return 1.0 if self.is_narrow else LABEL_COLUMN_WIDTH
 
     @property
     def right_x(self) -> float:
-        """Where it ends."""
+        """The x coordinate of the operation's end."""
         return self.width - 1.0
 
-    def seconds_to_x(self, at: float) -> float:
-        """Where a second is; what lies outside is at the edge."""
-        part = min(1.0, max(0.0, at / self.total_seconds))
-        return self.left_x + (self.right_x - self.left_x) * part
+    def seconds_to_x(self, seconds: float) -> float:
+        """Return the x coordinate of a time. A time outside the axis maps to the nearest end."""
+        fraction = min(1.0, max(0.0, seconds / self.total_seconds))
+        return self.left_x + (self.right_x - self.left_x) * fraction
 
     def draw_separator(self, y: float) -> Shape:
-        """The line on which a lane begins."""
+        """Return the horizontal line between two lanes."""
         return draw_line(0, y, self.width, y, "edge")
 
 
-def choose_tick_seconds(seconds: float, most: int) -> list[float]:
-    """Round seconds to write beside the scale."""
-    few_enough = (step for step in TICK_INTERVALS_SECONDS if seconds / step <= most)
-    step = next(few_enough, seconds / most)
-    last = int(seconds / step)
-    return [n * step for n in range(last + 1)]
+def choose_tick_seconds(total_seconds: float, max_intervals: int) -> list[float]:
+    """Return round tick times that divide the axis into at most ``max_intervals`` intervals."""
+    usable_intervals = (
+        interval for interval in TICK_INTERVALS_SECONDS if total_seconds / interval <= max_intervals
+    )
+    interval = next(usable_intervals, total_seconds / max_intervals)
+    last_index = int(total_seconds / interval)
+    return [index * interval for index in range(last_index + 1)]
 
 
-def format_tick_label(at: float, seconds: float) -> str:
-    """A second as the scale writes it."""
-    if seconds < 60:
-        return f"{at:g} s"
-    minutes, rest = divmod(int(at), 60)
-    if seconds < 3600:
-        return f"{minutes}:{rest:02}"
+def format_tick_label(tick_seconds: float, total_seconds: float) -> str:
+    """Return a tick's label in seconds, M:SS or H:MM, depending on the length of the axis."""
+    if total_seconds < 60:
+        return f"{tick_seconds:g} s"
+    minutes, seconds = divmod(int(tick_seconds), 60)
+    if total_seconds < 3600:
+        return f"{minutes}:{seconds:02}"
     return f"{minutes // 60}:{minutes % 60:02} h"
 
 
-def draw_timeline(op: OperationReport, across: float) -> Picture:
-    """The whole operation: a lane a member, one for the writes, and the scale behind them."""
-    frame = TimeAxis(across, op.timeline_end_seconds)
+def draw_timeline(operation: OperationReport, width: float) -> Picture:
+    """Return the chart with the time axis, a lane for each member and for the write probe, and a legend."""
+    axis = TimeAxis(width, operation.timeline_end_seconds)
     top = y = 26.0
-    found: list[Shape] = []
-    for ordinal in op.member_ordinals:
-        shapes, low = _draw_member_lane(op, ordinal, frame, y)
-        found += [*shapes, frame.draw_separator(y)]
-        y = low
-    if op.write_probe_stats:
-        shapes, low = _draw_writes_lane(op, frame, y)
-        found += [*shapes, frame.draw_separator(y)]
-        y = low
-    found.append(frame.draw_separator(y))
+    lanes: list[Shape] = []
+    for ordinal in operation.member_ordinals:
+        shapes, bottom = _draw_member_lane(operation, ordinal, axis, y)
+        lanes += [*shapes, axis.draw_separator(y)]
+        y = bottom
+    if operation.write_probe_stats:
+        shapes, bottom = _draw_writes_lane(operation, axis, y)
+        lanes += [*shapes, axis.draw_separator(y)]
+        y = bottom
+    lanes.append(axis.draw_separator(y))
 
-    key, low = draw_legend(_list_legend_symbols(op), across, y + 12)
-    title = formatting.format_title(op)
+    legend, bottom = draw_legend(_list_legend_symbols(operation), width, y + 12)
+    title = formatting.format_title(operation)
     return Picture(
-        width=across,
-        height=low,
-        shapes=(*_draw_time_axis(frame, top, y), *found, *key),
-        title=f"{title}: members by time",
-        description=f"{title}. {formatting.format_headline(op)} A table with the same numbers follows.",
+        width=width,
+        height=bottom,
+        shapes=(*_draw_time_axis(axis, top, y), *lanes, *legend),
+        title=f"{title}: timeline for each member",
+        description=f"{title}. {formatting.format_headline(operation)} The same data follows as tables.",
     )
 
 
-def _list_legend_symbols(op: OperationReport) -> list[str]:
-    """Those that the picture has, in the order of the legend."""
-    shown = {phase.kind for step in op.steps for phase in step.phases}
-    if op.leadership_periods:
-        shown.add("lead")
-    if op.write_gaps:
-        shown.add("stop")
-    return [sign for sign in LEGEND_LABELS if sign in shown]
+def _list_legend_symbols(operation: OperationReport) -> list[str]:
+    """Return the symbols that the chart uses, in legend order."""
+    used_symbols = {phase.kind for step in operation.steps for phase in step.phases}
+    if operation.leadership_periods:
+        used_symbols.add("lead")
+    if operation.write_gaps:
+        used_symbols.add("stop")
+    return [symbol for symbol in LEGEND_LABELS if symbol in used_symbols]
 
 
-def _draw_time_axis(frame: TimeAxis, top: float, low: float) -> t.Iterator[Shape]:
-    most = 4 if frame.is_narrow else 8
-    for at in choose_tick_seconds(frame.total_seconds, most):
-        x = frame.seconds_to_x(at)
-        said = format_tick_label(at, frame.total_seconds)
-        half = estimate_text_width(said) / 2
+def _draw_time_axis(axis: TimeAxis, top: float, bottom: float) -> t.Iterator[Shape]:
+    max_intervals = 4 if axis.is_narrow else 8
+    for tick_seconds in choose_tick_seconds(axis.total_seconds, max_intervals):
+        x = axis.seconds_to_x(tick_seconds)
+        text = format_tick_label(tick_seconds, axis.total_seconds)
+        half_width = estimate_text_width(text) / 2
 
         anchor = "middle"
-        if x - half < frame.left_x:
+        if x - half_width < axis.left_x:
             anchor = "start"
-        elif x + half > frame.right_x:
+        elif x + half_width > axis.right_x:
             anchor = "end"
 
-        yield draw_line(x, top, x, low, "grid")
-        yield Label(x, top - 9, said, SMALL_FONT_SIZE, "soft", anchor)
+        yield draw_line(x, top, x, bottom, "grid")
+        yield Label(x, top - 9, text, SMALL_FONT_SIZE, "soft", anchor)
 
 
 def _draw_member_lane(
-    op: OperationReport, ordinal: int, frame: TimeAxis, y: float
+    operation: OperationReport, ordinal: int, axis: TimeAxis, y: float
 ) -> tuple[list[Shape], float]:
-    """A member's lane, and where it ends."""
-    steps = [step for step in op.steps if step.ordinal == ordinal]
+    """Return the shapes of a member's lane, and the y coordinate of the lane's bottom."""
+    steps = [step for step in operation.steps if step.ordinal == ordinal]
     shapes, y = _draw_lane_heading(
-        f"{op.cluster_name}-{ordinal}", _format_member_subtitle(steps, frame), frame, y
+        f"{operation.cluster_name}-{ordinal}", _format_member_subtitle(steps, axis), axis, y
     )
 
-    leads = list(_draw_leadership(op, ordinal, frame, y))
-    shapes += leads
-    y += LEADER_ROW_HEIGHT + 4 if leads or not frame.is_narrow else 2
+    leadership_shapes = list(_draw_leadership(operation, ordinal, axis, y))
+    shapes += leadership_shapes
+    y += LEADER_ROW_HEIGHT + 4 if leadership_shapes or not axis.is_narrow else 2
 
-    if not steps and frame.is_narrow:
+    if not steps and axis.is_narrow:
         return shapes, y + 8
     if not steps:
         middle = y + BAR_HEIGHT / 2
-        shapes.append(draw_line(frame.left_x, middle, frame.right_x, middle, "rest"))
+        shapes.append(draw_line(axis.left_x, middle, axis.right_x, middle, "rest"))
     for step in steps:
-        shapes += _draw_step_bar(op, step, frame, y)
+        shapes += _draw_step_bar(operation, step, axis, y)
     y += BAR_HEIGHT + 6
 
-    most = max((step.max_lag_entries or 0 for step in steps), default=0)
-    if not most:
+    peak_lag = max((step.max_lag_entries or 0 for step in steps), default=0)
+    if not peak_lag:
         return shapes, y + 6
     for step in steps:
-        shapes += _draw_lag_curve(step, most, frame, y)
+        shapes += _draw_lag_curve(step, peak_lag, axis, y)
     return shapes, y + LAG_CURVE_HEIGHT + 10
 
 
-def _format_member_subtitle(steps: t.Sequence[MemberStep], frame: TimeAxis) -> list[str]:
-    """What is said of a member below its name."""
+def _format_member_subtitle(steps: t.Sequence[MemberStep], axis: TimeAxis) -> list[str]:
+    """Return the lines below a member's name: its version change and its downtime."""
     if not steps:
-        return ["stayed as it was"]
-    said = [formatting.format_version_change(steps[-1]), formatting.format_downtime(steps[-1])]
-    return [", ".join(said)] if frame.is_narrow else said
+        return ["not restarted"]
+    lines = [formatting.format_version_change(steps[-1]), formatting.format_downtime(steps[-1])]
+    return [", ".join(lines)] if axis.is_narrow else lines
 
 
 def _draw_lane_heading(
-    name: str, about: t.Sequence[str], frame: TimeAxis, y: float
+    name: str, subtitle_lines: t.Sequence[str], axis: TimeAxis, y: float
 ) -> tuple[list[Shape], float]:
-    """What a lane is called, and where its first row begins."""
-    room = frame.width if frame.is_narrow else LABEL_COLUMN_WIDTH - 12
-    found: list[Shape] = [draw_truncated_label(0, y + 18, name, NORMAL_FONT_SIZE, "strong", room, tip=name)]
-    for n, said in enumerate(about):
-        row = y + 35 + 16 * n
-        found.append(draw_truncated_label(0, row, said, SMALL_FONT_SIZE, "soft", room, tip=said))
+    """Return the labels of a lane's heading, and the y coordinate of the lane's first row."""
+    max_width = axis.width if axis.is_narrow else LABEL_COLUMN_WIDTH - 12
+    labels: list[Shape] = [
+        draw_truncated_label(0, y + 18, name, NORMAL_FONT_SIZE, "strong", max_width, tooltip=name)
+    ]
+    for index, text in enumerate(subtitle_lines):
+        line_y = y + 35 + 16 * index
+        labels.append(draw_truncated_label(0, line_y, text, SMALL_FONT_SIZE, "soft", max_width, tooltip=text))
 
-    if frame.is_narrow:
-        return found, y + (26 + 16 * len(about))
-    return found, y + 4
+    if axis.is_narrow:
+        return labels, y + (26 + 16 * len(subtitle_lines))
+    return labels, y + 4
 
 
-def _draw_leadership(op: OperationReport, ordinal: int, frame: TimeAxis, y: float) -> t.Iterator[Shape]:
-    """When the member led, and what; the words stand behind the sign, or before it where there is room."""
-    mine = [led for led in op.leadership_periods if led.member == ordinal]
-    starts = [frame.seconds_to_x(led.start_seconds) for led in mine]
-    low = y + LEADER_ROW_HEIGHT - 3
-    taken = frame.left_x  # by words, up to here
-    for led, x, after in zip(mine, starts, [*starts[1:], frame.right_x]):
-        said = formatting.format_leadership(led)
-        yield draw_line(x, low, frame.seconds_to_x(led.end_seconds), low, "lead", said)
-        yield draw_diamond(x, low, said)
+def _draw_leadership(operation: OperationReport, ordinal: int, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+    """Yield a line, a marker and a label for each period in which the member was a raft leader.
 
-        behind = after - x - 14
-        before = x - 12 - taken
-        if behind < estimate_text_width(said) <= before:
-            yield Label(x - 9, low - 5, said, SMALL_FONT_SIZE, "led", "end")
-            taken = x
+    The label is to the right of the marker, unless it fits in full only on the left.
+    """
+    periods = [period for period in operation.leadership_periods if period.member == ordinal]
+    start_xs = [axis.seconds_to_x(period.start_seconds) for period in periods]
+    line_y = y + LEADER_ROW_HEIGHT - 3
+    occupied_x = axis.left_x  # the right edge of the labels drawn so far
+    for period, x, next_x in zip(periods, start_xs, [*start_xs[1:], axis.right_x]):
+        text = formatting.format_leadership(period)
+        yield draw_line(x, line_y, axis.seconds_to_x(period.end_seconds), line_y, "lead", text)
+        yield draw_diamond(x, line_y, text)
+
+        space_right = next_x - x - 14
+        space_left = x - 12 - occupied_x
+        if space_right < estimate_text_width(text) <= space_left:
+            yield Label(x - 9, line_y - 5, text, SMALL_FONT_SIZE, "led", "end")
+            occupied_x = x
             continue
 
-        fits = ellipsize(said, SMALL_FONT_SIZE, behind)
-        if fits:
-            yield Label(x + 9, low - 5, fits, SMALL_FONT_SIZE, "led", tip=said)
-            taken = x + 9 + estimate_text_width(fits)
+        fitted_text = ellipsize(text, SMALL_FONT_SIZE, space_right)
+        if fitted_text:
+            yield Label(x + 9, line_y - 5, fitted_text, SMALL_FONT_SIZE, "led", tooltip=text)
+            occupied_x = x + 9 + estimate_text_width(fitted_text)
 
 
-def _draw_step_bar(op: OperationReport, step: MemberStep, frame: TimeAxis, y: float) -> t.Iterator[Shape]:
-    """A step's phases, and how it ended."""
+def _draw_step_bar(
+    operation: OperationReport, step: MemberStep, axis: TimeAxis, y: float
+) -> t.Iterator[Shape]:
+    """Yield the boxes of a step's phases, and a label with the step's duration or its stop reason."""
     for phase in step.phases:
-        yield from _draw_phase(phase, frame, y)
+        yield from _draw_phase(phase, axis, y)
     if step.is_done:
-        took = formatting.format_duration(step.end_seconds - step.start_seconds)
-        yield from _draw_label_next_to_step(took, "soft", step, frame, y + 16)
+        duration = formatting.format_duration(step.end_seconds - step.start_seconds)
+        yield from _draw_label_next_to_step(duration, "soft", step, axis, y + 16)
         return
 
-    said = f"! {op.reason or 'did not end'}"
-    last = step.phases[-1]
-    start = frame.seconds_to_x(last.start_seconds)
-    end = frame.seconds_to_x(last.end_seconds)
-    if estimate_text_width(said) + 16 <= end - start:
-        middle = (start + end) / 2
-        yield Label(middle, y + 16, said, SMALL_FONT_SIZE, "on stuck", "middle")
+    text = f"! {operation.reason or 'not finished'}"
+    last_phase = step.phases[-1]
+    start_x = axis.seconds_to_x(last_phase.start_seconds)
+    end_x = axis.seconds_to_x(last_phase.end_seconds)
+    if estimate_text_width(text) + 16 <= end_x - start_x:
+        middle = (start_x + end_x) / 2
+        yield Label(middle, y + 16, text, SMALL_FONT_SIZE, "on stuck", "middle")
     else:
-        yield from _draw_label_next_to_step(said, "bad", step, frame, y + 16)
+        yield from _draw_label_next_to_step(text, "bad", step, axis, y + 16)
 
 
-def _draw_phase(phase: Phase, frame: TimeAxis, y: float) -> t.Iterator[Shape]:
-    said = formatting.PHASE_LABELS[phase.name]
-    tip = f"{said}: {formatting.format_duration(phase.end_seconds - phase.start_seconds)}"
+def _draw_phase(phase: Phase, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+    text = formatting.PHASE_LABELS[phase.name]
+    tooltip = f"{text}: {formatting.format_duration(phase.end_seconds - phase.start_seconds)}"
     if phase.kind == "stuck":
-        tip += ", and has not ended"
+        tooltip += ", not finished"
 
-    x = frame.seconds_to_x(phase.start_seconds)
-    length = max(1.5, frame.seconds_to_x(phase.end_seconds) - x)
-    box = Box(x, y, length, BAR_HEIGHT, f"phase {phase.kind}", tip)
+    x = axis.seconds_to_x(phase.start_seconds)
+    width = max(1.5, axis.seconds_to_x(phase.end_seconds) - x)
+    box = Box(x, y, width, BAR_HEIGHT, f"phase {phase.kind}", tooltip)
     yield box
     if phase.kind in HATCH_SPACING:
         yield draw_hatching(box, f"hatch {phase.kind}", HATCH_SPACING[phase.kind])
 
-    fits = estimate_text_width(said) + 6 <= length
-    if fits and phase.kind != "stuck":
-        middle = x + length / 2
-        yield Label(middle, y + 16, said, SMALL_FONT_SIZE, f"on {phase.kind}", "middle")
+    label_fits = estimate_text_width(text) + 6 <= width
+    if label_fits and phase.kind != "stuck":
+        middle = x + width / 2
+        yield Label(middle, y + 16, text, SMALL_FONT_SIZE, f"on {phase.kind}", "middle")
 
 
 def _draw_label_next_to_step(
-    said: str, css: str, step: MemberStep, frame: TimeAxis, y: float
+    text: str, css_class: str, step: MemberStep, axis: TimeAxis, y: float
 ) -> t.Iterator[Shape]:
-    """Words behind the end of a step, or before its start where that is nearer to the edge."""
-    start = frame.seconds_to_x(step.start_seconds)
-    end = frame.seconds_to_x(step.end_seconds)
-    behind = frame.right_x - end - 8
-    before = start - frame.left_x - 8
-    said = ellipsize(said, SMALL_FONT_SIZE, max(behind, before))
-    if not said:
+    """Yield a label to the right of a step's bar, or to the left if it does not fit on the right."""
+    start_x = axis.seconds_to_x(step.start_seconds)
+    end_x = axis.seconds_to_x(step.end_seconds)
+    space_right = axis.right_x - end_x - 8
+    space_left = start_x - axis.left_x - 8
+    text = ellipsize(text, SMALL_FONT_SIZE, max(space_right, space_left))
+    if not text:
         return
 
-    if estimate_text_width(said) <= behind:
-        yield Label(end + 7, y, said, SMALL_FONT_SIZE, css)
+    if estimate_text_width(text) <= space_right:
+        yield Label(end_x + 7, y, text, SMALL_FONT_SIZE, css_class)
     else:
-        yield Label(start - 7, y, said, SMALL_FONT_SIZE, css, "end")
+        yield Label(start_x - 7, y, text, SMALL_FONT_SIZE, css_class, "end")
 
 
-def _draw_lag_curve(step: MemberStep, most: int, frame: TimeAxis, y: float) -> t.Iterator[Shape]:
-    """How far it was behind; a silence is a break."""
-    low = y + LAG_CURVE_HEIGHT
-    runs: list[list[tuple[float, float]]] = [[]]
-    for at, entries in step.lag_samples:
+def _draw_lag_curve(step: MemberStep, peak_lag: int, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+    """Yield the member's raft lag over time. The curve has a gap wherever the member did not answer."""
+    baseline_y = y + LAG_CURVE_HEIGHT
+    segments: list[list[tuple[float, float]]] = [[]]
+    for seconds, entries in step.lag_samples:
         if entries is None:
-            runs.append([])
+            segments.append([])
         else:
-            height = LAG_CURVE_HEIGHT * entries / most
-            runs[-1].append((frame.seconds_to_x(at), low - height))
+            height = LAG_CURVE_HEIGHT * entries / peak_lag
+            segments[-1].append((axis.seconds_to_x(seconds), baseline_y - height))
 
-    drawn = [tuple(run) for run in runs if len(run) > 1]
-    filled = []
-    for run in drawn:
-        start, _height = run[0]
-        end, _height = run[-1]
-        filled.append(((start, low), *run, (end, low)))
+    polylines = [tuple(segment) for segment in segments if len(segment) > 1]
+    areas = []
+    for segment in polylines:
+        start_x, _y = segment[0]
+        end_x, _y = segment[-1]
+        areas.append(((start_x, baseline_y), *segment, (end_x, baseline_y)))
 
     yield draw_line(
-        frame.seconds_to_x(step.start_seconds), low, frame.seconds_to_x(step.end_seconds), low, "ground"
+        axis.seconds_to_x(step.start_seconds),
+        baseline_y,
+        axis.seconds_to_x(step.end_seconds),
+        baseline_y,
+        "ground",
     )
-    yield Curve(tuple(filled), "lagfill", is_closed=True)
-    yield Curve(tuple(drawn), "lag", "entries behind the leader")
-    yield from _draw_peak_lag_label(step, frame, low - 7)
+    yield Curve(tuple(areas), "lagfill", is_closed=True)
+    yield Curve(tuple(polylines), "lag", "raft lag: log entries behind the leader")
+    yield from _draw_peak_lag_label(step, axis, baseline_y - 7)
 
 
-def _draw_peak_lag_label(step: MemberStep, frame: TimeAxis, y: float) -> t.Iterator[Shape]:
-    """The worst in words, where the curve has come down again."""
-    known = [(at, entries) for at, entries in step.lag_samples if entries is not None]
-    worst_at, worst = max(known, key=lambda point: point[1], default=(0.0, 0))
-    if not worst:
+def _draw_peak_lag_label(step: MemberStep, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+    """Yield a label with the peak lag, placed where the curve has dropped again."""
+    samples = [(seconds, entries) for seconds, entries in step.lag_samples if entries is not None]
+    peak_seconds, peak_lag = max(samples, key=lambda point: point[1], default=(0.0, 0))
+    if not peak_lag:
         return
 
-    low_again = [at for at, entries in known if at > worst_at and entries * 8 < worst]
-    clear = low_again[0] if low_again else step.end_seconds
-    x = frame.seconds_to_x(clear)
-    said = f"up to {formatting.format_count(worst, 'entry', 'entries')} behind"
-    if estimate_text_width(said) + 8 <= frame.right_x - x:
-        yield Label(x + 8, y, said, SMALL_FONT_SIZE, "soft")
+    recovered_times = [
+        seconds for seconds, entries in samples if seconds > peak_seconds and entries * 8 < peak_lag
+    ]
+    label_seconds = recovered_times[0] if recovered_times else step.end_seconds
+    x = axis.seconds_to_x(label_seconds)
+    text = f"peak lag {formatting.format_count(peak_lag, 'entry', 'entries')}"
+    if estimate_text_width(text) + 8 <= axis.right_x - x:
+        yield Label(x + 8, y, text, SMALL_FONT_SIZE, "soft")
     else:
-        yield from _draw_label_next_to_step(said, "soft", step, frame, y)
+        yield from _draw_label_next_to_step(text, "soft", step, axis, y)
 
 
-def _draw_writes_lane(op: OperationReport, frame: TimeAxis, y: float) -> tuple[list[Shape], float]:
-    """The lane of the writes and where it ends: stops, and how long those took that were acknowledged."""
-    gap = op.write_probe_stats.get("longest_gap_ms")
-    about = [] if gap is None else [f"longest gap {formatting.format_milliseconds(gap)}"]
-    shapes, top = _draw_lane_heading("Writes", about, frame, y)
+def _draw_writes_lane(operation: OperationReport, axis: TimeAxis, y: float) -> tuple[list[Shape], float]:
+    """Return the write probe's lane with its gaps and latencies, and the y coordinate of its bottom."""
+    longest_gap_ms = operation.write_probe_stats.get("longest_gap_ms")
+    subtitle_lines = (
+        [] if longest_gap_ms is None else [f"longest gap {formatting.format_milliseconds(longest_gap_ms)}"]
+    )
+    shapes, top = _draw_lane_heading("Write probe", subtitle_lines, axis, y)
 
-    low = top + LEADER_ROW_HEIGHT
-    middle = low + 8
-    start = min((step.start_seconds for step in op.steps), default=0.0)
-    shapes.append(draw_line(frame.seconds_to_x(start), middle, frame.right_x, middle, "flow"))
+    row_y = top + LEADER_ROW_HEIGHT
+    middle = row_y + 8
+    start_seconds = min((step.start_seconds for step in operation.steps), default=0.0)
+    shapes.append(draw_line(axis.seconds_to_x(start_seconds), middle, axis.right_x, middle, "flow"))
 
-    shapes += _draw_write_gaps(op, frame, low)
-    for step in op.steps:
-        shapes += _draw_latency_label(step, frame, low + 32)
-    return shapes, low + 42
-
-
-def _draw_write_gaps(op: OperationReport, frame: TimeAxis, y: float) -> t.Iterator[Shape]:
-    free = frame.left_x
-    for at, seconds in op.write_gaps:
-        start = frame.seconds_to_x(at)
-        end = frame.seconds_to_x(at + seconds)
-        length = max(2.5, end - start)
-        said = formatting.format_duration(seconds)
-        yield Box(start, y, length, 16, "stop", f"no write was acknowledged for {said}")
-
-        half = estimate_text_width(said, SMALL_FONT_SIZE * BOLD_WIDTH_FACTOR) / 2
-        first = frame.left_x + half
-        last = frame.right_x - half
-        middle = min(max((start + end) / 2, first), last)
-        if middle - half >= free:
-            yield Label(middle, y - 5, said, SMALL_FONT_SIZE, "bad", "middle")
-            free = middle + half + 8
+    shapes += _draw_write_gaps(operation, axis, row_y)
+    for step in operation.steps:
+        shapes += _draw_latency_label(step, axis, row_y + 32)
+    return shapes, row_y + 42
 
 
-def _draw_latency_label(step: MemberStep, frame: TimeAxis, y: float) -> t.Iterator[Shape]:
-    """As much of it as there is room for below the step."""
+def _draw_write_gaps(operation: OperationReport, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+    next_free_x = axis.left_x
+    for start_seconds, duration_seconds in operation.write_gaps:
+        start_x = axis.seconds_to_x(start_seconds)
+        end_x = axis.seconds_to_x(start_seconds + duration_seconds)
+        width = max(2.5, end_x - start_x)
+        text = formatting.format_duration(duration_seconds)
+        yield Box(start_x, y, width, 16, "stop", f"no write was acknowledged for {text}")
+
+        half_width = estimate_text_width(text, SMALL_FONT_SIZE * BOLD_WIDTH_FACTOR) / 2
+        min_x = axis.left_x + half_width
+        max_x = axis.right_x - half_width
+        middle = min(max((start_x + end_x) / 2, min_x), max_x)
+        if middle - half_width >= next_free_x:
+            yield Label(middle, y - 5, text, SMALL_FONT_SIZE, "bad", "middle")
+            next_free_x = middle + half_width + 8
+
+
+def _draw_latency_label(step: MemberStep, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+    """Yield the median write latency below a step, with the p99 if that fits too."""
     if "median" not in step.write_latency_ms:
         return
 
-    start = frame.seconds_to_x(step.start_seconds)
-    end = frame.seconds_to_x(step.end_seconds)
-    room = end - start
-    said = f"median {formatting.format_milliseconds(step.write_latency_ms['median'])}"
+    start_x = axis.seconds_to_x(step.start_seconds)
+    end_x = axis.seconds_to_x(step.end_seconds)
+    max_width = end_x - start_x
+    text = f"median {formatting.format_milliseconds(step.write_latency_ms['median'])}"
     if "p99" in step.write_latency_ms:
-        longer = f"{said}, p99 {formatting.format_milliseconds(step.write_latency_ms['p99'])}"
-        said = longer if estimate_text_width(longer) <= room else said
+        text_with_p99 = f"{text}, p99 {formatting.format_milliseconds(step.write_latency_ms['p99'])}"
+        text = text_with_p99 if estimate_text_width(text_with_p99) <= max_width else text
 
-    if estimate_text_width(said) <= room:
-        middle = (start + end) / 2
+    if estimate_text_width(text) <= max_width:
+        middle = (start_x + end_x) / 2
         yield Label(
             middle,
             y,
-            said,
+            text,
             SMALL_FONT_SIZE,
             "soft",
             "middle",

@@ -146,7 +146,7 @@ def test_every_lane_is_seen(browser: Browser, files: dict[str, pathlib.Path], wi
         for ordinal in drawn(name).member_ordinals:
             lanes = [x for x in texts if x["words"] == f"placement-center-{ordinal}"]
             assert len(lanes) == 3, "one for each operation, and the other drawing is hidden"
-    assert len([x for x in texts if x["words"] == "Writes"]) == 3
+    assert len([x for x in texts if x["words"] == "Write probe"]) == 3
     shown = (
         "[...document.querySelectorAll('svg .phase')].map(e => e.getBoundingClientRect()).filter(b => b.width"
         " && b.height).length"

@@ -71,6 +71,10 @@ def extent(shape: object) -> tuple[float, float, float, float]:
     )
 
 
+def list_texts(picture: Picture) -> list[str]:
+    return [shape.text for shape in picture.shapes if isinstance(shape, Label)]
+
+
 def check(picture: Picture) -> None:
     for shape in picture.shapes:
         left, top, right, bottom = extent(shape)
@@ -119,7 +123,7 @@ def test_every_member_has_a_lane_and_every_phase_is_seen(across: float) -> None:
     boxes = [
         shape
         for shape in picture.shapes
-        if isinstance(shape, Box) and shape.css_class.startswith("phase") and shape.tip
+        if isinstance(shape, Box) and shape.css_class.startswith("phase") and shape.tooltip
     ]
     assert len(boxes) == sum(len(step.phases) for step in op.steps) and all(box.width >= 1.5 for box in boxes)
 
@@ -152,9 +156,8 @@ def test_words_never_lie_on_words(
 
 def test_no_lane_for_writes_where_nobody_wrote() -> None:
     quiet = dataclasses.replace(drawn("update"), write_probe_stats={}, write_gaps=(), write_latency_ms={})
-    assert "Writes" not in {
-        shape.text for shape in draw_timeline(quiet, DESKTOP_CHART_WIDTH).shapes if isinstance(shape, Label)
-    }
+    assert "Write probe" in list_texts(draw_timeline(drawn("update"), DESKTOP_CHART_WIDTH))
+    assert "Write probe" not in list_texts(draw_timeline(quiet, DESKTOP_CHART_WIDTH))
 
 
 @given(st.floats(0.01, 1e15), st.integers(2, 12))

@@ -107,7 +107,7 @@ def test_a_page_has_what_readers_and_their_machines_need() -> None:
     assert {attrs["href"][1:] for tag, attrs in found if tag == "a"} <= set(ids)
     assert {attrs["aria-labelledby"] for _tag, attrs in found if "aria-labelledby" in attrs} <= set(ids)
     assert (
-        "<title>placement-center in robustmq</title>" in text
+        "<title>placement-center in namespace robustmq</title>" in text
         and text.count("<h1>") == 1
         and '<html lang="en">' in text
     )
@@ -143,7 +143,7 @@ def test_screen_layout_of_a_page_without_backups_or_receipts() -> None:
     assert "Backups" in render_page(content()) and "Backups" not in render_page(
         content()._replace(backups=None)
     )
-    assert "No operation has left a receipt" in render_page(content())
+    assert "No receipts (operation records) were found" in render_page(content())
 
 
 def test_a_page_stays_below_a_megabyte() -> None:
@@ -280,6 +280,10 @@ def test_ages_are_news_by_the_hour() -> None:
 
 
 def test_what_a_receipt_notes_is_on_its_page() -> None:
-    told = parse_receipt({**said("update"), "notes": ["it is <slow>", 7, ""]})
-    assert told and told.notes == ("it is <slow>",)
-    assert '<p class="soft">it is &lt;slow&gt;.</p>' in render_page(content()._replace(operations=[told]))
+    told = parse_receipt({**said("update"), "notes": ["it is <slow>", 7, "", "It has a full stop."]})
+    assert told and told.notes == ("it is <slow>", "It has a full stop.")
+    page = render_page(content()._replace(operations=[told]))
+    assert (
+        '<p class="soft">it is &lt;slow&gt;.</p>' in page
+        and '<p class="soft">It has a full stop.</p>' in page
+    )

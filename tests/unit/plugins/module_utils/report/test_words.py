@@ -61,7 +61,8 @@ HEADLINES = [
     ("rollback", "done", (1,)),
     ("hold", "held", (2, "pod_crashing")),
     ("growth", "done", ("40Gi",)),
-    ("update", "canary", (3,)),
+    ("update", "canary", (3, "pc_canary=false")),
+    ("update", "paused", (3, "pc_paused=false")),
     ("update", "failed", (3,)),
 ]
 
@@ -132,14 +133,14 @@ def test_screen_layout_of_the_tables() -> None:
     assert all(len(row) == len(table.columns) for table in made for row in table.rows)
     assert {t.caption for t in made} == {
         "Members",
-        "Phases",
-        "Leaders",
-        "Writes stopped",
-        "Forecast and measured",
-        "Claims",
+        "Time in each phase",
+        "Raft leaders (times since the operation started)",
+        "Write gaps (no write acknowledged)",
+        "Forecast and measured values",
+        "PVCs",
         "Backups",
     }
-    assert not any(table.crowded for table in made)
+    assert not any(table.is_too_wide for table in made)
     assert {len(row) for row in build_overview_rows([drawn(name) for name in ALL])} == {5}
 
 
