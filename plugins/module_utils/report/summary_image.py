@@ -12,11 +12,22 @@ import typing as t
 from . import formatting
 from .bar_charts import draw_forecast_comparison, draw_pvc_expansion
 from .model import BackupSummary, OperationReport
-from .shapes import Box, Label, Picture, Shape, draw_line, draw_truncated_label, translate_shapes, wrap_text
+from .shapes import (
+    BOLD_WIDTH_FACTOR,
+    Box,
+    Label,
+    Picture,
+    Shape,
+    draw_line,
+    draw_truncated_label,
+    translate_shapes,
+    wrap_text,
+)
 from .timeline import draw_timeline
 
 IMAGE_WIDTH, MARGIN = 1200.0, 40.0
 CONTENT_WIDTH = IMAGE_WIDTH - 2 * MARGIN
+MAX_HINT_LINES = 6
 
 
 def draw_summary_image(
@@ -81,8 +92,9 @@ def _draw_newest_operation(operation: OperationReport, y: float) -> tuple[list[S
             shapes.append(Label(MARGIN + 14, y, text, 13, "plain"))
 
     if hint := formatting.get_hint(operation.reason):
-        y += 20
-        shapes.append(draw_truncated_label(MARGIN, y, f"What to do: {hint}", 13, "strong", CONTENT_WIDTH))
+        for text in wrap_text(f"What to do: {hint}", 13 * BOLD_WIDTH_FACTOR, CONTENT_WIDTH, MAX_HINT_LINES):
+            y += 20
+            shapes.append(Label(MARGIN, y, text, 13, "strong"))
 
     metric_shapes, y = _draw_key_metrics(operation, y + 16)
     shapes += metric_shapes

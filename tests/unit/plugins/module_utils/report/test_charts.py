@@ -9,10 +9,12 @@ import itertools
 import xml.etree.ElementTree as ET
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.bar_charts import (
     draw_forecast_comparison,
     draw_pvc_expansion,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.formatting import get_hint
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
     OperationReport,
     parse_receipt,
@@ -102,6 +104,13 @@ def test_a_picture_keeps_to_its_frame(name: str, across: float) -> None:
 def test_so_does_the_picture_for_chats(name: str) -> None:
     told = content(name, *(n for n in ALL if n != name))
     check(draw_summary_image(told.title, told.operations, told.backups, told.now))
+
+
+def test_summary_image_shows_the_longest_hint_in_full() -> None:
+    code = max(RULES, key=lambda code: len(get_hint(code)))
+    picture = draw_summary_image("pc", [dataclasses.replace(drawn("hold"), reason=code)], None, 0.0)
+    assert get_hint(code) in " ".join(list_texts(picture))
+    check(picture)
 
 
 @pytest.mark.parametrize("across", WIDTHS)
