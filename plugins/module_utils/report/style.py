@@ -117,6 +117,7 @@ figure { margin: 16px 0 0; } figure svg { display: block; width: 100%; height: a
 table { border-collapse: collapse; width: 100%; font-size: 14px; font-variant-numeric: tabular-nums; }
 th, td { text-align: left; vertical-align: top; padding: 6px 16px 6px 0; border-bottom: 1px solid var(--edge); }
 .crowded { table-layout: fixed; overflow-wrap: anywhere; }
+table:not(.crowded) td .badge { display: inline-block; width: max-content; max-width: 12em; }
 th { font-weight: 600; } tbody th { white-space: nowrap; } .crowded tbody th { white-space: normal; } thead th { color: var(--soft); font-size: 13px; }
 details { margin-top: 14px; } summary { cursor: pointer; font-weight: 600; font-size: 14px; padding: 4px 0; }
 footer { max-width: 1120px; margin: 0 auto; padding: 4px 16px 32px; font-size: 13px; color: var(--soft); }
