@@ -20,7 +20,7 @@ PAGES = [
 ]
 
 
-def commands(text: str) -> t.Iterator[list[str]]:
+def find_playbook_commands(text: str) -> t.Iterator[list[str]]:
     """The words of every call of a playbook, from ``ansible-playbook`` on; a line that ends in a backslash
     goes on.
     """
@@ -31,7 +31,7 @@ def commands(text: str) -> t.Iterator[list[str]]:
         yield shlex.split(re.split(r"\s[>|]|\)?`|[;,]\s", found)[0], comments=True)
 
 
-def blocks(page: str) -> list[list[str]]:
+def read_console_blocks(page: str) -> list[list[str]]:
     """What each block of a page tells to type into a shell, line by line as the shell takes it."""
     text = (RST / f"{page}.rst").read_text()
     found = re.findall(r"code-block:: console\n\n((?: +[$>] .*\n)+)", text)

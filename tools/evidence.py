@@ -19,7 +19,7 @@ def main() -> int:
         kubectl("get", "statefulsets", "-A", "-o", "json", check=False) or '{"items": []}'
     )["items"]
     for namespace in sorted({statefulset["metadata"]["namespace"] for statefulset in statefulsets}):
-        Cluster(namespace).leave_evidence(OUTPUT / namespace)
+        Cluster(namespace).save_diagnostics(OUTPUT / namespace)
     return 0
 
 

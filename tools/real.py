@@ -16,7 +16,7 @@ from pathlib import Path
 
 from testbed import cluster
 from testbed.progress import CommandError
-from tests.real.support.servers import Server, told
+from tests.real.support.servers import Server, build_server_environment
 from tools import real_images
 from tools.environment import ROOT
 from tools.real_images import ServerFile
@@ -90,7 +90,9 @@ def run_tests(
     """
     mode_options = ["-m", "core", "-n", "2", "--dist", "loadfile"] if core_only else ["-v"]
     command = [sys.executable, "-m", "pytest", "-q", *mode_options, *pytest_arguments, *TEST_FOLDERS]
-    with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **told(server)}) as process:
+    with subprocess.Popen(
+        command, cwd=ROOT, env={**os.environ, **build_server_environment(server)}
+    ) as process:
         try:
             return process.wait(timeout_seconds)
         except subprocess.TimeoutExpired:

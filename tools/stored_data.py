@@ -129,13 +129,13 @@ def record_step(cluster: Cluster, folder: pathlib.Path, step: str) -> None:
         labels = json.loads((folder / "backup.json").read_text())[-1]["metadata"]["labels"]
         variables["pc_backup_id"] = variables["pc_confirm_backup"] = labels[f"{KEY_PREFIX}backup"]
     if step == "restic":
-        backup_runs.repository(cluster)
+        backup_runs.create_repository(cluster)
 
     objects: list[Object] = []
     with watch(cluster.namespace, objects):
         run = cluster.play(playbook, quick=step == "deploy", **variables)
-    if run.code:
-        raise SystemExit(f"{run.screen}\nStep {step} failed.")
+    if run.exit_code:
+        raise SystemExit(f"{run.output}\nStep {step} failed.")
     save_step(folder, step, objects)
 
 

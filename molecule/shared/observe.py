@@ -14,14 +14,14 @@ import urllib.request
 
 import openshift_client as oc
 
-METHOD = "/meta.service.common.MetaServiceService/ClusterStatus"
+STATUS_METHOD = "/meta.service.common.MetaServiceService/ClusterStatus"
 SELECTOR = {"app": "robustmq", "component": "placement-center"}
 
 
-def metrics(address: str) -> dict[str, t.Any]:
+def read_raft_metrics(address: str) -> dict[str, t.Any]:
     """Raft metrics of the member behind an address."""
     asked = urllib.request.Request(
-        f"http://{address}:1228{METHOD}", b"\0" * 5, {"Content-Type": "application/grpc-web+proto"}
+        f"http://{address}:1228{STATUS_METHOD}", b"\0" * 5, {"Content-Type": "application/grpc-web+proto"}
     )
     with urllib.request.urlopen(asked, timeout=5) as answer:
         body = answer.read()
@@ -45,7 +45,7 @@ def main() -> None:
         ]
     groups: dict[str, dict[str, t.Any]] = {}
     for pod in pods:
-        for name, said in metrics(pod["status"]["podIP"]).items():
+        for name, said in read_raft_metrics(pod["status"]["podIP"]).items():
             group = groups.setdefault(name, {"leaders": [], "voters": []})
             config = said["membership_config"]["membership"]["configs"][-1]
             group["leaders"] = sorted({*group["leaders"], said["current_leader"]})

@@ -31,7 +31,7 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     name = re.sub(r"[^a-z0-9]+", "-", request.node.name.removeprefix("test_").lower())[:30].strip("-")
     made = Cluster(f"{name}-{uuid.uuid4().hex[:6]}")
     yield made
-    leave_evidence_if_failed(request, made)
+    save_diagnostics_if_failed(request, made)
     made.remove()
 
 
@@ -39,14 +39,16 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
 def running(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     """A healthy default deployment that other tests use too. Any member may lead, and data may exist."""
     with contextlib.ExitStack() as stack:  # ansible-test's pylint rejects a plain `with` around this yield
-        yield stack.enter_context(shared_cluster.borrow(lambda used: leave_evidence_if_failed(request, used)))
+        yield stack.enter_context(
+            shared_cluster.borrow(lambda used: save_diagnostics_if_failed(request, used))
+        )
 
 
-def leave_evidence_if_failed(request: pytest.FixtureRequest, used: Cluster) -> bool:
+def save_diagnostics_if_failed(request: pytest.FixtureRequest, used: Cluster) -> bool:
     """Return whether the test has failed."""
     has_failed = request.node.stash.get(FAILED, False)
     if has_failed:
-        used.leave_evidence(ROOT / "tests/output" / used.namespace)
+        used.save_diagnostics(ROOT / "tests/output" / used.namespace)
     return has_failed
 
 

@@ -13,7 +13,7 @@ from testbed import topology
 from tests.integration.conftest import cluster, operator, pytest_runtest_makereport
 from tests.integration.support.cluster import kubectl
 
-from .support import CLASSES, NODES, SPARE
+from .support import NODE_COUNT, SPARE_NODE, STORAGE_CLASSES
 
 __all__ = ["cluster", "operator", "pytest_runtest_makereport"]
 
@@ -21,14 +21,14 @@ __all__ = ["cluster", "operator", "pytest_runtest_makereport"]
 @pytest.fixture(autouse=True)
 def nodes() -> None:
     """All run, and are as they were made, whatever the test before has done to them."""
-    if len(topology.list_current_nodes()) != NODES:
-        pytest.exit(f"these tests need {NODES} nodes: run 'make nodes'", returncode=3)
-    testbed.ensure_running(NODES)
+    if len(topology.list_current_nodes()) != NODE_COUNT:
+        pytest.exit(f"these tests need {NODE_COUNT} nodes: run 'make nodes'", returncode=3)
+    testbed.ensure_running(NODE_COUNT)
     kubectl("taint", "nodes", "--all", "node.kubernetes.io/out-of-service-", check=False)
-    kubectl("uncordon", "-l", f"kubernetes.io/hostname!={SPARE}")
-    kubectl("cordon", SPARE)
+    kubectl("uncordon", "-l", f"kubernetes.io/hostname!={SPARE_NODE}")
+    kubectl("cordon", SPARE_NODE)
 
-    for name, parameters in CLASSES.items():
+    for name, parameters in STORAGE_CLASSES.items():
         wanted = {
             "apiVersion": "storage.k8s.io/v1",
             "kind": "StorageClass",

@@ -13,49 +13,51 @@ import pytest
 
 from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import Cluster, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.real.support.broker import Broker
-from tests.real.support.members import Real
+from tests.real.support.members import RealCluster
 from tests.real.support.message_check import compare
 from tests.real.support.messages import Sample
 from tools import real
 
-from .support import MOVING, SPARE, can_connect, places
+from .support import MOVABLE_STORAGE, SPARE_NODE, can_connect, read_member_nodes
 
 MQTT, GRPC, ENGINE, HTTP, KAFKA, NATS = PORTS = (1883, 1228, 1778, 58080, 9092, 4222)
 
 
 @pytest.fixture
-def members(nodes: None, cluster: Cluster) -> Real:
+def members(nodes: None, cluster: Cluster) -> RealCluster:
     """Three members of the real server, on volumes that can move between nodes."""
     path = os.environ.get("SERVER")
     assert path, "no real server is given: make nodes SERVER=PATH"
     server = real.import_images(real.validate_servers(pathlib.Path(path), None))
-    server.only("v0_4", "its broker is another program")
-    made = Real.of(server, cluster.namespace)
+    server.skip_unless_profile("v0_4", "its broker is another program")
+    made = RealCluster.for_server(server, cluster.namespace)
     cluster.profile, cluster.ordinals = made.profile, made.ordinals
-    made.passes("deploy", **MOVING)
+    made.play_successfully("deploy", **MOVABLE_STORAGE)
     return made
 
 
 def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
-    members: Real, tmp_path: pathlib.Path
+    members: RealCluster, tmp_path: pathlib.Path
 ) -> None:
-    broker = Broker.install(members, tmp_path, storage_class=str(MOVING["pc_storage_class"]))
+    broker = Broker.install(members, tmp_path, storage_class=str(MOVABLE_STORAGE["pc_storage_class"]))
     kubectl("run", "stranger", f"--image={PAUSE_IMAGE}", "-n", members.namespace)
     kubectl("wait", "pod", "stranger", "--for=condition=Ready", "--timeout=90s", "-n", members.namespace)
-    member = members.pods()[0]["status"]["podIP"]
-    until(lambda: not can_connect(members, "stranger", member, GRPC), what="the policy is not enforced")
+    member = members.list_member_pods()[0]["status"]["podIP"]
+    wait_until(
+        lambda: not can_connect(members, "stranger", member, GRPC), message="the policy is not enforced"
+    )
     assert [port for port in PORTS if can_connect(members, "stranger", broker.address, port)] == [MQTT]
 
-    kubectl("uncordon", SPARE)
-    node = places(members)[1]  # member 1 has the only copy of the retained messages
+    kubectl("uncordon", SPARE_NODE)
+    node = read_member_nodes(members)[1]  # member 1 has the only copy of the retained messages
 
     def drain(_sample: Sample) -> str:
-        members.passes("drain", quick=False, pc_node=node, pc_cordon=True, pc_step_timeout=300)
+        members.play_successfully("drain", quick=False, pc_node=node, pc_cordon=True, pc_step_timeout=300)
         return "done"
 
     result = compare(broker, drain)
     print(f"drain: {result.seconds:.0f} s", *result.format(), sep="\n")
-    assert node not in places(members).values()
+    assert node not in read_member_nodes(members).values()
     assert result.list_losses() == []

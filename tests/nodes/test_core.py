@@ -8,11 +8,11 @@ import pytest
 
 from testbed.settings import BRIDGE_ADDRESS, PAUSE_IMAGE
 from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.messages import GRPC_PORT, Messages
-from tests.integration.support.playbooks.upgrade_runs import deployed
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 
-from .support import MOVING, SPARE, can_connect, passes, places
+from .support import MOVABLE_STORAGE, SPARE_NODE, can_connect, read_member_nodes, run_successfully
 
 ENGINE_PORT = 1779
 # This machine is a client too, because ``Messages`` connects from here.
@@ -25,7 +25,9 @@ CLIENTS = [
 @pytest.mark.core
 def test_messages_cross_an_enforced_policy_and_survive_a_drain(cluster):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
-    deployed(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11", pc_clients=CLIENTS, **MOVING)
+    deploy_cluster(
+        cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11", pc_clients=CLIENTS, **MOVABLE_STORAGE
+    )
     for name, label in {"broker": "app=robustmq", "stranger": "app=other"}.items():
         kubectl("run", name, f"--image={PAUSE_IMAGE}", f"--labels={label}", "-n", cluster.namespace)
     kubectl("wait", "pod", "--all", "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
@@ -34,13 +36,15 @@ def test_messages_cross_an_enforced_policy_and_survive_a_drain(cluster):
         address = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
         return [port for port in (GRPC_PORT, ENGINE_PORT) if can_connect(cluster, pod, address, port)]
 
-    until(lambda: list_open_ports("broker") == [GRPC_PORT, ENGINE_PORT], what="the broker is locked out")
-    until(lambda: list_open_ports("stranger") == [], what="the policy is not enforced")
+    wait_until(
+        lambda: list_open_ports("broker") == [GRPC_PORT, ENGINE_PORT], message="the broker is locked out"
+    )
+    wait_until(lambda: list_open_ports("stranger") == [], message="the policy is not enforced")
     messages = Messages(cluster)
     messages.publish(topics=3)
 
-    kubectl("uncordon", SPARE)
-    node = places(cluster)[3]
-    run = passes(cluster, "drain", pc_node=node, pc_cordon=True)
-    assert run.last("pc_restart")["free"] == [node] and node not in places(cluster).values()
-    assert messages.missing() == {}
+    kubectl("uncordon", SPARE_NODE)
+    node = read_member_nodes(cluster)[3]
+    run = run_successfully(cluster, "drain", pc_node=node, pc_cordon=True)
+    assert run.last_result("pc_restart")["free"] == [node] and node not in read_member_nodes(cluster).values()
+    assert messages.count_lost() == {}

@@ -10,9 +10,9 @@ import pytest
 
 from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
-from tests.integration.support.members.member_processes import served_by
-from tests.integration.support.playbooks.upgrade_runs import deployed
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.member_processes import wait_for_server_pid
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 
 from .support import can_connect
 
@@ -36,13 +36,13 @@ def test_members_and_labelled_clients_reach_the_engine_port_and_strangers_do_not
     cluster: Cluster, variables: Object
 ) -> None:
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
-    deployed(cluster, pc_profile="v0_4", pc_image=IMAGE, **variables)
+    deploy_cluster(cluster, pc_profile="v0_4", pc_image=IMAGE, **variables)
     for name, label in NEIGHBOURS.items():
         kubectl("run", name, f"--image={PAUSE_IMAGE}", f"--labels={label}", "-n", cluster.namespace)
     kubectl("wait", "pod", *NEIGHBOURS, "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
 
-    (port,) = list_listening_ports(served_by(cluster, 1)) - OTHER_PORTS
+    (port,) = list_listening_ports(wait_for_server_pid(cluster, 1)) - OTHER_PORTS
     assert (port == 2778) == bool(variables)
     member = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
     expected = {f"{NAME}-2": True, "broker": True, "stranger": False}
-    until(lambda: {pod: can_connect(cluster, pod, member, port) for pod in expected}, expected.__eq__)
+    wait_until(lambda: {pod: can_connect(cluster, pod, member, port) for pod in expected}, expected.__eq__)

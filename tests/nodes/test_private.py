@@ -10,23 +10,18 @@ from testbed import registry
 from testbed.settings import RCLONE_VERSION, REGISTRY_ADDRESS, RESTIC_VERSION
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.playbooks import backup_runs
-from tests.integration.support.playbooks.upgrade_runs import (
-    IMAGE,
-    deployed,
-)
-from tests.integration.support.services.s3 import certified
+from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, deploy_cluster
+from tests.integration.support.services.s3 import deploy_self_signed_s3
 
-from .support import (
-    passes,
-)
+from .support import run_successfully
 
 
 def test_nothing_needs_a_public_registry_or_authority(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     old, new, restic, rclone = (
         registry.push_private_copy(f"docker.io/{image}", cluster.namespace)
         for image in (
-            f"{IMAGE}0.3.0",
-            f"{IMAGE}0.4.0",
+            f"{IMAGE_PREFIX}0.3.0",
+            f"{IMAGE_PREFIX}0.4.0",
             f"restic/restic:{RESTIC_VERSION}",
             f"rclone/rclone:{RCLONE_VERSION}",
         )
@@ -40,10 +35,10 @@ def test_nothing_needs_a_public_registry_or_authority(cluster: Cluster, tmp_path
         f"--docker-password={registry.PASSWORD}",
     ]
     kubectl("create", "secret", "docker-registry", "registry", *login, "-n", cluster.namespace)
-    deployed(cluster, pc_image=old, pc_pull_secrets=["registry"])
-    passes(cluster, "upgrade", pc_image=new)
+    deploy_cluster(cluster, pc_image=old, pc_pull_secrets=["registry"])
+    run_successfully(cluster, "upgrade", pc_image=new)
 
-    given = certified(cluster, tmp_path)
+    given = deploy_self_signed_s3(cluster, tmp_path)
     given |= {"pc_backup_ca": str(tmp_path / "tls.crt"), "pc_restic_image": restic, "pc_rclone_image": rclone}
-    backup = backup_runs.made(cluster, **given)
-    assert passes(cluster, "drill", **given).last("pc_drill")["id"] == backup["id"]
+    backup = backup_runs.create_backup(cluster, **given)
+    assert run_successfully(cluster, "drill", **given).last_result("pc_drill")["id"] == backup["id"]

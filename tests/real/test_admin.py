@@ -16,14 +16,14 @@ import urllib.error
 import urllib.request
 
 from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.members.login import logs_in, secret, values
-from tests.real.support.members import Real
+from tests.integration.support.members.login import apply_secret, can_log_in, read_secret
+from tests.real.support.members import RealCluster
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 
-def let_in(cluster: Real, user: str, password: str) -> list[bool]:
-    return [logs_in(str(pod["status"]["podIP"]), user, password) for pod in cluster.pods()]
+def let_in(cluster: RealCluster, user: str, password: str) -> list[bool]:
+    return [can_log_in(str(pod["status"]["podIP"]), user, password) for pod in cluster.list_member_pods()]
 
 
 def token(jwt_secret: str) -> str:
@@ -42,10 +42,10 @@ def token(jwt_secret: str) -> str:
     )
 
 
-def taken(cluster: Real, given: str) -> list[bool]:
+def taken(cluster: RealCluster, given: str) -> list[bool]:
     """Does the administrator's API take this token?"""
     found = []
-    for pod in cluster.pods():
+    for pod in cluster.list_member_pods():
         url = f"http://{pod['status']['podIP']}:58080/api/cluster/config/get"
         try:
             urllib.request.urlopen(
@@ -60,14 +60,16 @@ def taken(cluster: Real, given: str) -> list[bool]:
     return found
 
 
-def logs(cluster: Real) -> str:
+def logs(cluster: RealCluster) -> str:
     return "".join(kubectl("logs", f"{NAME}-{o}", "-n", cluster.namespace) for o in cluster.ordinals)
 
 
-def test_only_the_secret_logs_in_and_its_change_is_a_gated_update(fresh: Real, row: Row) -> None:
-    fresh.server.only("v0_4", "it has no administrator")
-    fresh.passes("deploy")
-    before = values(fresh)
+def test_only_the_secret_logs_in_and_its_change_is_a_gated_update(
+    fresh: RealCluster, row: RecordFigure
+) -> None:
+    fresh.server.skip_unless_profile("v0_4", "it has no administrator")
+    fresh.play_successfully("deploy")
+    before = read_secret(fresh)
     for user, password in (("admin", "admin"), ("false", "false"), ("", "")):
         assert let_in(fresh, user, password) == [False] * 3, (user, password)
     assert let_in(fresh, before["username"], before["password"]) == [True] * 3
@@ -84,11 +86,11 @@ def test_only_the_secret_logs_in_and_its_change_is_a_gated_update(fresh: Real, r
         "password": f"\\\"'#=[x]ü {secrets.token_hex(8)}",
         "jwt_secret": secrets.token_hex(32),
     }
-    secret(fresh, **after)
-    run = fresh.passes("deploy")
+    apply_secret(fresh, **after)
+    run = fresh.play_successfully("deploy")
     gaps = [
         step["write_gap_ms"]
-        for step in run.last("pc_partition_step")["receipt"]["steps"]
+        for step in run.last_result("pc_partition_step")["receipt"]["steps"]
         if step.get("write_gap_ms") is not None
     ]
     row("writes stopped", f"{sum(gaps) / 1000:.1f} s in all" if gaps else "not measured")
@@ -98,10 +100,10 @@ def test_only_the_secret_logs_in_and_its_change_is_a_gated_update(fresh: Real, r
     assert not any(after[key] in logs(fresh) for key in ("password", "jwt_secret"))
 
 
-def test_a_member_without_the_variables_does_not_start(fresh: Real) -> None:
+def test_a_member_without_the_variables_does_not_start(fresh: RealCluster) -> None:
     """What stands in the file is no text, so that the server ends rather than let anybody in by it."""
-    fresh.server.only("v0_4", "it has no administrator")
-    fresh.passes("deploy")
+    fresh.server.skip_unless_profile("v0_4", "it has no administrator")
+    fresh.play_successfully("deploy")
     index = {
         "name": "ROBUST_MQ_SERVER_BROKER_ID",
         "valueFrom": {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}},

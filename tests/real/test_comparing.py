@@ -6,12 +6,12 @@ from __future__ import annotations
 
 import pytest
 
-from tests.real.support.flood import Flood
-from tests.real.support.hollow import caught_up
-from tests.real.support.lists import compared
-from tests.real.support.members import Real
+from tests.real.support.flood import WriteFlood
+from tests.real.support.members import RealCluster
+from tests.real.support.missing_records import wait_for_catch_up
+from tests.real.support.record_lists import measure_comparison
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 RECORDS, SECONDS = 25_000, 0.5
 ROUNDS = 5
@@ -22,10 +22,10 @@ LACKS = 1000
 @pytest.mark.parametrize("lacks", [0, LACKS], ids=["all the same", "one lacks some"])
 @pytest.mark.parametrize("records, seconds", [(RECORDS, SECONDS), (500_000, 8.0)])
 def test_many_records_are_compared_within_seconds(
-    records: int, seconds: float, lacks: int, row: Row, capsys: pytest.CaptureFixture[str]
+    records: int, seconds: float, lacks: int, row: RecordFigure, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Of members that are made up, so that no server is needed; other work on the machine counts."""
-    cost = min(compared(records, lacks) for _round in range(2))
+    cost = min(measure_comparison(records, lacks) for _round in range(2))
     told = f"{cost.seconds:.2f} s (limit {seconds} s), {cost.mib:.0f} MiB (limit {MEMORY} MiB)"
     row(f"{records:,} records", told)
     with capsys.disabled():
@@ -34,13 +34,13 @@ def test_many_records_are_compared_within_seconds(
     assert cost.seconds <= seconds and cost.mib <= MEMORY
 
 
-def test_a_look_that_compares_takes_hardly_longer(members: Real, row: Row) -> None:
-    with Flood(members, "many", writers=16) as flood:
-        flood.reaches(RECORDS, 300)
-    caught_up(members)
+def test_a_look_that_compares_takes_hardly_longer(members: RealCluster, row: RecordFigure) -> None:
+    with WriteFlood(members, "many", writers=16) as flood:
+        flood.wait_for_count(RECORDS, 300)
+    wait_for_catch_up(members)
 
     def best(content: str) -> float:
-        return float(min(members.look(content=content)["seconds"] for _round in range(ROUNDS)))
+        return float(min(members.probe_health(content=content)["seconds"] for _round in range(ROUNDS)))
 
     without, compares = best("off"), best("auto")
     row(f"{len(flood.acknowledged):,} records", f"{compares:.2f} s, {without:.2f} s without comparing them")

@@ -14,14 +14,24 @@ import pytest
 
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import Cluster
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults, member_processes
-from tests.integration.support.members.faults import cut_off, filled, stopped
-from tests.integration.support.members.member_processes import node_address
-from tests.integration.support.members.raw_grpc import leave, set_voters
-from tests.integration.support.playbooks.call_health import codes, findings, look
-from tests.integration.support.playbooks.health_rows import ELECTION, Roles, Row, differs, host
-from tests.real.support.members import Real
+from tests.integration.support.members.faults import fill_volume, isolate_members, suspend_members
+from tests.integration.support.members.member_processes import read_node_ip
+from tests.integration.support.members.raw_grpc import leave_cluster, set_voters
+from tests.integration.support.playbooks.call_health import (
+    probe_health,
+    reason_codes,
+    reason_codes_with_members,
+)
+from tests.integration.support.playbooks.health_cases import (
+    ELECTION_CODES,
+    HealthCase,
+    Roles,
+    read_member_ip,
+    run_health_case,
+)
+from tests.real.support.members import RealCluster
 
 from . import conftest
 
@@ -29,7 +39,7 @@ Says = t.Callable[[Roles], set[tuple[str, int | None]]]
 SHORT = {"request_timeout": 2}
 # Probes of these generations are TCP connects: what a member has lost meanwhile, Kubernetes may notice too.
 # A server that has moved its leaders apart before is told of too, once a member is away.
-NOTICED = ELECTION | {"pod_not_ready", "not_in_service", "lag_unknown", "lagging", "join_blocked"}
+NOTICED = ELECTION_CODES | {"pod_not_ready", "not_in_service", "lag_unknown", "lagging", "join_blocked"}
 
 
 def one(*names: str) -> Says:
@@ -47,119 +57,133 @@ def full(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
     """A volume that is full. A server that had to write meanwhile may have ended its raft for good while its
     process lives on: it is restarted.
     """
-    with filled(member_processes.data(cluster, ordinal)):
+    with fill_volume(member_processes.find_data_dir(cluster, ordinal)):
         yield
-    found = look(cluster.namespace, profile=cluster.profile, min_free_percent=0, **SHORT)
-    if ("raft_stopped", ordinal) in findings(found):
-        gone = faults.kill(cluster, ordinal)
-        member_processes.served_by(cluster, ordinal, other_than=gone, seconds=120)
+    found = probe_health(cluster.namespace, profile=cluster.profile, min_free_percent=0, **SHORT)
+    if ("raft_stopped", ordinal) in reason_codes_with_members(found):
+        gone = faults.kill_member(cluster, ordinal)
+        member_processes.wait_for_server_pid(cluster, ordinal, other_than=gone, seconds=120)
 
 
 CORE = (
-    Row(
-        "stopped", lambda c, r: stopped(c, r.follower), one("no_answer"), NOTICED, options=SHORT, writes=True
+    HealthCase(
+        "stopped",
+        lambda c, r: suspend_members(c, r.follower),
+        one("no_answer"),
+        NOTICED,
+        options=SHORT,
+        writes_possible=True,
     ),
-    Row(
-        "cut off", lambda c, r: cut_off(c, r.follower), one("no_answer"), NOTICED, options=SHORT, writes=True
+    HealthCase(
+        "cut off",
+        lambda c, r: isolate_members(c, r.follower),
+        one("no_answer"),
+        NOTICED,
+        options=SHORT,
+        writes_possible=True,
     ),
-    Row(
+    HealthCase(
         "cut off from its peers",
-        lambda c, r: cut_off(c, r.follower, keep=(node_address(),)),
+        lambda c, r: isolate_members(c, r.follower, keep=(read_node_ip(),)),
         one("leaders_differ"),
         NOTICED,
-        within=45,
+        detection_seconds=45,
         options=SHORT,
     ),
-    Row(
+    HealthCase(
         "disk full",
         lambda c, r: full(c, r.follower),
         one("volume_full"),
         NOTICED | {"raft_stopped"},
-        within=45,
+        detection_seconds=45,
         options={**SHORT, "min_free_percent": 10},
     ),
 )
 MORE = (
-    Row(
+    HealthCase(
         "only the raft port not listening",
-        lambda c, r: faults.refusing(c, r.follower, 1228),
+        lambda c, r: faults.reject_node_connections(c, r.follower, 1228),
         one("port_closed"),
         NOTICED | {"connection_cut"},
         options=SHORT,
     ),
-    Row(
+    HealthCase(
         "all stopped",
-        lambda c, r: stopped(c, *r),
+        lambda c, r: suspend_members(c, *r),
         lambda r: {("no_answer", o) for o in r},
         NOTICED,
         nobody,
         options=SHORT,
     ),
-    Row(
+    HealthCase(
         "a majority cut off",
-        lambda c, r: cut_off(c, r.follower, r.other),
+        lambda c, r: isolate_members(c, r.follower, r.other),
         lambda r: {("no_answer", r.follower), ("no_answer", r.other)},
         NOTICED,
         nobody,
-        within=45,
+        detection_seconds=45,
         options=SHORT,
     ),
 )
 
 
-def _table(cluster: Real, row: conftest.Row, rows: t.Sequence[Row]) -> None:
+def _table(cluster: RealCluster, row: conftest.RecordFigure, rows: t.Sequence[HealthCase]) -> None:
     wrong = []
     for each in rows:
-        cluster.whole()
+        cluster.wait_until_healthy()
         start = time.monotonic()
-        text = differs(cluster, each)
+        text = run_health_case(cluster, each)
         row(
             each.name,
             (
                 "not told"
                 if text
                 else (
-                    f"told as {', '.join(sorted(c for c, _o in each.says(Roles(1, 2, 3))))},"
+                    f"told as {', '.join(sorted(c for c, _o in each.expected(Roles(1, 2, 3))))},"
                     f" {time.monotonic() - start:.0f} s"
                 )
             ),
         )
         wrong += [text] if text else []
-    cluster.whole()
+    cluster.wait_until_healthy()
     assert not wrong, "\n".join(wrong)
 
 
 @pytest.mark.core
-def test_a_member_that_runs_and_does_not_serve_is_told(cluster: Real, row: conftest.Row) -> None:
+def test_a_member_that_runs_and_does_not_serve_is_told(
+    cluster: RealCluster, row: conftest.RecordFigure
+) -> None:
     _table(cluster, row, CORE)
 
 
 class Looks(Background):
     """Looks without a pause and keeps each verdict with the times of its beginning and end."""
 
-    def __init__(self, cluster: Real) -> None:
+    def __init__(self, cluster: RealCluster) -> None:
         super().__init__()
         self.cluster = cluster
         self.seen: list[tuple[float, float, bool]] = []
 
     def run(self) -> None:
-        while not self.ended.is_set():
+        while not self.stop_event.is_set():
             begin = time.monotonic()
-            healthy = self.cluster.look()["healthy"]
+            healthy = self.cluster.probe_health()["healthy"]
             self.seen.append((begin, time.monotonic(), healthy))
 
 
 @pytest.mark.core
-def test_no_look_calls_it_healthy_while_a_member_is_dead(cluster: Real, row: conftest.Row) -> None:
-    victim = max(set(cluster.ordinals) - set(cluster.leaders().values()))
+def test_no_look_calls_it_healthy_while_a_member_is_dead(
+    cluster: RealCluster, row: conftest.RecordFigure
+) -> None:
+    victim = max(set(cluster.ordinals) - set(cluster.wait_for_leaders().values()))
     with Looks(cluster) as looks:
         time.sleep(0.7)
-        gone = faults.kill(cluster, victim)
+        gone = faults.kill_member(cluster, victim)
         killed = time.monotonic()
-        back = member_processes.born(
-            member_processes.served_by(cluster, victim, other_than=gone, seconds=120)
+        back = member_processes.read_start_time(
+            member_processes.wait_for_server_pid(cluster, victim, other_than=gone, seconds=120)
         )
-        cluster.whole()
+        cluster.wait_until_healthy()
         whole = time.monotonic()
         time.sleep(0.7)
     row("killed", f"its process was away for {back - killed:.1f} s, whole again after {whole - killed:.1f} s")
@@ -172,30 +196,34 @@ def test_no_look_calls_it_healthy_while_a_member_is_dead(cluster: Real, row: con
     assert not untrue, f"healthy although it was dead: {untrue}"
 
 
-def test_what_more_can_befall_members(cluster: Real, row: conftest.Row) -> None:
+def test_what_more_can_befall_members(cluster: RealCluster, row: conftest.RecordFigure) -> None:
     _table(cluster, row, MORE)
 
 
-def test_a_member_that_the_others_no_longer_count_is_told(fresh: Real, row: conftest.Row) -> None:
+def test_a_member_that_the_others_no_longer_count_is_told(
+    fresh: RealCluster, row: conftest.RecordFigure
+) -> None:
     """A learner on the older generation, on the newer one a member that has left every group."""
-    fresh.passes("deploy")
-    fresh.passes("gather")
-    (leader,) = set(fresh.leaders().values())
+    fresh.play_successfully("deploy")
+    fresh.play_successfully("gather")
+    (leader,) = set(fresh.wait_for_leaders().values())
     victim = max(set(fresh.ordinals) - {leader})
-    address = host(fresh, leader)
+    address = read_member_ip(fresh, leader)
     if fresh.profile == "v0_1":
         set_voters(address, {1, 2, 3} - {victim})
     else:
-        leave(address, victim)
-    found = until(fresh.look, lambda said: ("voter_missing", victim) in findings(said), 30)
-    row("learner or left", f"told as {', '.join(sorted(codes(found)))}")
+        leave_cluster(address, victim)
+    found = wait_until(
+        fresh.probe_health, lambda said: ("voter_missing", victim) in reason_codes_with_members(said), 30
+    )
+    row("learner or left", f"told as {', '.join(sorted(reason_codes(found)))}")
     assert not found["healthy"] and set(found["restart_safe"]) <= {victim}
     if fresh.profile == "v0_1":
         set_voters(address, {1, 2, 3})
-        fresh.whole()
+        fresh.wait_until_healthy()
     else:
-        run = fresh.passes(
+        run = fresh.play_successfully(
             "replace_member", quick=False, pc_ordinal=victim, pc_stable_seconds=1, pc_wait_patience=3
         )
-        row("brought back by replace_member", run.last("pc_replace_member")["state"])
-        fresh.whole()
+        row("brought back by replace_member", run.last_result("pc_replace_member")["state"])
+        fresh.wait_until_healthy()

@@ -12,12 +12,12 @@ from __future__ import annotations
 import time
 
 from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults, member_processes
-from tests.real.support.hardship import delayed, loaded
-from tests.real.support.members import Real, RealWriter
+from tests.real.support.members import RealCluster, RealWriter
+from tests.real.support.stress import delay_peer_traffic, saturate_member_cpu
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 ROUNDS = 10
 VALUES = 10
@@ -27,17 +27,17 @@ GRACE = 25.0
 class Applied:
     """The applied index of each member and group, which must never go back."""
 
-    def __init__(self, cluster: Real) -> None:
+    def __init__(self, cluster: RealCluster) -> None:
         self.cluster = cluster
         self.seen: dict[tuple[int, str], int] = {}
 
     def look(self) -> None:
         """Compare with the last look."""
         for ordinal in self.cluster.ordinals:
-            said = until(
+            said = wait_until(
                 lambda ordinal=ordinal: self._of(ordinal),
                 seconds=60,
-                what=f"member {ordinal} does not answer",
+                message=f"member {ordinal} does not answer",
             )  # type: ignore[misc]
             for group, index in said.items():
                 before = self.seen.get((ordinal, group), 0)
@@ -51,40 +51,42 @@ class Applied:
         seconds.
         """
         try:
-            return self.cluster.applied(ordinal)
+            return self.cluster.read_applied_indexes(ordinal)
         except OSError:
             return {}
 
 
-def _written(cluster: Real, name: str) -> set[str]:
+def _written(cluster: RealCluster, name: str) -> set[str]:
     for number in range(VALUES):
-        cluster.write(f"w-{name}-{number}", f"{name}-{number}")
+        cluster.write_key(f"w-{name}-{number}", f"{name}-{number}")
     return {f"{name}-{number}" for number in range(VALUES)}
 
 
-def _read_back(cluster: Real, wanted: set[str]) -> None:
+def _read_back(cluster: RealCluster, wanted: set[str]) -> None:
     """On each member itself; followers are given a moment."""
     for ordinal in cluster.ordinals:
-        until(
-            lambda ordinal=ordinal: wanted - set(cluster.values(ordinal, "w-")),
+        wait_until(
+            lambda ordinal=ordinal: wanted - set(cluster.list_values(ordinal, "w-")),
             lambda lacking: not lacking,
             30,
         )  # type: ignore[misc]
 
 
-def _stopped(cluster: Real, ordinal: int) -> float:
+def _stopped(cluster: RealCluster, ordinal: int) -> float:
     """Tell a pod to go; returns the seconds until its process had ended."""
-    pid, start = member_processes.served_by(cluster, ordinal), time.monotonic()
+    pid, start = member_processes.wait_for_server_pid(cluster, ordinal), time.monotonic()
     kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--wait=false")
-    until(
-        lambda: member_processes.server(cluster, ordinal) != pid if _has_pod(cluster, ordinal) else True,
+    wait_until(
+        lambda: (
+            member_processes.find_server_pid(cluster, ordinal) != pid if _has_pod(cluster, ordinal) else True
+        ),
         seconds=60,
         pause=0.05,
     )
     return time.monotonic() - start
 
 
-def _has_pod(cluster: Real, ordinal: int) -> bool:
+def _has_pod(cluster: RealCluster, ordinal: int) -> bool:
     return bool(
         kubectl(
             "get", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--ignore-not-found", "-o", "name"
@@ -92,12 +94,12 @@ def _has_pod(cluster: Real, ordinal: int) -> bool:
     )
 
 
-def test_ten_rounds_of_kill_and_restart_lose_nothing(cluster: Real, row: Row) -> None:
+def test_ten_rounds_of_kill_and_restart_lose_nothing(cluster: RealCluster, row: RecordFigure) -> None:
     applied, wanted = Applied(cluster), set[str]()
     exits, returns = list[float](), list[float]()
     for number in range(ROUNDS):
         wanted |= _written(cluster, f"round{number}")
-        leader = next(iter(cluster.leaders().values()))
+        leader = next(iter(cluster.wait_for_leaders().values()))
         others = sorted(set(cluster.ordinals) - {leader})
         victim = leader if number % 3 == 0 else others[number % 2]
         applied.look()
@@ -105,9 +107,9 @@ def test_ten_rounds_of_kill_and_restart_lose_nothing(cluster: Real, row: Row) ->
         if number % 2:
             exits.append(_stopped(cluster, victim))
         else:
-            gone = faults.kill(cluster, victim)
-            member_processes.served_by(cluster, victim, other_than=gone, seconds=200)
-        cluster.whole(200)
+            gone = faults.kill_member(cluster, victim)
+            member_processes.wait_for_server_pid(cluster, victim, other_than=gone, seconds=200)
+        cluster.wait_until_healthy(200)
         returns.append(time.monotonic() - start)
         _read_back(cluster, wanted)
         applied.look()
@@ -117,26 +119,29 @@ def test_ten_rounds_of_kill_and_restart_lose_nothing(cluster: Real, row: Row) ->
     assert max(exits) <= GRACE
 
 
-def test_a_member_at_full_load_costs_no_write(cluster: Real, row: Row) -> None:
-    victim = next(iter(cluster.leaders().values()))
-    with loaded(cluster, victim), RealWriter(cluster) as writer:
+def test_a_member_at_full_load_costs_no_write(cluster: RealCluster, row: RecordFigure) -> None:
+    victim = next(iter(cluster.wait_for_leaders().values()))
+    with saturate_member_cpu(cluster, victim), RealWriter(cluster) as writer:
         time.sleep(20)
-        found = cluster.look()
-    row("leader at full load", f"{len(writer.acknowledged)} writes, longest gap {writer.gap:.2f} s")
-    assert found["writes_possible"] and writer.lacking() == {}
+        found = cluster.probe_health()
+    row(
+        "leader at full load",
+        f"{len(writer.acknowledged)} writes, longest gap {writer.longest_gap_seconds:.2f} s",
+    )
+    assert found["writes_possible"] and writer.count_lost_by_member() == {}
 
 
-def test_a_slow_network_costs_no_write(cluster: Real, row: Row) -> None:
+def test_a_slow_network_costs_no_write(cluster: RealCluster, row: RecordFigure) -> None:
     """100 ms, give or take 10, on what the leader sends to its peers."""
-    victim = next(iter(cluster.leaders().values()))
-    before = cluster.leaders()
-    with delayed(cluster, victim), RealWriter(cluster) as writer:
+    victim = next(iter(cluster.wait_for_leaders().values()))
+    before = cluster.wait_for_leaders()
+    with delay_peer_traffic(cluster, victim), RealWriter(cluster) as writer:
         time.sleep(20)
-        found = cluster.look()
+        found = cluster.probe_health()
     row(
         "100 +- 10 ms from the leader",
-        f"{len(writer.acknowledged)} writes, longest gap {writer.gap:.2f} s, leaders {before} to"
-        f" {cluster.leaders()}",
+        f"{len(writer.acknowledged)} writes, longest gap {writer.longest_gap_seconds:.2f} s,"
+        f" leaders {before} to {cluster.wait_for_leaders()}",
     )
-    cluster.whole()
-    assert found["writes_possible"] and writer.lacking() == {}
+    cluster.wait_until_healthy()
+    assert found["writes_possible"] and writer.count_lost_by_member() == {}

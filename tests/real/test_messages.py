@@ -13,20 +13,20 @@ import typing as t
 
 import pytest
 
-from tests.integration.membership.support import passes, sized, stopped
+from tests.integration.membership.support import assert_member_count, run_successfully, stop_all_members
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.members import login
 from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.playbooks import backup_runs
-from tests.integration.support.playbooks.restore_runs import destroyed, restore
+from tests.integration.support.playbooks.restore_runs import destroy_members_and_data, run_restore
 from tests.real.support.broker import POD, Broker
-from tests.real.support.members import STEPS, Real
+from tests.real.support.members import STEP_TIMEOUTS, RealCluster
 from tests.real.support.message_check import compare
 from tests.real.support.messages import Sample, wait_for
 from tests.real.support.mqtt import SUCCESS, Connection, Credentials, LoginRejected, Message
 from tests.real.support.servers import Server
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 Check = t.Callable[..., None]
 FIRST = f"{NAME}-1"  # creates the system topics, so its volume has all retained messages
@@ -36,17 +36,17 @@ HEARTBEAT_TIMEOUT_SECONDS = 30  # after this the server marks an absent member's
 @pytest.fixture(scope="module", autouse=True)
 def generation(server: Server) -> None:
     """Skip before anything is deployed."""
-    server.only("v0_4", "its broker is another program")
+    server.skip_unless_profile("v0_4", "its broker is another program")
 
 
 @pytest.fixture(scope="module")
-def broker(members: Real, tmp_path_factory: pytest.TempPathFactory) -> Broker:
+def broker(members: RealCluster, tmp_path_factory: pytest.TempPathFactory) -> Broker:
     """The broker of the documentation, connected to the file's members."""
     return Broker.install(members, tmp_path_factory.mktemp("broker"))
 
 
 @pytest.fixture
-def check(cluster: Real, broker: Broker, row: Row) -> Check:
+def check(cluster: RealCluster, broker: Broker, row: RecordFigure) -> Check:
     """Run an operation and its control, add both to the table, and require that nothing was lost."""
 
     def run(operation: t.Callable[[Sample], str], **options: bool) -> None:
@@ -59,34 +59,34 @@ def check(cluster: Real, broker: Broker, row: Row) -> Check:
     return run
 
 
-def play(cluster: Real, playbook: str, **variables: t.Any) -> str:
+def play(cluster: RealCluster, playbook: str, **variables: t.Any) -> str:
     """Run a playbook that must succeed."""
-    passes(cluster, playbook, **variables)
+    run_successfully(cluster, playbook, **variables)
     return "done"
 
 
-def refuse(cluster: Real, sample: Sample, playbook: str, **variables: t.Any) -> str:
+def refuse(cluster: RealCluster, sample: Sample, playbook: str, **variables: t.Any) -> str:
     """Run a playbook that must change nothing and name topics that it would lose."""
-    failure = cluster.play(playbook, quick=False, **STEPS | variables).failure()
+    failure = cluster.play(playbook, quick=False, **STEP_TIMEOUTS | variables).failure()
     assert (failure["reason"], failure["changed"]) == ("messages_at_risk", False), failure["msg"]
-    at_risk = [topic for each in cluster.look()["single_copy_topics"] for topic in each["topics"]]
+    at_risk = [topic for each in cluster.probe_health()["single_copy_topics"] for topic in each["topics"]]
     assert set(sample.topics) & set(at_risk) and any(topic in failure["msg"] for topic in at_risk)
     return "refused (messages_at_risk)"
 
 
-def test_the_documented_broker_accepts_only_its_own_credentials(cluster: Real, broker: Broker) -> None:
+def test_the_documented_broker_accepts_only_its_own_credentials(cluster: RealCluster, broker: Broker) -> None:
     with broker.connect() as connection:
         assert wait_for(lambda: connection.publish("hello", "world") == SUCCESS, 60)
     with pytest.raises(LoginRejected):
         Connection(broker.address, Credentials("admin", "robustmq"))
-    assert login.logs_in(broker.address, "admin", broker.secrets["admin-password"])
-    assert not login.logs_in(broker.address, "admin", "admin")
+    assert login.can_log_in(broker.address, "admin", broker.secrets["admin-password"])
+    assert not login.can_log_in(broker.address, "admin", "admin")
     log = kubectl("logs", POD, "-n", cluster.namespace)
     assert log and not any(secret in log for secret in broker.secrets.values())
 
 
 def test_a_qos_1_subscription_to_a_retained_message_delays_other_subscribers(
-    broker: Broker, row: Row
+    broker: Broker, row: RecordFigure
 ) -> None:
     """A fault of the server that ``server_versions.rst`` describes. No member is disturbed here."""
     with broker.connect() as publisher, broker.connect() as subscriber:
@@ -110,15 +110,15 @@ def test_a_qos_1_subscription_to_a_retained_message_delays_other_subscribers(
 
 
 @pytest.mark.core
-def test_upgrade(cluster: Real, check: Check) -> None:
+def test_upgrade(cluster: RealCluster, check: Check) -> None:
     check(lambda _sample: play(cluster, "upgrade", pc_image=cluster.server.next))
 
 
-def test_restart(cluster: Real, check: Check) -> None:
+def test_restart(cluster: RealCluster, check: Check) -> None:
     check(lambda _sample: play(cluster, "restart"))
 
 
-def test_hibernate_and_wake(cluster: Real, check: Check) -> None:
+def test_hibernate_and_wake(cluster: RealCluster, check: Check) -> None:
     def hibernate_and_wake(_sample: Sample) -> str:
         play(cluster, "hibernate")
         return play(cluster, "wake")
@@ -126,7 +126,7 @@ def test_hibernate_and_wake(cluster: Real, check: Check) -> None:
     check(hibernate_and_wake)
 
 
-def test_fence(cluster: Real, check: Check) -> None:
+def test_fence(cluster: RealCluster, check: Check) -> None:
     def fence_and_lift(sample: Sample) -> str:
         refusal = refuse(cluster, sample, "fence", pc_ordinal=1)
         play(cluster, "fence", pc_ordinal=1, pc_discard_messages=FIRST)
@@ -136,52 +136,52 @@ def test_fence(cluster: Real, check: Check) -> None:
     check(fence_and_lift)
 
 
-def test_gather(cluster: Real, check: Check) -> None:
+def test_gather(cluster: RealCluster, check: Check) -> None:
     split_leaders(cluster)
     check(lambda _sample: play(cluster, "gather"))
 
 
 @pytest.mark.core
-def test_replace_member(cluster: Real, check: Check) -> None:
+def test_replace_member(cluster: RealCluster, check: Check) -> None:
     options = {"pc_ordinal": 1, "pc_fill": "seed", "pc_discard": FIRST}
     check(lambda sample: refuse(cluster, sample, "replace_member", **options))
 
 
 @pytest.mark.parametrize("method", [pytest.param("snapshot", marks=pytest.mark.core), "restic"])
-def test_backup_and_restore(cluster: Real, check: Check, method: str) -> None:
+def test_backup_and_restore(cluster: RealCluster, check: Check, method: str) -> None:
     options = backup_runs.RESTIC if method == "restic" else {}
     if options:
-        backup_runs.repository(cluster)
+        backup_runs.create_repository(cluster)
 
     def back_up_and_restore(_sample: Sample) -> str:
-        backup = backup_runs.made(cluster, pc_step_timeout=300, **options)
-        destroyed(cluster)
-        run = restore(cluster, backup["id"], pc_step_timeout=300, **options)
-        assert run.code == 0, run.screen
+        backup = backup_runs.create_backup(cluster, pc_step_timeout=300, **options)
+        destroy_members_and_data(cluster)
+        run = run_restore(cluster, backup["id"], pc_step_timeout=300, **options)
+        assert run.exit_code == 0, run.output
         return "done"
 
     check(back_up_and_restore, restores=True)
 
 
-def test_recover_from_released_volumes(cluster: Real, check: Check) -> None:
+def test_recover_from_released_volumes(cluster: RealCluster, check: Check) -> None:
     def delete_pvcs_and_recover(_sample: Sample) -> str:
-        stopped(cluster)
+        stop_all_members(cluster)
         kubectl("delete", "pvc", "-n", cluster.namespace, *(f"data-{NAME}-{o}" for o in cluster.ordinals))
         return play(cluster, "recover", pc_confirm=NAME)
 
     check(delete_pvcs_and_recover)
 
 
-def test_scale_out(cluster: Real, check: Check) -> None:
+def test_scale_out(cluster: RealCluster, check: Check) -> None:
     def add_two_members(_sample: Sample) -> str:
         outcome = play(cluster, "scale", pc_replicas=5, pc_gather=True)
-        sized(cluster, 5)
+        assert_member_count(cluster, 5)
         return outcome
 
     check(add_two_members)
 
 
-def test_scale_in(cluster: Real, check: Check) -> None:
+def test_scale_in(cluster: RealCluster, check: Check) -> None:
     play(cluster, "scale", pc_replicas=5, pc_gather=True)  # changes nothing after test_scale_out
-    sized(cluster, 5)
+    assert_member_count(cluster, 5)
     check(lambda sample: refuse(cluster, sample, "scale", pc_replicas=3, pc_gather=True))

@@ -6,22 +6,22 @@ from __future__ import annotations
 
 import time
 
-from tests.integration.membership.support import passes
-from tests.integration.support.eventually import until
+from tests.integration.membership.support import run_successfully
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.messages import Messages
 from tests.real.support.broker import Broker
 from tests.real.support.messages import Sample
 
 
 def test_a_cluster_with_ip_addresses_gets_names_and_a_broker_can_be_down_or_removed(fresh, row, tmp_path):
-    fresh.server.only("v0_4", "its members store no messages")
-    fresh.passes("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 30000}})
+    fresh.server.skip_unless_profile("v0_4", "its members store no messages")
+    fresh.play_successfully("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 30000}})
     broker = Broker.install(fresh, tmp_path)
     old = Sample(broker)
     written = old.write()
 
-    fresh.passes("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 1000000000000}})
-    passes(fresh, "restart")
+    fresh.play_successfully("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 1000000000000}})
+    run_successfully(fresh, "restart")
     broker.restart()
     row("after the change", kept := old.read(subscribes_again=True))
     assert kept == written == old.expected
@@ -36,4 +36,4 @@ def test_a_cluster_with_ip_addresses_gets_names_and_a_broker_can_be_down_or_remo
 
     broker.stop()
     assert "grpc-status:0" in broker.unregister(tmp_path)
-    until(Messages(fresh).registered_hosts, lambda hosts: hosts.keys() == {1, 2, 3})
+    wait_until(Messages(fresh).read_registered_hosts, lambda hosts: hosts.keys() == {1, 2, 3})

@@ -9,11 +9,11 @@ from __future__ import annotations
 import json
 
 from tests.integration.support.cluster import Object, kubectl
-from tests.integration.support.eventually import until
-from tests.integration.support.playbooks.call_health import codes
-from tests.real.support.members import QUICK, STEPS, Real
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.call_health import reason_codes
+from tests.real.support.members import QUICK_VARIABLES, STEP_TIMEOUTS, RealCluster
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 NAME = "robustmq-meta"
 LABELS = {"app": "robustmq", "component": "meta", "instance": "robustmq"}
@@ -36,14 +36,14 @@ data_path = ["/robustmq/data/engine"]
 """
 
 
-def as_the_operator_does(cluster: Real) -> list[Object]:
+def as_the_operator_does(cluster: RealCluster) -> list[Object]:
     """Labels, container, configuration and claim in its shape; no probe, no strategy, no gate."""
     container = {
         "name": "robustmq-meta",
         "image": cluster.server.image,
         "args": ["--conf=/robustmq/config/server.toml"],
         "ports": [{"name": "grpc", "containerPort": 1228}],
-        "resources": QUICK["pc_resources"],
+        "resources": QUICK_VARIABLES["pc_resources"],
         "volumeMounts": [
             {"name": "config", "mountPath": "/robustmq/config", "readOnly": True},
             {"name": "data", "mountPath": "/robustmq/data"},
@@ -89,20 +89,24 @@ def as_the_operator_does(cluster: Real) -> list[Object]:
     ]
 
 
-def test_a_set_whose_pods_all_say_that_they_are_member_1_is_refused_by_name(fresh: Real, row: Row) -> None:
-    fresh.server.only("v0_4", "its operator makes no set of it")
+def test_a_set_whose_pods_all_say_that_they_are_member_1_is_refused_by_name(
+    fresh: RealCluster, row: RecordFigure
+) -> None:
+    fresh.server.skip_unless_profile("v0_4", "its operator makes no set of it")
     kubectl("create", "namespace", fresh.namespace)
     items = {"apiVersion": "v1", "kind": "List", "items": as_the_operator_does(fresh)}
     kubectl("apply", "-n", fresh.namespace, "-f", "-", text=json.dumps(items))
     kubectl("rollout", "status", f"statefulset/{NAME}", "-n", fresh.namespace, "--timeout=110s")
-    written = fresh.versions()
-    found = until(lambda: fresh.look(name=NAME), lambda said: "two_of_one_id" in codes(said), 60)
+    written = fresh.read_resource_versions()
+    found = wait_until(
+        lambda: fresh.probe_health(name=NAME), lambda said: "two_of_one_id" in reason_codes(said), 60
+    )
     same = next(reason for reason in found["reasons"] if reason["code"] == "two_of_one_id")
-    row("pc_health", f"{', '.join(sorted(codes(found)))}; {same['message']}")
+    row("pc_health", f"{', '.join(sorted(reason_codes(found)))}; {same['message']}")
     assert not found["healthy"]
     for playbook in ("deploy", "upgrade"):
         given = {"pc_name": NAME, "pc_image": fresh.server.next, "pc_storage_size": "1Gi"}
-        failure = fresh.play(playbook, quick=False, **STEPS, **given).failure()
+        failure = fresh.play(playbook, quick=False, **STEP_TIMEOUTS, **given).failure()
         refused = [failure["reason"], *(each["reason"] for each in failure.get("refusals", []))]
         row(playbook, f"refused: {', '.join(dict.fromkeys(refused))}")
-    assert fresh.versions() == written, "nothing of it is touched"
+    assert fresh.read_resource_versions() == written, "nothing of it is touched"

@@ -8,51 +8,51 @@ import os
 
 import pytest
 
-from tests.integration.support.playbooks.typed_advice import named_pause
-from tests.integration.support.playbooks.upgrade_runs import images
-from tests.real.support.flood import Flood
-from tests.real.support.hollow import lacks, mended
-from tests.real.support.members import Real
+from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
+from tests.integration.support.playbooks.upgrade_runs import read_member_versions
+from tests.real.support.flood import WriteFlood
+from tests.real.support.members import RealCluster
+from tests.real.support.missing_records import count_missing_values, repair_incomplete_members
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 ROUNDS = int(os.environ.get("ROUNDS", "10"))
 TOO_FAST = 250  # writes a second; on a busy machine no writer gets there
 RATES = (50, 200, None)  # writes a second; None: as many as the server takes
 
 
-def updated(cluster: Real, image: str) -> list[str]:
+def updated(cluster: RealCluster, image: str) -> list[str]:
     """One update, with the pause where it asks for one; returns the codes with which runs have ended."""
     wanted = {"pc_image": image, "pc_allow_downgrade": True, "pc_wait_patience": 3}
     run = cluster.play("upgrade", **wanted)
-    if not run.code:
+    if not run.exit_code:
         return []
 
     refusal = run.failure()
     if refusal["reason"] != "log_window":
         return [refusal["reason"]]
-    run = cluster.play("upgrade", **wanted, pc_pause_writes=named_pause(refusal))
-    return ["log_window", *([run.failure()["reason"]] if run.code else [])]
+    run = cluster.play("upgrade", **wanted, pc_pause_writes=parse_suggested_pause(refusal))
+    return ["log_window", *([run.failure()["reason"]] if run.exit_code else [])]
 
 
 @pytest.mark.parametrize("number", range(ROUNDS))
-def test_an_update_leaves_nobody_hollow_unseen(members: Real, number: int, row: Row) -> None:
-    members.server.only("v0_4", "its snapshots bring everything")
+def test_an_update_leaves_nobody_hollow_unseen(members: RealCluster, number: int, row: RecordFigure) -> None:
+    members.server.skip_unless_profile("v0_4", "its snapshots bring everything")
     rate = RATES[-1 - number % len(RATES)]
     image = members.server.image if number % 2 else members.server.next
 
-    with Flood(members, f"rate{number}-", writers=16, pace=rate) as flood:
+    with WriteFlood(members, f"rate{number}-", writers=16, max_rate=rate) as flood:
         held = updated(members, image)
-    hollow = lacks(members, flood)
+    hollow = count_missing_values(members, flood)
     row(f"{rate or 'all'} a second", f"{flood.rate:.0f} with the stops; held by {held}; hollow: {hollow}")
 
-    told = {each["member"] for each in members.look()["reasons"] if each["code"] == "content_missing"}
+    told = {each["member"] for each in members.probe_health()["reasons"] if each["code"] == "content_missing"}
     assert told == set(hollow)
     assert flood.rate < TOO_FAST or held[:1] == ["log_window"], "fast writers did not hold it"
     assert not hollow or held[-1:] not in ([], ["log_window"]), "it ended well beside a hollow member"
 
-    mended(members)
+    repair_incomplete_members(members)
     if set(held) - {"log_window"}:
         assert not updated(members, image)
-    assert set(images(members)) == {image} and lacks(members, flood) == {}
+    assert set(read_member_versions(members)) == {image} and count_missing_values(members, flood) == {}
     row("missing at the end", f"0 of {len(flood.acknowledged)}")

@@ -11,19 +11,19 @@ import json
 import typing as t
 import urllib.request
 
-from tests.integration.membership.support import passes, sized
+from tests.integration.membership.support import assert_member_count, run_successfully
 from tests.integration.support.cluster import NAME, Object
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.messages import Messages, Shard
 from tests.real.support.broker import forward_port
-from tests.real.support.members import Real
+from tests.real.support.members import RealCluster
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 TOPICS = [f"orders{number}" for number in range(5)]
 
 
-def call_for_each_topic(cluster: Real, method: str, **fields: t.Any) -> list[Object]:
+def call_for_each_topic(cluster: RealCluster, method: str, **fields: t.Any) -> list[Object]:
     """Call the message API of member 2 for each topic, until it succeeds. Return the answers."""
     with forward_port(cluster.namespace, f"{NAME}-2") as address:
 
@@ -34,44 +34,50 @@ def call_for_each_topic(cluster: Real, method: str, **fields: t.Any) -> list[Obj
             with urllib.request.urlopen(request, timeout=60) as response:
                 return t.cast(Object, json.load(response))
 
-        return [until(lambda x=x: call(x), lambda answer: answer["code"] == 0, 60, 1)["data"] for x in TOPICS]
+        return [
+            wait_until(lambda x=x: call(x), lambda answer: answer["code"] == 0, 60, 1)["data"] for x in TOPICS
+        ]
 
 
-def count_readable(cluster: Real) -> int:
+def count_readable(cluster: RealCluster) -> int:
     answers = call_for_each_topic(cluster, "read", offset=0)
     return sum(any(row["content"] == "kept" for row in answer["messages"]) for answer in answers)
 
 
-def wait_for_replicas(cluster: Real) -> list[Shard]:
+def wait_for_replicas(cluster: RealCluster) -> list[Shard]:
     """Return the shards of the test's topics, once every shard has two in-sync replicas."""
-    shards = until(Messages(cluster).shards, lambda found: all(len(s.in_sync) == 2 for s in found), 180, 2)
+    shards = wait_until(
+        Messages(cluster).list_shards, lambda found: all(len(s.in_sync) == 2 for s in found), 180, 2
+    )
     return [shard for shard in shards if shard.topic in TOPICS]
 
 
-def test_scaling_in_and_replacing_a_shard_leader_keep_the_messages(fresh: Real, row: Row) -> None:
-    fresh.server.only("v0_4", "its members store no messages")
-    fresh.passes("deploy", pc_replicas=5, pc_config={"runtime": {"default_topic_replica_num": 2}})
+def test_scaling_in_and_replacing_a_shard_leader_keep_the_messages(
+    fresh: RealCluster, row: RecordFigure
+) -> None:
+    fresh.server.skip_unless_profile("v0_4", "its members store no messages")
+    fresh.play_successfully("deploy", pc_replicas=5, pc_config={"runtime": {"default_topic_replica_num": 2}})
     scale_in(fresh, row)
     replace_leader(fresh, row)
 
 
-def scale_in(cluster: Real, row: Row) -> None:
+def scale_in(cluster: RealCluster, row: RecordFigure) -> None:
     call_for_each_topic(cluster, "send", payload="kept")
     assert any(shard.leader in (4, 5) for shard in wait_for_replicas(cluster))
     assert count_readable(cluster) == len(TOPICS)
 
-    print(passes(cluster, "scale", pc_replicas=3, pc_gather=True).screen)
-    sized(cluster, 3)
+    print(run_successfully(cluster, "scale", pc_replicas=3, pc_gather=True).output)
+    assert_member_count(cluster, 3)
     assert not any({4, 5} & set(shard.replicas) for shard in wait_for_replicas(cluster))
     row("after scale", f"{(readable := count_readable(cluster))} of {len(TOPICS)} topics")
     assert readable == len(TOPICS)
 
 
-def replace_leader(cluster: Real, row: Row) -> None:
+def replace_leader(cluster: RealCluster, row: RecordFigure) -> None:
     leader = max(shard.leader for shard in wait_for_replicas(cluster))
-    assert cluster.look()["single_copy_topics"] == []
+    assert cluster.probe_health()["single_copy_topics"] == []
     options = {"pc_ordinal": leader, "pc_discard": f"{NAME}-{leader}", "pc_fill": "seed"}
-    print(passes(cluster, "replace_member", **options).screen)
+    print(run_successfully(cluster, "replace_member", **options).output)
     wait_for_replicas(cluster)
     row("after replace_member", f"{(readable := count_readable(cluster))} of {len(TOPICS)} topics")
     assert readable == len(TOPICS)

@@ -18,7 +18,7 @@ import pytest
 from tests.documented import RST
 from tests.real.support.servers import Server
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 SECONDS = 400  # it gives up by itself before that
 TRIES = 3  # on a busy machine the server's own start fails now and then
@@ -47,8 +47,10 @@ def run(program: str, folder: pathlib.Path) -> str:
                 os.killpg(process.pid, signal.SIGKILL)
 
 
-def test_the_makers_can_see_the_hollow_snapshot(server: Server, tmp_path: pathlib.Path, row: Row) -> None:
-    server.only("v0_4", "its snapshots bring everything")
+def test_the_makers_can_see_the_hollow_snapshot(
+    server: Server, tmp_path: pathlib.Path, row: RecordFigure
+) -> None:
+    server.skip_unless_profile("v0_4", "its snapshots bring everything")
     if not server.program:
         pytest.skip("its program is in an image")
     for number in range(TRIES):

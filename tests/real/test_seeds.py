@@ -10,16 +10,20 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.playbooks.backup_runs import UNFROZEN
+from tests.integration.support.playbooks.backup_runs import UNFROZEN_SNAPSHOTS
+from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS
-from tests.integration.support.playbooks.typed_advice import named_pause
-from tests.integration.support.playbooks.upgrade_runs import serving
-from tests.real.support.flood import Flood
-from tests.real.support.hollow import followers, frozen, lacks
-from tests.real.support.members import STEPS, Real, RealWriter
+from tests.integration.support.playbooks.upgrade_runs import wait_for_writes
+from tests.real.support.flood import WriteFlood
+from tests.real.support.members import STEP_TIMEOUTS, RealCluster, RealWriter
+from tests.real.support.missing_records import (
+    count_missing_values,
+    list_followers,
+    make_follower_miss_records,
+)
 from tests.real.support.servers import Server
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 ROUNDS = int(os.environ.get("ROUNDS", "10"))
 
@@ -27,7 +31,7 @@ ROUNDS = int(os.environ.get("ROUNDS", "10"))
 @pytest.fixture(autouse=True)
 def generation(server: Server) -> None:
     """A member of the other one that comes back may be cut off for minutes."""
-    server.only("v0_4", "no pause keeps a member that is cut off within the log")
+    server.skip_unless_profile("v0_4", "no pause keeps a member that is cut off within the log")
 
 
 class Stop(t.NamedTuple):
@@ -38,47 +42,55 @@ class Stop(t.NamedTuple):
     again: str  # the code with which a first run has asked for a second
 
 
-def healed(cluster: Real, ordinal: int, code: str, **variables: t.Any) -> Stop:
+def healed(cluster: RealCluster, ordinal: int, code: str, **variables: t.Any) -> Stop:
     """It is refused with ``code``, and ends well with the seconds that this names."""
-    asked = {"quick": False, "pc_ordinal": ordinal, **STEPS, **variables}
+    asked = {"quick": False, "pc_ordinal": ordinal, **STEP_TIMEOUTS, **variables}
     refusal = cluster.play("replace_member", **asked).failure()
     assert refusal["reason"] == code, refusal["msg"]
 
     with RealWriter(cluster) as writer:
-        serving(writer)
-        run = cluster.play("replace_member", **asked, pc_pause_writes=named_pause(refusal))
-        again = run.failure()["reason"] if run.code else ""
+        wait_for_writes(writer)
+        run = cluster.play("replace_member", **asked, pc_pause_writes=parse_suggested_pause(refusal))
+        again = run.failure()["reason"] if run.exit_code else ""
         if again:  # a kubelet has started one of both late, as it does after a mount that failed
-            assert again in ("log_window", "content_missing"), run.screen
-            (late,) = {r["member"] for r in cluster.look()["reasons"] if r["code"] == "content_missing"}
+            assert again in ("log_window", "content_missing"), run.output
+            (late,) = {
+                r["member"] for r in cluster.probe_health()["reasons"] if r["code"] == "content_missing"
+            }
             asked["pc_ordinal"] = late
-            cluster.passes("replace_member", **asked, pc_pause_writes=named_pause(refusal))
-        serving(writer)
-    assert writer.lacking() == {}
+            cluster.play_successfully(
+                "replace_member", **asked, pc_pause_writes=parse_suggested_pause(refusal)
+            )
+        wait_for_writes(writer)
+    assert writer.count_lost_by_member() == {}
 
     # none where writers were slow at first: the first run has made a copy then, and held only afterwards
-    told = sum(step["seconds"] for step in run.last("pc_replace_member")["plan"] if step["step"] == "pause")
-    return Stop(writer.gap, told, again)
+    told = sum(
+        step["seconds"] for step in run.last_result("pc_replace_member")["plan"] if step["step"] == "pause"
+    )
+    return Stop(writer.longest_gap_seconds, told, again)
 
 
-def test_each_frozen_follower_is_found_and_healed_under_fast_writers(fresh: Real, row: Row) -> None:
+def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
+    fresh: RealCluster, row: RecordFigure
+) -> None:
     """In turn the higher and the lower one; snapshots are of bare blocks."""
-    fresh.passes("deploy")
-    stops, floods = list[Stop](), list[Flood]()
+    fresh.play_successfully("deploy")
+    stops, floods = list[Stop](), list[WriteFlood]()
     for number in range(ROUNDS):
-        hollow = frozen(fresh, followers(fresh)[-(number % 2)], f"frozen{number}-")
-        found = {(reason["code"], reason["member"]) for reason in fresh.look()["reasons"]}
+        hollow = make_follower_miss_records(fresh, list_followers(fresh)[-(number % 2)], f"frozen{number}-")
+        found = {(reason["code"], reason["member"]) for reason in fresh.probe_health()["reasons"]}
         assert ("content_missing", hollow.ordinal) in found
 
-        with Flood(fresh, f"fast{number}-", writers=4, pace=160) as flood:
-            stops.append(healed(fresh, hollow.ordinal, "log_window", **UNFROZEN))
+        with WriteFlood(fresh, f"fast{number}-", writers=4, max_rate=160) as flood:
+            stops.append(healed(fresh, hollow.ordinal, "log_window", **UNFROZEN_SNAPSHOTS))
         floods += [hollow.flood, flood]
         row(
             f"member {hollow.ordinal} lacked {hollow.missing}",
             f"writes stood still for {stops[-1].seen:.1f} s, {stops[-1].told:.1f} s were told",
         )
 
-    assert [lacks(fresh, each) for each in floods] == [{}] * len(floods)
+    assert [count_missing_values(fresh, each) for each in floods] == [{}] * len(floods)
     off = statistics.median(abs(stop.told - stop.seen) / stop.seen for stop in stops if stop.told)
     row("second runs", [stop.again for stop in stops if stop.again] or "none")
     row("missing at the end", f"0 of {sum(len(each.acknowledged) for each in floods)}")
@@ -87,9 +99,9 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(fresh: Real
     )
 
 
-def test_one_is_healed_where_the_storage_makes_no_snapshots(fresh: Real, row: Row) -> None:
-    fresh.passes("deploy", **NO_SNAPSHOTS)
-    hollow = frozen(fresh, followers(fresh)[0], "frozen")
+def test_one_is_healed_where_the_storage_makes_no_snapshots(fresh: RealCluster, row: RecordFigure) -> None:
+    fresh.play_successfully("deploy", **NO_SNAPSHOTS)
+    hollow = make_follower_miss_records(fresh, list_followers(fresh)[0], "frozen")
     stop = healed(fresh, hollow.ordinal, "no_snapshot_class")
     row("writes stood still", f"for {stop.seen:.1f} s, {stop.told:.1f} s were told")
-    assert lacks(fresh, hollow.flood) == {}
+    assert count_missing_values(fresh, hollow.flood) == {}

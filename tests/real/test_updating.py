@@ -12,13 +12,13 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.cluster import NAME, Object, kubectl
-from tests.integration.support.playbooks.upgrade_runs import images, serving
-from tests.real.support.absence import Absence
-from tests.real.support.hardship import Load
-from tests.real.support.hollow import mended
-from tests.real.support.members import STEPS, Real, RealWriter
+from tests.integration.support.playbooks.upgrade_runs import read_member_versions, wait_for_writes
+from tests.real.support.downtime_monitor import DowntimeMonitor
+from tests.real.support.members import STEP_TIMEOUTS, RealCluster, RealWriter
+from tests.real.support.missing_records import repair_incomplete_members
+from tests.real.support.stress import CpuLoad
 
-from .conftest import Row
+from .conftest import RecordFigure
 
 
 class Update(t.NamedTuple):
@@ -52,41 +52,47 @@ class Update(t.NamedTuple):
         )
 
 
-def updated(cluster: Real, image: str, **variables: t.Any) -> Update:
+def updated(cluster: RealCluster, image: str, **variables: t.Any) -> Update:
     """One update to an image under a writer; it must succeed."""
-    mended(cluster)
-    leader = cluster.leaders()[PROFILES[cluster.profile].kv_raft_group]
-    with Absence(cluster, leader) as away, RealWriter(cluster) as writer:
-        serving(writer)
-        wanted = {"pc_image": image, **STEPS, "pc_allow_downgrade": True, **variables}
+    repair_incomplete_members(cluster)
+    leader = cluster.wait_for_leaders()[PROFILES[cluster.profile].kv_raft_group]
+    with DowntimeMonitor(cluster, leader) as away, RealWriter(cluster) as writer:
+        wait_for_writes(writer)
+        wanted = {"pc_image": image, **STEP_TIMEOUTS, "pc_allow_downgrade": True, **variables}
         run = cluster.play("upgrade", quick=False, **wanted)
-        held = run.failure()["reason"] if run.code else ""
+        held = run.failure()["reason"] if run.exit_code else ""
         if held:
-            assert held in ("no_answer", "content_missing"), run.screen
-            mended(cluster)
+            assert held in ("no_answer", "content_missing"), run.output
+            repair_incomplete_members(cluster)
             run = cluster.play("upgrade", quick=False, **wanted)
-        assert run.code == 0, run.screen
-        serving(writer)
-    assert set(images(cluster)) == {image}
-    receipt = run.last("pc_partition_step")["receipt"]
+        assert run.exit_code == 0, run.output
+        wait_for_writes(writer)
+    assert set(read_member_versions(cluster)) == {image}
+    receipt = run.last_result("pc_partition_step")["receipt"]
     return Update(
-        writer.stopped, writer.gap, len(writer.acknowledged), writer.lacking(), away.seconds, receipt, held
+        writer.stalled_seconds,
+        writer.longest_gap_seconds,
+        len(writer.acknowledged),
+        writer.count_lost_by_member(),
+        away.seconds,
+        receipt,
+        held,
     )
 
 
-def restarted_by_hand(cluster: Real) -> float:
+def restarted_by_hand(cluster: RealCluster) -> float:
     """Seconds beyond the leader's own absence for which writes stop where somebody deletes one pod after the
     other, the leader's last: what this server on this machine costs whoever restarts it.
     """
-    mended(cluster)
-    leader = cluster.leaders()[PROFILES[cluster.profile].kv_raft_group]
-    with Absence(cluster, leader) as away, RealWriter(cluster) as writer:
-        serving(writer)
+    repair_incomplete_members(cluster)
+    leader = cluster.wait_for_leaders()[PROFILES[cluster.profile].kv_raft_group]
+    with DowntimeMonitor(cluster, leader) as away, RealWriter(cluster) as writer:
+        wait_for_writes(writer)
         for ordinal in sorted(cluster.ordinals, key=lambda each: (each == leader, -each)):
             kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace)
-            mended(cluster)
-        serving(writer)
-    return writer.stopped - away.seconds
+            repair_incomplete_members(cluster)
+        wait_for_writes(writer)
+    return writer.stalled_seconds - away.seconds
 
 
 def _waited(done: Update) -> float:
@@ -96,7 +102,7 @@ def _waited(done: Update) -> float:
     return done.stopped if done.receipt["measured"]["elections"] else done.longest
 
 
-def _proven(cluster: Real, done: Update) -> None:
+def _proven(cluster: RealCluster, done: Update) -> None:
     """What every update of a real server promises; how long writes may stop is asked of ten, since other work
     on the machine stops them too.
     """
@@ -106,7 +112,7 @@ def _proven(cluster: Real, done: Update) -> None:
 
 
 @pytest.mark.core
-def test_an_update_there_and_back_loses_nothing(cluster: Real, row: Row) -> None:
+def test_an_update_there_and_back_loses_nothing(cluster: RealCluster, row: RecordFigure) -> None:
     there = updated(cluster, cluster.server.next)
     row("there", there.line())
     back = updated(cluster, cluster.server.image)
@@ -115,19 +121,21 @@ def test_an_update_there_and_back_loses_nothing(cluster: Real, row: Row) -> None
         _proven(cluster, done)
 
 
-def test_an_update_with_the_leader_last_loses_nothing(cluster: Real, row: Row) -> None:
+def test_an_update_with_the_leader_last_loses_nothing(cluster: RealCluster, row: RecordFigure) -> None:
     done = updated(cluster, cluster.server.next, pc_order="leader_last")
     row("leader last", done.line())
     _proven(cluster, done)
-    returned = cluster.passes("rollback", quick=False, **STEPS)
-    assert returned.changed and set(images(cluster)) == {cluster.server.image}
+    returned = cluster.play_successfully("rollback", quick=False, **STEP_TIMEOUTS)
+    assert returned.changed and set(read_member_versions(cluster)) == {cluster.server.image}
 
 
-def test_ten_updates_lose_nothing_two_of_them_beside_a_process_at_full_load(cluster: Real, row: Row) -> None:
+def test_ten_updates_lose_nothing_two_of_them_beside_a_process_at_full_load(
+    cluster: RealCluster, row: RecordFigure
+) -> None:
     done: list[Update] = []
     for number in range(10):
         image = cluster.server.next if number % 2 == 0 else cluster.server.image
-        with Load() if number in (4, 5) else contextlib.nullcontext():
+        with CpuLoad() if number in (4, 5) else contextlib.nullcontext():
             done.append(updated(cluster, image))
         row(f"update {number + 1}{', one process at full load' if number in (4, 5) else ''}", done[-1].line())
     for each in done:

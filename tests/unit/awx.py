@@ -54,7 +54,7 @@ KINDS: dict[str, tuple[str, tuple[str, ...], dict[str, tuple[str, str]]]] = {
         },
     ),
 }
-OTHERS = (
+UNUSED_KINDS = (
     "users",
     "teams",
     "notification_templates",
@@ -62,15 +62,21 @@ OTHERS = (
     "applications",
     "system_job_templates",
 )
-NEEDED = object()
+REQUIRED = object()
 # What can be written of each kind, and the value of what is not sent. Of the keys of others those that a PUT
 # must send, too; the rest stay as they are.
 FIELDS: dict[str, Object] = {
-    "execution_environments": {"name": NEEDED, "description": "", "image": NEEDED, "pull": ""},
-    "credential_types": {"name": NEEDED, "description": "", "kind": NEEDED, "inputs": {}, "injectors": {}},
-    "credentials": {"name": NEEDED, "description": "", "credential_type": NEEDED, "inputs": {}},
+    "execution_environments": {"name": REQUIRED, "description": "", "image": REQUIRED, "pull": ""},
+    "credential_types": {
+        "name": REQUIRED,
+        "description": "",
+        "kind": REQUIRED,
+        "inputs": {},
+        "injectors": {},
+    },
+    "credentials": {"name": REQUIRED, "description": "", "credential_type": REQUIRED, "inputs": {}},
     "projects": {
-        "name": NEEDED,
+        "name": REQUIRED,
         "description": "",
         "scm_type": "",
         "scm_url": "",
@@ -78,10 +84,10 @@ FIELDS: dict[str, Object] = {
         "scm_update_on_launch": False,
         "timeout": 0,
     },
-    "inventories": {"name": NEEDED, "description": "", "kind": "", "variables": ""},
-    "hosts": {"name": NEEDED, "description": "", "enabled": True, "variables": ""},
+    "inventories": {"name": REQUIRED, "description": "", "kind": "", "variables": ""},
+    "hosts": {"name": REQUIRED, "description": "", "enabled": True, "variables": ""},
     "job_templates": {
-        "name": NEEDED,
+        "name": REQUIRED,
         "description": "",
         "job_type": "run",
         "playbook": "",
@@ -95,15 +101,15 @@ FIELDS: dict[str, Object] = {
         "survey_enabled": False,
     },
     "schedules": {
-        "name": NEEDED,
+        "name": REQUIRED,
         "description": "",
-        "rrule": NEEDED,
+        "rrule": REQUIRED,
         "enabled": True,
         "extra_data": {},
-        "unified_job_template": NEEDED,
+        "unified_job_template": REQUIRED,
     },
     "workflow_job_templates": {
-        "name": NEEDED,
+        "name": REQUIRED,
         "description": "",
         "extra_vars": "",
         "allow_simultaneous": False,
@@ -122,92 +128,100 @@ PARENTS = {
 }
 
 
-class Server:
+class FakeAwx:
     """What the client calls a connection; ``refused`` has whatever a real one would have refused."""
 
     server = "http://awx.invalid"
 
     def __init__(self, playbooks: t.Collection[str], *there: tuple[str, Object]) -> None:
-        self.playbooks, self.refused = playbooks, list[str]()
-        self.kept: dict[str, list[Object]] = {kind: [] for kind in (*KINDS, *OTHERS)}
-        self.lists: dict[str, list[t.Any]] = {}  # address of a list of another object: ids, or what was sent
+        self.playbooks, self.validation_errors = playbooks, list[str]()
+        self.objects: dict[str, list[Object]] = {kind: [] for kind in (*KINDS, *UNUSED_KINDS)}
+        self.related_lists: dict[
+            str, list[t.Any]
+        ] = {}  # address of a list of another object: ids, or what was sent
         for kind, fields in there:
-            self._make(kind, fields)
+            self._store(kind, fields)
 
-    def one(self, kind: str, name: str) -> Object:
+    def find_by_name(self, kind: str, name: str) -> Object:
         """What is there under this name or identifier."""
-        (found,) = (o for o in self.kept[kind] if name in (o.get("name"), o.get("identifier")))
+        (found,) = (o for o in self.objects[kind] if name in (o.get("name"), o.get("identifier")))
         return found
 
-    def linked(self, kind: str, name: str, which: str) -> list[t.Any]:
+    def list_related(self, kind: str, name: str, which: str) -> list[t.Any]:
         """What a list of it holds; things by name."""
-        kept = self.lists.get(f"{self.one(kind, name)['url']}{which}/", [])
+        kept = self.related_lists.get(f"{self.find_by_name(kind, name)['url']}{which}/", [])
         if KINDS[kind][2][which][0] == "blob":
             return kept
-        others = self.kept[KINDS[kind][2][which][1]]
+        others = self.objects[KINDS[kind][2][which][1]]
         return [str(o.get("identifier") or o.get("name")) for o in others if o["id"] in kept]
 
     # The client's verbs
 
     def get(self, address: str, query_parameters: t.Any = None, headers: t.Any = None) -> requests.Response:
-        return _answer("GET", address, 200, self._read(address))
+        return _build_response("GET", address, 200, self._read(address))
 
     def options(self, address: str) -> requests.Response:
-        kind = _kind(address)
+        kind = _parse_kind(address)
         keys = KINDS.get(kind, ("", (), {}))[1]
         fields = {name: {"type": "string"} for name in FIELDS.get(kind, {})}
         fields |= {key: {"type": "id"} for key in keys}
-        return _answer("OPTIONS", address, 200, {"actions": {"POST": fields}})
+        return _build_response("OPTIONS", address, 200, {"actions": {"POST": fields}})
 
     def post(
         self, address: str, json: Object, data: t.Any = None, headers: t.Any = None
     ) -> requests.Response:
-        kind, owner, which = _kind(address), _owner(address), address.rstrip("/").rpartition("/")[2]
+        kind, owner, which = (
+            _parse_kind(address),
+            _parse_owner_url(address),
+            address.rstrip("/").rpartition("/")[2],
+        )
         if not owner:
-            return _answer("POST", address, *self._created(kind, json))
-        how, of = KINDS[_kind(owner)][2][which]
-        kept = self.lists.setdefault(address, [])
+            return _build_response("POST", address, *self._validate_and_create(kind, json))
+        how, of = KINDS[_parse_kind(owner)][2][which]
+        kept = self.related_lists.setdefault(address, [])
         if how == "new":
-            code, made = self._created(of, {**json, PARENTS[of]: int(owner.rstrip("/").rpartition("/")[2])})
+            code, made = self._validate_and_create(
+                of, {**json, PARENTS[of]: int(owner.rstrip("/").rpartition("/")[2])}
+            )
             kept += [made["id"]] if code == 201 else []
-            return _answer("POST", address, code, made)
+            return _build_response("POST", address, code, made)
         kept.append(json["id"] if how == "link" else json)
-        return _answer("POST", address, 204 if how == "link" else 200, {})
+        return _build_response("POST", address, 204 if how == "link" else 200, {})
 
     def put(self, address: str, json: Object) -> requests.Response:
-        kind, found = _kind(address), self._read(address)
-        fields = {**found, **_defaults(kind), **json}
-        wrong = self._refusals(kind, json, fields)
+        kind, found = _parse_kind(address), self._read(address)
+        fields = {**found, **_build_defaults(kind), **json}
+        wrong = self._validate(kind, json, fields)
         if wrong:
-            return _answer("PUT", address, 400, wrong)
+            return _build_response("PUT", address, 400, wrong)
         found.update(fields)
-        return _answer("PUT", address, 200, found)
+        return _build_response("PUT", address, 200, found)
 
     # What is behind them
 
     def _read(self, address: str) -> Object:
-        owner, number = _owner(address), re.fullmatch(rf"{BASE}(\w+)/(\d+)/", address)
+        owner, number = _parse_owner_url(address), re.fullmatch(rf"{BASE}(\w+)/(\d+)/", address)
         if number:
-            return next(o for o in self.kept[number[1]] if o["id"] == int(number[2]))
-        kept = self.kept[_kind(address)]
-        mine = [o for o in kept if not owner or o["id"] in self.lists.get(address, [])]
+            return next(o for o in self.objects[number[1]] if o["id"] == int(number[2]))
+        kept = self.objects[_parse_kind(address)]
+        mine = [o for o in kept if not owner or o["id"] in self.related_lists.get(address, [])]
         return {"count": len(mine), "next": None, "previous": None, "results": mine}
 
-    def _created(self, kind: str, sent: Object) -> tuple[int, Object]:
-        fields = {**_defaults(kind), **sent}
-        wrong = self._refusals(kind, sent, fields)
-        return (400, wrong) if wrong else (201, self._make(kind, fields))
+    def _validate_and_create(self, kind: str, sent: Object) -> tuple[int, Object]:
+        fields = {**_build_defaults(kind), **sent}
+        wrong = self._validate(kind, sent, fields)
+        return (400, wrong) if wrong else (201, self._store(kind, fields))
 
-    def _make(self, kind: str, fields: Object) -> Object:
+    def _store(self, kind: str, fields: Object) -> Object:
         name, keys, lists = KINDS[kind]
         if kind == "job_templates":
-            project = next(p for p in self.kept["projects"] if p["id"] == fields["project"])
+            project = next(p for p in self.objects["projects"] if p["id"] == fields["project"])
             fields, keys = {**fields, "organization": project["organization"]}, (*keys, "organization")
-        number = sum(map(len, self.kept.values())) + 1
+        number = sum(map(len, self.objects.values())) + 1
         url = f"{BASE}{kind}/{number}/"
         related = {which: f"{url}{which}/" for which in lists}
         related |= {
-            key: f"{BASE}{self._kind_of(key, fields[key])}/{fields[key]}/"
+            key: f"{BASE}{self._find_kind_by_id(key, fields[key])}/{fields[key]}/"
             for key in keys
             if fields.get(key) is not None
         }
@@ -220,30 +234,30 @@ class Server:
             "status": "successful",
             "created": "2026-01-01T00:00:00.000000Z",
         }
-        self.kept[kind].append(made)
+        self.objects[kind].append(made)
         return made
 
-    def _kind_of(self, key: str, number: int) -> str:
-        return next(kind for kind, kept in self.kept.items() for o in kept if o["id"] == number)
+    def _find_kind_by_id(self, key: str, number: int) -> str:
+        return next(kind for kind, kept in self.objects.items() for o in kept if o["id"] == number)
 
-    def _refusals(self, kind: str, sent: Object, fields: Object) -> Object:
+    def _validate(self, kind: str, sent: Object, fields: Object) -> Object:
         """What is wrong, by field, in AWX's words where it has some. :param fields: as they would be."""
-        needed = [name for name, default in FIELDS[kind].items() if default is NEEDED]
+        needed = [name for name, default in FIELDS[kind].items() if default is REQUIRED]
         wrong = {key: "names nothing" for key in KINDS[kind][1] if key in sent and sent[key] is None}
         wrong |= {name: "This field is required." for name in needed if sent.get(name) in (None, "")}
 
         if kind == "job_templates":
-            wrong |= self._unplayable(fields)
+            wrong |= self._validate_playbook(fields)
 
-        unasked = self._unasked(fields) if fields.get("extra_data") and not wrong else []
+        unasked = self._list_unknown_answers(fields) if fields.get("extra_data") and not wrong else []
         if unasked:
             wrong["extra_data"] = f"nobody asks for {', '.join(unasked)}"
 
         what = fields.get("name") or fields.get("identifier")
-        self.refused += [f"{kind} {what}: {name}: {words}" for name, words in wrong.items()]
+        self.validation_errors += [f"{kind} {what}: {name}: {words}" for name, words in wrong.items()]
         return {name: [words] for name, words in wrong.items()}
 
-    def _unplayable(self, fields: Object) -> Object:
+    def _validate_playbook(self, fields: Object) -> Object:
         if not fields.get("project"):
             return {"project": "This field is required."}
         if not fields["playbook"]:
@@ -252,32 +266,32 @@ class Server:
             return {"playbook": "Playbook not found for project."}
         return {}
 
-    def _unasked(self, fields: Object) -> list[str]:
+    def _list_unknown_answers(self, fields: Object) -> list[str]:
         """Answers to what the survey of its template does not ask."""
         number = fields["unified_job_template"]
-        address = f"{BASE}{self._kind_of('', number)}/{number}/survey_spec/"
-        survey = self.lists.get(address, [{"spec": []}])[-1]
+        address = f"{BASE}{self._find_kind_by_id('', number)}/{number}/survey_spec/"
+        survey = self.related_lists.get(address, [{"spec": []}])[-1]
         return sorted(fields["extra_data"].keys() - {q["variable"] for q in survey["spec"]})
 
 
-def _defaults(kind: str) -> Object:
-    return {name: copy.copy(value) for name, value in FIELDS[kind].items() if value is not NEEDED}
+def _build_defaults(kind: str) -> Object:
+    return {name: copy.copy(value) for name, value in FIELDS[kind].items() if value is not REQUIRED}
 
 
-def _owner(address: str) -> str:
+def _parse_owner_url(address: str) -> str:
     """Whose list it is; empty for a list of all."""
     found = re.fullmatch(rf"({BASE}\w+/\d+/)\w+/", address)
     return found[1] if found else ""
 
 
-def _kind(address: str) -> str:
-    owner, parts = _owner(address), address.removeprefix(BASE).split("/")
+def _parse_kind(address: str) -> str:
+    owner, parts = _parse_owner_url(address), address.removeprefix(BASE).split("/")
     return KINDS[parts[0]][2][parts[2]][1] if owner else parts[0]
 
 
-def _answer(method: str, address: str, code: int, body: Object) -> requests.Response:
+def _build_response(method: str, address: str, code: int, body: Object) -> requests.Response:
     made = requests.Response()
     made.status_code, made._content, made.elapsed = code, json.dumps(body).encode(), datetime.timedelta(0)
     made.headers["Allow"] = "GET, POST"
-    made.request = requests.Request(method, Server.server + address).prepare()
+    made.request = requests.Request(method, FakeAwx.server + address).prepare()
     return made

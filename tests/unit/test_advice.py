@@ -27,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import c
 from tools import reason_page, reference
 from tools.role_options import ROLES, list_module_calls, load_yaml, read_module_options, read_role_options
 
-from .said import UNKNOWN, Said, everything_said
+from .message_texts import PLACEHOLDER, MessageText, list_message_texts
 
 ROOT = pathlib.Path(__file__).parents[2]
 PLAYBOOKS = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
@@ -70,7 +70,7 @@ PROGRAMS = (
     *("restic", "sed"),
 )
 # Quoted texts whose name is filled in at run time, so that it cannot be checked here.
-DYNAMIC_NAMES = {UNKNOWN, f"pc_{UNKNOWN}", f'{UNKNOWN}: ""'}
+DYNAMIC_NAMES = {PLACEHOLDER, f"pc_{PLACEHOLDER}", f'{PLACEHOLDER}: ""'}
 
 QUOTED = re.compile(r"``([^`]+)``")
 SNAKE = re.compile(r"(?<![\w./{<-])[a-z]+(?:_[a-z0-9]+)+(?![\w./-])")
@@ -144,28 +144,28 @@ def find_names(text: str) -> set[str]:
     return {*SNAKE.findall(QUOTED.sub(" ", text)), *(quoted - commands_and_files - DYNAMIC_NAMES)}
 
 
-def for_each_text(texts: t.Iterable[Said]) -> t.Any:
+def for_each_text(texts: t.Iterable[MessageText]) -> t.Any:
     """Parametrize a test with these texts."""
-    return pytest.mark.parametrize("said", texts, ids=lambda said: f"{said.place}: {said.words[:50]}")
+    return pytest.mark.parametrize("said", texts, ids=lambda said: f"{said.path}: {said.text[:50]}")
 
 
 NEXT_STEPS = reason_page.read_next_steps()
 DOCUMENTED_ONLY = [  # the documentation's advice for codes that have no hint in the table
-    Said(reason_page.PAGE.name, entry["step"])
+    MessageText(reason_page.PAGE.name, entry["step"])
     for entry in reason_page.ENTRY.finditer(reason_page.PAGE.read_text())
     if entry["code"] not in NEXT_STEPS
 ]
-ALL_TEXTS = [*everything_said(), *DOCUMENTED_ONLY]
-TEXTS_WITH_NAMES = [said for said in ALL_TEXTS if find_names(said.words)]
+ALL_TEXTS = [*list_message_texts(), *DOCUMENTED_ONLY]
+TEXTS_WITH_NAMES = [said for said in ALL_TEXTS if find_names(said.text)]
 TEXTS_WITH_SETTINGS = [
-    said for said in ALL_TEXTS if any(name in VARIABLES for name, _value in SETTING.findall(said.words))
+    said for said in ALL_TEXTS if any(name in VARIABLES for name, _value in SETTING.findall(said.text))
 ]
-TEXTS_WITH_COMMANDS = [said for said in ALL_TEXTS if "kubectl " in said.words]
+TEXTS_WITH_COMMANDS = [said for said in ALL_TEXTS if "kubectl " in said.text]
 
 
 def test_the_texts_are_found() -> None:
     """The scan of the source must find every hint of the table."""
-    assert {rule.next for rule in RULES.values() if " " in rule.next} <= {said.words for said in ALL_TEXTS}
+    assert {rule.next for rule in RULES.values() if " " in rule.next} <= {said.text for said in ALL_TEXTS}
     assert (
         len(DOCUMENTED_ONLY) > 50
         and len(TEXTS_WITH_NAMES) > 80
@@ -175,32 +175,32 @@ def test_the_texts_are_found() -> None:
 
 
 @for_each_text(TEXTS_WITH_NAMES)
-def test_every_name_in_a_text_exists(said: Said) -> None:
-    assert find_names(said.words) - KNOWN == set()
+def test_every_name_in_a_text_exists(said: MessageText) -> None:
+    assert find_names(said.text) - KNOWN == set()
 
 
 @for_each_text(TEXTS_WITH_NAMES)
-def test_a_text_that_names_an_option_also_names_its_playbook_variable(said: Said) -> None:
-    names = find_names(said.words)
+def test_a_text_that_names_an_option_also_names_its_playbook_variable(said: MessageText) -> None:
+    names = find_names(said.text)
     wanted = [VARIABLES_BY_OPTION[name] for name in names - PLAYBOOKS if VARIABLES_BY_OPTION.get(name)]
     assert [variables for variables in wanted if not variables & names] == []
 
 
 @for_each_text(TEXTS_WITH_SETTINGS)
-def test_a_value_fits_its_variable(said: Said) -> None:
-    for name, value in SETTING.findall(said.words):
-        if name in VARIABLES and value != UNKNOWN:
+def test_a_value_fits_its_variable(said: MessageText) -> None:
+    for name, value in SETTING.findall(said.text):
+        if name in VARIABLES and value != PLACEHOLDER:
             spec = {key: VARIABLES[name][key] for key in ("type", "choices") if key in VARIABLES[name]}
             assert ArgumentSpecValidator({name: spec}).validate({name: value}).error_messages == []
 
 
 @for_each_text(TEXTS_WITH_COMMANDS)
-def test_a_kubectl_command_is_valid_and_has_a_namespace(said: Said) -> None:
-    for command in re.findall(r"kubectl ([^`;]+)", said.words):
+def test_a_kubectl_command_is_valid_and_has_a_namespace(said: MessageText) -> None:
+    for command in re.findall(r"kubectl ([^`;]+)", said.text):
         verb, kind, *more = command.split()
         assert (verb, kind) in KUBECTL, command
         assert KUBECTL_COMMAND_PATTERN.match(f"kubectl {command}"), "the connection flags must be added to it"
-        assert "-n" in more or UNKNOWN not in more or not KUBECTL[verb, kind], command
+        assert "-n" in more or PLACEHOLDER not in more or not KUBECTL[verb, kind], command
 
 
 def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:

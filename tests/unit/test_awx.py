@@ -21,7 +21,7 @@ from dateutil.rrule import rrulestr
 
 from tools.role_options import ROLES, find_pass_through_options, read_role_options
 
-from .awx import BASE, KINDS, OTHERS, Server
+from .awx import BASE, KINDS, UNUSED_KINDS, FakeAwx
 from .test_names import EXPRESSIONS, VARIABLES, depends, values
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -55,21 +55,23 @@ FILLED = {"host": "h", "bearer_token": "$encrypted$"}
 NIGHTLY = "placement-center backup every night"
 
 
-def fresh(credential: bool = True) -> Server:
+def fresh(credential: bool = True) -> FakeAwx:
     """An AWX as it is before the import, with the credential that the guide makes first."""
     there: list[tuple[str, Object]] = [("organizations", {"name": "Default"}), ("credential_types", BEARER)]
     if credential:
         there += [made()]
-    return Server(PLAYBOOKS, *there)
+    return FakeAwx(PLAYBOOKS, *there)
 
 
 def made() -> tuple[str, Object]:
     return "credentials", {"name": told()["name"], "organization": 1, "credential_type": 2, "inputs": FILLED}
 
 
-def imported(server: Server, *texts: str) -> bool:
+def imported(server: FakeAwx, *texts: str) -> bool:
     """Whether the client has found nothing wrong."""
-    addresses = {kind.replace("inventories", "inventory"): f"{BASE}{kind}/" for kind in (*KINDS, *OTHERS)}
+    addresses = {
+        kind.replace("inventories", "inventory"): f"{BASE}{kind}/" for kind in (*KINDS, *UNUSED_KINDS)
+    }
     clean = True
     for text in texts or (ASSETS,):
         api = ApiV2(server, endpoint=BASE, json=addresses)
@@ -79,25 +81,27 @@ def imported(server: Server, *texts: str) -> bool:
 
 
 @pytest.fixture(scope="module")
-def server() -> Server:
+def server() -> FakeAwx:
     made = fresh()
-    assert imported(made, ASSETS, SCHEDULES), made.refused
+    assert imported(made, ASSETS, SCHEDULES), made.validation_errors
     return made
 
 
-def test_the_client_imports_all_of_it(server: Server) -> None:
-    assert server.refused == []
+def test_the_client_imports_all_of_it(server: FakeAwx) -> None:
+    assert server.validation_errors == []
     for kind, name in (
         ("job_templates", "job_templates"),
         ("projects", "projects"),
         ("inventory", "inventories"),
     ):
-        assert [o["name"] for o in server.kept[name]] == [o["name"] for o in DATA[kind]]
+        assert [o["name"] for o in server.objects[name]] == [o["name"] for o in DATA[kind]]
     for job in JOBS:
-        assert server.linked("job_templates", job["name"], "credentials") == [CREDENTIAL]
-        assert server.linked("job_templates", job["name"], "survey_spec") == [job["related"]["survey_spec"]]
-    assert server.linked("inventories", "placement-center", "hosts") == ["localhost"]
-    assert {len(server.kept[kind]) for kind in ("schedules", "execution_environments")} == {2, 1}
+        assert server.list_related("job_templates", job["name"], "credentials") == [CREDENTIAL]
+        assert server.list_related("job_templates", job["name"], "survey_spec") == [
+            job["related"]["survey_spec"]
+        ]
+    assert server.list_related("inventories", "placement-center", "hosts") == ["localhost"]
+    assert {len(server.objects[kind]) for kind in ("schedules", "execution_environments")} == {2, 1}
 
 
 def test_the_guide_makes_the_credential_that_the_templates_name() -> None:
@@ -115,7 +119,7 @@ def test_without_the_credential_the_import_says_so_and_once_it_is_there_adds_it(
     kind, fields = made()
     server.post(f"{BASE}{kind}/", fields)
     assert imported(server)
-    assert {tuple(server.linked("job_templates", job["name"], "credentials")) for job in JOBS} == {
+    assert {tuple(server.list_related("job_templates", job["name"], "credentials")) for job in JOBS} == {
         (CREDENTIAL,)
     }
 
@@ -124,28 +128,30 @@ def test_imported_again_it_makes_nothing_twice_and_leaves_what_lives_in_awx() ->
     server = fresh()
     imported(server, ASSETS, SCHEDULES)
     moved = {"rrule": "DTSTART:20260101T030000Z RRULE:FREQ=DAILY;INTERVAL=1", "enabled": False}
-    server.one("schedules", NIGHTLY).update(moved)
-    before = {kind: len(kept) for kind, kept in server.kept.items()}
-    assert imported(server) and server.refused == []
-    assert {kind: len(kept) for kind, kept in server.kept.items()} == before
-    assert server.one("credentials", CREDENTIAL)["inputs"] == FILLED
-    assert server.one("schedules", NIGHTLY).items() >= moved.items()
+    server.find_by_name("schedules", NIGHTLY).update(moved)
+    before = {kind: len(kept) for kind, kept in server.objects.items()}
+    assert imported(server) and server.validation_errors == []
+    assert {kind: len(kept) for kind, kept in server.objects.items()} == before
+    assert server.find_by_name("credentials", CREDENTIAL)["inputs"] == FILLED
+    assert server.find_by_name("schedules", NIGHTLY).items() >= moved.items()
 
 
 def test_a_credential_in_the_file_would_be_emptied_as_awx_does_it() -> None:
     server, wanted = fresh(), DATA["shared"]["credential"]
     listed = {"credentials": [{**wanted, "natural_key": wanted}]}
     assert imported(server, yaml.safe_dump(listed))
-    assert server.one("credentials", CREDENTIAL)["inputs"] == {}, "what is not sent returns to its default"
+    assert server.find_by_name("credentials", CREDENTIAL)["inputs"] == {}, (
+        "what is not sent returns to its default"
+    )
 
 
 def test_a_variable_lasts_where_the_file_has_it_and_not_where_somebody_has_set_it_in_awx() -> None:
     server, mine = fresh(), ASSETS.replace('pc_backup_secret: ""', "pc_backup_secret: restic-key")
     for _time in range(2):
         assert imported(server, mine)
-        variables = yaml.safe_load(server.one("inventories", "placement-center")["variables"])
+        variables = yaml.safe_load(server.find_by_name("inventories", "placement-center")["variables"])
         assert variables["pc_backup_secret"] == "restic-key"
-        template = server.one("job_templates", "placement-center backup")
+        template = server.find_by_name("job_templates", "placement-center backup")
         assert template["extra_vars"] == ""
         template["extra_vars"] = "pc_backup_secret: by-hand"
 
@@ -153,8 +159,8 @@ def test_a_variable_lasts_where_the_file_has_it_and_not_where_somebody_has_set_i
 def test_the_schedules_can_be_imported_again_and_are_then_as_written() -> None:
     server = fresh()
     imported(server, ASSETS, SCHEDULES)
-    server.one("schedules", NIGHTLY)["enabled"] = False
-    assert imported(server, SCHEDULES) and server.one("schedules", NIGHTLY)["enabled"]
+    server.find_by_name("schedules", NIGHTLY)["enabled"] = False
+    assert imported(server, SCHEDULES) and server.find_by_name("schedules", NIGHTLY)["enabled"]
 
 
 def test_the_cluster_is_named_in_one_place() -> None:
@@ -175,11 +181,11 @@ def test_a_variable_for_every_job_is_known_and_no_survey_overrides_it() -> None:
     assert given.keys().isdisjoint(q["variable"] for survey in surveys for q in survey)
 
 
-def test_the_workflow_goes_in_this_order(server: Server) -> None:
+def test_the_workflow_goes_in_this_order(server: FakeAwx) -> None:
     def after(name: str, when: str) -> list[str]:
-        return t.cast(list[str], server.linked("workflow_job_template_nodes", name, f"{when}_nodes"))
+        return t.cast(list[str], server.list_related("workflow_job_template_nodes", name, f"{when}_nodes"))
 
-    way, names = ["status"], {n["id"]: n["name"] for n in server.kept["job_templates"]}
+    way, names = ["status"], {n["id"]: n["name"] for n in server.objects["job_templates"]}
     while following := after(way[-1], "success"):
         way += following
     assert way == ["status", "backup", "canary", "approval", "upgrade", "drill"]
@@ -189,7 +195,7 @@ def test_the_workflow_goes_in_this_order(server: Server) -> None:
     assert after("evidence", "always") == ["rollback"], "taken back whatever becomes of the evidence"
     runs = {
         n["identifier"]: names.get(n.get("unified_job_template"))
-        for n in server.kept["workflow_job_template_nodes"]
+        for n in server.objects["workflow_job_template_nodes"]
     }
     assert runs == {
         "status": "placement-center status",
@@ -202,7 +208,10 @@ def test_the_workflow_goes_in_this_order(server: Server) -> None:
         "rollback": "placement-center rollback",
     }
     assert (
-        server.linked("workflow_job_template_nodes", "approval", "create_approval_template")[0]["timeout"] > 0
+        server.list_related("workflow_job_template_nodes", "approval", "create_approval_template")[0][
+            "timeout"
+        ]
+        > 0
     )
     assert yaml.safe_load(WORKFLOW["extra_vars"]) == {"pc_must_pass": True, "pc_unfinished_only": True}
     (canary,) = (job for job in JOBS if job["name"].endswith("first member"))

@@ -15,7 +15,7 @@ import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, report
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
 
-from tests.documented import PAGES, ROOT, RST, commands
+from tests.documented import PAGES, ROOT, RST, find_playbook_commands
 from tools import reference
 from tools.role_options import read_module_options
 
@@ -34,7 +34,7 @@ def test_every_playbook_has_a_runbook_that_calls_it() -> None:
     sections = yaml.safe_load((ROOT / "docs/docsite/extra-docs.yml").read_text())["sections"]
     assert {s["title"]: set(s["toctree"]) for s in sections}["Runbooks"] == PLAYBOOKS
     for page in RUNBOOKS:
-        called = {words[1].rpartition(".")[2] for words in commands(page.read_text())}
+        called = {words[1].rpartition(".")[2] for words in find_playbook_commands(page.read_text())}
         assert page.stem in called and "What can go wrong" in page.read_text(), page.name
 
 
@@ -55,7 +55,7 @@ def test_the_site_shows_every_page_that_the_collection_lists() -> None:
 
 @pytest.mark.parametrize("page", PAGES, ids=[str(p.relative_to(ROOT)) for p in PAGES])
 def test_a_command_names_only_playbooks_and_variables_that_exist(page: pathlib.Path) -> None:
-    for words in commands(page.read_text()):
+    for words in find_playbook_commands(page.read_text()):
         assert words[1].rpartition(".")[2] in PLAYBOOKS, words
         given = [word for before, word in itertools.pairwise(words) if before in ("-e", "--extra-vars")]
         assert {word.partition("=")[0] for word in given if not word.startswith("@")} <= VARIABLES, words

@@ -23,21 +23,21 @@ def run_testbed(*arguments):
 def start_kubernetes(version):
     """Replace the running cluster, and forget the certificates of the previous one."""
     run_testbed("up", "--kubernetes", version)
-    cluster_support._api_server.cache_clear()
-    assert server_version().startswith(f"v{version}.")
+    cluster_support._connect_to_api_server.cache_clear()
+    assert read_server_version().startswith(f"v{version}.")
 
 
-def server_version():
+def read_server_version():
     return json.loads(kubectl("get", "--raw", "/version"))["gitVersion"]
 
 
-def succeeded(run):
+def assert_success(run):
     """Return a playbook run after checking its exit code."""
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     return run
 
 
-def containers(cluster):
+def read_container_ids(cluster):
     """Return the UID and the container ID of each pod; a restart changes at least one of them."""
     return {
         pod["metadata"]["name"]: (

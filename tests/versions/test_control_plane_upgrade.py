@@ -9,9 +9,15 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks import backup_runs, releases, restore_runs
-from tests.integration.support.playbooks.upgrade_runs import images, note, rollback, serving, upgrade
+from tests.integration.support.playbooks.upgrade_runs import (
+    read_annotation,
+    read_member_versions,
+    run_rollback,
+    run_upgrade,
+    wait_for_writes,
+)
 
-from .support import containers, run_testbed, server_version, start_kubernetes, succeeded
+from .support import assert_success, read_container_ids, read_server_version, run_testbed, start_kubernetes
 
 HALF_UPGRADED = ["0.3.0", "0.3.0", "0.4.0"]
 # Its template hashes include the field that Kubernetes 1.34 omits.
@@ -31,47 +37,47 @@ def test_control_plane_upgrade(cluster, earlier, step):
         start_kubernetes("1.33")
 
     with step("pause"):
-        succeeded(cluster.play("deploy"))
+        assert_success(cluster.play("deploy"))
         with Writer(cluster, pause=0.1) as writer:
-            serving(writer)
-        backup = backup_runs.made(cluster)
-        succeeded(earlier.play("deploy"))
+            wait_for_writes(writer)
+        backup = backup_runs.create_backup(cluster)
+        assert_success(earlier.play("deploy"))
         for each in (cluster, earlier):
-            succeeded(upgrade(each, "0.4.0", pc_canary=True))
-            succeeded(each.play("pause"))
-            assert images(each) == HALF_UPGRADED
+            assert_success(run_upgrade(each, "0.4.0", pc_canary=True))
+            assert_success(each.play("pause"))
+            assert read_member_versions(each) == HALF_UPGRADED
         earlier.env.clear()
 
     with step("control plane"):
-        before = containers(cluster), containers(earlier)
+        before = read_container_ids(cluster), read_container_ids(earlier)
         assert "creationTimestamp" in template_metadata(cluster)
         run_testbed("upgrade", "1.34")
-        assert server_version().startswith("v1.34.")
+        assert read_server_version().startswith("v1.34.")
         assert "creationTimestamp" not in template_metadata(cluster)
         for each in (cluster, earlier):
-            assert succeeded(upgrade(each)).last("pc_partition_step")["state"] == "paused"
-        assert (containers(cluster), containers(earlier)) == before
+            assert assert_success(run_upgrade(each)).last_result("pc_partition_step")["state"] == "paused"
+        assert (read_container_ids(cluster), read_container_ids(earlier)) == before
 
     with step("resume"):
-        canary = containers(cluster)[f"{NAME}-2"]
-        succeeded(cluster.play("pause", pc_paused=False))
-        assert not succeeded(upgrade(cluster, "0.4.0")).last("pc_stage")["changed"]
-        assert (images(cluster), note(cluster, "state")) == (["0.4.0"] * 3, "done")
-        assert containers(cluster)[f"{NAME}-2"] == canary
-        assert succeeded(upgrade(cluster, "0.4.0")).changed == 0
-        assert writer.missing() == []
+        canary = read_container_ids(cluster)[f"{NAME}-2"]
+        assert_success(cluster.play("pause", pc_paused=False))
+        assert not assert_success(run_upgrade(cluster, "0.4.0")).last_result("pc_stage")["changed"]
+        assert (read_member_versions(cluster), read_annotation(cluster, "state")) == (["0.4.0"] * 3, "done")
+        assert read_container_ids(cluster)[f"{NAME}-2"] == canary
+        assert assert_success(run_upgrade(cluster, "0.4.0")).changed == 0
+        assert writer.find_lost_writes() == []
 
     with step("rollback"):
-        succeeded(earlier.play("pause", pc_paused=False))
-        succeeded(rollback(earlier))
-        assert (images(earlier), note(earlier, "state")) == (["0.3.0"] * 3, "done")
-        assert succeeded(earlier.play("upgrade", "--check", quick=False)).changed == 0
+        assert_success(earlier.play("pause", pc_paused=False))
+        assert_success(run_rollback(earlier))
+        assert (read_member_versions(earlier), read_annotation(earlier, "state")) == (["0.3.0"] * 3, "done")
+        assert assert_success(earlier.play("upgrade", "--check", quick=False)).changed == 0
 
     with step("restore"):
-        restore_runs.destroyed(cluster)
-        succeeded(restore_runs.restore(cluster, backup["id"]))
+        restore_runs.destroy_members_and_data(cluster)
+        assert_success(restore_runs.run_restore(cluster, backup["id"]))
         wait_healthy(cluster)
-        assert restore_runs.there(cluster, writer) == writer.acknowledged
+        assert restore_runs.list_surviving_writes(cluster, writer) == writer.acknowledged
 
 
 def template_metadata(cluster):

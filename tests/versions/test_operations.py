@@ -7,14 +7,18 @@ from __future__ import annotations
 import pytest
 
 from testbed import conda
-from tests.integration.support.cluster import NAME, QUICK, kubectl, wait_healthy
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, kubectl, wait_healthy
 from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks import backup_runs, replace_runs, restore_runs
-from tests.integration.support.playbooks.upgrade_runs import images, serving, upgrade
+from tests.integration.support.playbooks.upgrade_runs import (
+    read_member_versions,
+    run_upgrade,
+    wait_for_writes,
+)
 from tests.phrases import Phrase
 
-from .support import containers, start_kubernetes, succeeded
+from .support import assert_success, read_container_ids, start_kubernetes
 
 ADMISSION_POLICY_SINCE = 30
 IN_PLACE_RESIZE_SINCE = 33
@@ -31,32 +35,32 @@ def test_operations(cluster, step, version):
 
     with step("upgrade"):
         with Writer(cluster, pause=0.1) as writer:
-            serving(writer)
-            succeeded(upgrade(cluster, "0.4.0"))
-        assert images(cluster) == ["0.4.0"] * 3
-        assert writer.missing() == []
+            wait_for_writes(writer)
+            assert_success(run_upgrade(cluster, "0.4.0"))
+        assert read_member_versions(cluster) == ["0.4.0"] * 3
+        assert writer.find_lost_writes() == []
 
     with step("backup"):
-        backup = backup_runs.made(cluster)
+        backup = backup_runs.create_backup(cluster)
         assert backup["level"] == 2
-        assert backup_runs.tools(cluster) == []
+        assert backup_runs.list_backup_leftovers(cluster) == []
 
     with step("restore"):
-        lost_volumes = set(restore_runs.bound(cluster).values())
-        restore_runs.destroyed(cluster)
-        succeeded(restore_runs.restore(cluster, backup["id"]))
+        lost_volumes = set(restore_runs.read_bound_pv_names(cluster).values())
+        restore_runs.destroy_members_and_data(cluster)
+        assert_success(restore_runs.run_restore(cluster, backup["id"]))
         wait_healthy(cluster)
-        assert lost_volumes.isdisjoint(restore_runs.bound(cluster).values())
-        assert restore_runs.there(cluster, writer) == writer.acknowledged
+        assert lost_volumes.isdisjoint(restore_runs.read_bound_pv_names(cluster).values())
+        assert restore_runs.list_surviving_writes(cluster, writer) == writer.acknowledged
 
     with step("replace_member"):
-        before = restore_runs.bound(cluster)
-        faults.destroy(cluster, 1)
-        succeeded(replace_runs.replace(cluster, 1))
+        before = restore_runs.read_bound_pv_names(cluster)
+        faults.corrupt_member(cluster, 1)
+        assert_success(replace_runs.run_replace(cluster, 1))
         wait_healthy(cluster)
-        after = restore_runs.bound(cluster)
+        after = restore_runs.read_bound_pv_names(cluster)
         assert [ordinal for ordinal in cluster.ordinals if after[ordinal] != before[ordinal]] == [1]
-        assert writer.missing() == []
+        assert writer.find_lost_writes() == []
 
     with step("resize"):
         resize(cluster, in_place=minor >= IN_PLACE_RESIZE_SINCE)
@@ -71,20 +75,20 @@ def deploy(cluster, can_protect):
         assert not cluster.find("namespace", cluster.namespace)
         assert kubectl("get", "storageclass", "-o", "name") == classes
 
-    first = succeeded(cluster.play("deploy", pc_protect=can_protect))
-    assert Phrase.UNTESTED_KUBERNETES not in first.screen
-    assert succeeded(cluster.play("deploy", pc_protect=can_protect)).changed == 0
+    first = assert_success(cluster.play("deploy", pc_protect=can_protect))
+    assert Phrase.UNTESTED_KUBERNETES not in first.output
+    assert assert_success(cluster.play("deploy", pc_protect=can_protect)).changed == 0
     if can_protect:
         assert cluster.namespace in kubectl("get", "validatingadmissionpolicybinding", "-o", "name")
-    assert cluster.module("pc_protect", state="absent")["changed"] is can_protect
+    assert cluster.run_module("pc_protect", state="absent")["changed"] is can_protect
 
 
 def resize(cluster, in_place):
     """Change the CPU request. Members must restart for that only if the server cannot resize a pod."""
-    before = containers(cluster)
-    resources = {**QUICK["pc_resources"], "requests": {"cpu": "30m", "memory": "32Mi"}}
-    succeeded(upgrade(cluster, pc_resources=resources))
-    after = containers(cluster)
+    before = read_container_ids(cluster)
+    resources = {**QUICK_VARIABLES["pc_resources"], "requests": {"cpu": "30m", "memory": "32Mi"}}
+    assert_success(run_upgrade(cluster, pc_resources=resources))
+    after = read_container_ids(cluster)
     for name in (f"{NAME}-{ordinal}" for ordinal in cluster.ordinals):
         assert cluster.get("pod", name)["spec"]["containers"][0]["resources"]["requests"]["cpu"] == "30m"
         assert (after[name] == before[name]) is in_place

@@ -19,7 +19,7 @@ import time
 import typing as t
 
 from tests.integration.support.cluster import GENERATIONS, Cluster
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tools.bench import all_volumes, backup, baseline, fleet, upgrade
 
@@ -210,7 +210,7 @@ def benchmark_record_comparison(namespace: str) -> t.Iterator[bool]:
     profile, image, _groups = GENERATIONS[-1]
     deploy_with_playbook(namespace, pc_profile=profile, pc_image=image)
     with Writer(Cluster(namespace), 0) as writer:
-        until(lambda: len(writer.acknowledged), lambda count: count >= RECORD_WRITE_COUNT, 120)
+        wait_until(lambda: len(writer.acknowledged), lambda count: count >= RECORD_WRITE_COUNT, 120)
     task_seconds = measure_task_seconds(
         10, [{"name": "ping", "ansible.builtin.ping": {}}, build_health_task("pc_health", namespace)]
     )

@@ -11,7 +11,7 @@ import typing as t
 
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.playbooks import backup_runs, releases
-from tests.integration.support.playbooks.restore_runs import restore
+from tests.integration.support.playbooks.restore_runs import run_restore
 from tools.bench.upgrade import report_result
 
 MAX_TIME_RATIOS = {"backup": 1.5, "restore": 1.2}
@@ -22,12 +22,12 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     profile, image, _groups = GENERATIONS[2]
     cluster = Cluster(namespace)
     run = cluster.play("deploy", pc_profile=profile, pc_image=image)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
     # With this variable set, both releases start ansible-playbook in the same way.
     current = {"ANSIBLE_COLLECTIONS_PATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
     with tempfile.TemporaryDirectory() as folder:
-        earlier = releases.install_release(releases.BACKS_UP_ONE_VOLUME, pathlib.Path(folder))
+        earlier = releases.install_release(releases.SINGLE_VOLUME_BACKUP_COMMIT, pathlib.Path(folder))
         pairs = [
             [_time_backup_and_restore(Cluster(namespace, env)) for env in (current, earlier)]
             for _ in range(rounds)
@@ -47,8 +47,8 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
 
 def _time_backup_and_restore(cluster: Cluster) -> dict[str, float]:
     start = time.monotonic()
-    backup = backup_runs.made(cluster)
+    backup = backup_runs.create_backup(cluster)
     backed_up = time.monotonic()
-    run = restore(cluster, backup["id"])
-    assert run.code == 0, run.screen
+    run = run_restore(cluster, backup["id"])
+    assert run.exit_code == 0, run.output
     return {"backup": backed_up - start, "restore": time.monotonic() - backed_up}

@@ -11,7 +11,7 @@ import time
 import typing as t
 
 from testbed import topology
-from tests.integration.support.background import Peak
+from tests.integration.support.background import PeakMemory
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs
 from tools.bench.upgrade import report_result
@@ -28,10 +28,10 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     """Run the backup benchmarks, and yield whether each result is within its limit."""
     cluster = Cluster(namespace)
     run = cluster.play("deploy", pc_storage_size=VOLUME_SIZE)
-    assert run.code == 0, run.screen
-    backup_runs.repository(cluster, "40Gi")
-    with Peak(*MODULE_PROCESS_PATTERNS, field="VmHWM") as empty_peak:
-        backup_runs.made(cluster)
+    assert run.exit_code == 0, run.output
+    backup_runs.create_repository(cluster, "40Gi")
+    with PeakMemory(*MODULE_PROCESS_PATTERNS, field="VmHWM") as empty_peak:
+        backup_runs.create_backup(cluster)
     write_random_data(cluster)
     pairs = [
         (time_module_snapshot(cluster), time_kubectl_snapshot(cluster, round_number))
@@ -44,7 +44,7 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         f" {ours:.2f} s and {plain:.2f} s)",
         ours <= MAX_SNAPSHOT_TIME_RATIO * plain,
     )
-    with Peak(*MODULE_PROCESS_PATTERNS, field="VmHWM") as filled_peak:
+    with PeakMemory(*MODULE_PROCESS_PATTERNS, field="VmHWM") as filled_peak:
         speeds = [
             (
                 measure_job_backup_speed(cluster, round_number),
@@ -103,7 +103,9 @@ def write_random_data(cluster: Cluster) -> None:
 
 def time_module_snapshot(cluster: Cluster) -> float:
     """Return the seconds from the start of the backup module until its snapshot is ready to use."""
-    seconds: float = backup_runs.made(cluster, pc_backup_verify=False, pc_keep_last=1)["seconds"]["ready"]
+    seconds: float = backup_runs.create_backup(cluster, pc_backup_verify=False, pc_keep_last=1)["seconds"][
+        "ready"
+    ]
     return seconds
 
 
@@ -136,7 +138,7 @@ def time_kubectl_snapshot(cluster: Cluster, round_number: int) -> float:
 
 def measure_job_backup_speed(cluster: Cluster, round_number: int) -> float:
     """Return the MiB per second of the collection's restic backup Job, from creation to completion."""
-    backup = backup_runs.made(
+    backup = backup_runs.create_backup(
         cluster,
         pc_backup_method="restic",
         pc_backup_repository=f"pvc:repository/ours{round_number}",
@@ -148,7 +150,7 @@ def measure_job_backup_speed(cluster: Cluster, round_number: int) -> float:
 
 def measure_job_restore_speed(cluster: Cluster, round_number: int) -> float:
     """Back up to a new repository, and return the MiB per second of the Job that restores to a new volume."""
-    backup = backup_runs.made(
+    backup = backup_runs.create_backup(
         cluster, pc_backup_method="restic", pc_backup_repository=f"pvc:repository/ours{round_number}"
     )
     mib_per_second: float = backup["bytes"] / 2**20 / backup["seconds"]["fill"]
@@ -158,7 +160,7 @@ def measure_job_restore_speed(cluster: Cluster, round_number: int) -> float:
 def measure_manual_backup_speed(cluster: Cluster, round_number: int) -> float:
     """Return the MiB per second of a manual restic pod that backs up a PVC made from the plain snapshot."""
     source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": f"bare-{round_number}"}
-    backup_runs.claim(cluster, f"hand-{round_number}", VOLUME_SIZE, dataSource=source)
+    backup_runs.create_pvc(cluster, f"hand-{round_number}", VOLUME_SIZE, dataSource=source)
     time_restic_pod(cluster, f"hand-init-{round_number}", round_number, "", "init")
     return DATA_MIB / time_restic_pod(
         cluster,
@@ -179,7 +181,7 @@ def measure_manual_restore_speed(cluster: Cluster, round_number: int) -> float:
     """
     time_kubectl_snapshot(cluster, round_number)
     measure_manual_backup_speed(cluster, round_number)
-    backup_runs.claim(cluster, f"back-{round_number}", VOLUME_SIZE)
+    backup_runs.create_pvc(cluster, f"back-{round_number}", VOLUME_SIZE)
     return DATA_MIB / time_restic_pod(
         cluster,
         f"back-{round_number}",

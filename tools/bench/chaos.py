@@ -13,8 +13,14 @@ import sys
 import time
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.members.client_writer import FAST, Writer
-from tests.integration.support.playbooks.upgrade_runs import Running, down, images, start, upgrade
+from tests.integration.support.members.client_writer import FAST_PAUSE_SECONDS, Writer
+from tests.integration.support.playbooks.upgrade_runs import (
+    PlaybookProcess,
+    list_unready_members,
+    read_member_versions,
+    run_upgrade,
+    start_upgrade,
+)
 
 ROUNDS = int(os.environ.get("ROUNDS", "15"))
 KILLS = int(os.environ.get("KILLS", "30"))
@@ -64,7 +70,7 @@ def survives_random_faults(cluster: Cluster, writer: Writer) -> bool:
         time.sleep(random.uniform(0.5, 2.0))
         inject_fault(cluster, fault_name)
         time.sleep(1)
-        health = cluster.module(
+        health = cluster.run_module(
             "pc_health", wait_timeout=300, stable_seconds=2, wait_patience=300, must_pass=True
         )
         print(
@@ -84,10 +90,12 @@ def survives_killed_upgrades(cluster: Cluster, writer: Writer) -> bool:
     while kills < KILLS:
         version, order = VERSIONS[completed % 2], random.choice(("ordinal", "leader_last"))
         for _kill in range(random.randint(1, 3)):
-            run = start(cluster, version, pc_allow_downgrade=True, pc_order=order, pc_stable_seconds=2)
+            run = start_upgrade(
+                cluster, version, pc_allow_downgrade=True, pc_order=order, pc_stable_seconds=2
+            )
             sleep_until_random_moment(run)
             exit_code = run.process.poll()
-            last_phase, unavailable = run.kill(), down(cluster)
+            last_phase, unavailable = run.kill(), list_unready_members(cluster)
             kills += exit_code is None
             print(
                 f"{kills}/{KILLS} to {version}, {order}: {'killed' if exit_code is None else 'ended'},"
@@ -95,29 +103,29 @@ def survives_killed_upgrades(cluster: Cluster, writer: Writer) -> bool:
                 flush=True,
             )
             if len(unavailable) > 1 or exit_code not in (None, 0):
-                print(f"unavailable members: {unavailable}\n{run.screen}", file=sys.stderr)
+                print(f"unavailable members: {unavailable}\n{run.output}", file=sys.stderr)
                 return False
-        final_run = upgrade(cluster, version, pc_allow_downgrade=True, pc_order=order)
+        final_run = run_upgrade(cluster, version, pc_allow_downgrade=True, pc_order=order)
         completed += 1
         print(
-            f"to {version}: {images(cluster)} ({len(writer.acknowledged)} writes acknowledged, longest gap"
-            f" {writer.gap:.1f} s)",
+            f"to {version}: {read_member_versions(cluster)} ({len(writer.acknowledged)} writes"
+            f" acknowledged, longest gap {writer.longest_gap_seconds:.1f} s)",
             flush=True,
         )
-        if final_run.code or images(cluster) != [version] * 3:
-            print(final_run.screen, file=sys.stderr)
+        if final_run.exit_code or read_member_versions(cluster) != [version] * 3:
+            print(final_run.output, file=sys.stderr)
             return False
     return True
 
 
-def sleep_until_random_moment(run: Running) -> None:
+def sleep_until_random_moment(run: PlaybookProcess) -> None:
     """Sleep for a random time during an upgrade run.
 
     One time in three, the delay counts from the start of the run. Otherwise it counts from when the run
     starts to update a member, because a run that follows a kill first waits for its Lease.
     """
     if random.random() > 1 / 3:
-        while run.process.poll() is None and not run.last:
+        while run.process.poll() is None and not run.last_progress_line:
             time.sleep(0.05)
         time.sleep(random.uniform(0, 12))
     else:
@@ -129,13 +137,13 @@ def main() -> int:
     cluster = Cluster("chaos")
     cluster.remove()
     kubectl("wait", "--for=delete", "namespace/chaos", "--timeout=60s", check=False)
-    if cluster.play("deploy").code:
+    if cluster.play("deploy").exit_code:
         return 1
-    with Writer(cluster, FAST) as writer:
+    with Writer(cluster, FAST_PAUSE_SECONDS) as writer:
         has_survived = survives_random_faults(cluster, writer) and survives_killed_upgrades(cluster, writer)
     if not has_survived:
         return 1
-    lost = writer.missing()
+    lost = writer.find_lost_writes()
     print(f"{len(writer.acknowledged)} acknowledged writes, {len(lost)} missing on some member", flush=True)
     cluster.remove()
     return 1 if lost else 0

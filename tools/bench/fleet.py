@@ -6,8 +6,8 @@ import pathlib
 import tempfile
 import typing as t
 
-from tests.integration.support.background import Peak
-from tests.integration.support.playbooks.fleet_runs import TINY, Fleet
+from tests.integration.support.background import PeakMemory
+from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet
 from tools.bench.upgrade import report_result
 
 CLUSTER_COUNT = 25  # their pods leave no capacity for other tests on the node
@@ -20,9 +20,9 @@ def measure(rounds: int) -> t.Iterator[bool]:
     with tempfile.TemporaryDirectory() as folder:
         fleet = Fleet(pathlib.Path(folder), CLUSTER_COUNT)
         try:
-            _time_playbook(fleet, "deploy", "all", **TINY)
+            _time_playbook(fleet, "deploy", "all", **TINY_CLUSTER_VARIABLES)
             one_seconds = min(_time_playbook(fleet, "status", "c01") for _ in range(rounds))
-            with Peak(b"ansible-playbook", field="RssAnon") as peak:
+            with PeakMemory(b"ansible-playbook", field="RssAnon") as peak:
                 all_seconds = min(_time_playbook(fleet, "status", "all") for _ in range(rounds))
         finally:
             fleet.remove()

@@ -12,7 +12,7 @@ import time
 import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.members.client_writer import FAST, Writer
+from tests.integration.support.members.client_writer import FAST_PAUSE_SECONDS, Writer
 from tests.integration.support.members.faults import set_fault
 
 IMAGES = ("robustmq/placement-center:0.4.0", "robustmq/placement-center:0.4.1")
@@ -140,28 +140,30 @@ def build_playbook_upgrade(order: str) -> t.Callable[[Cluster], Object]:
             "pc_order": order,
         }
         run = cluster.play("upgrade", quick=False, **variables)
-        assert run.code == 0, run.screen
-        return t.cast(Object, run.last("pc_partition_step")["receipt"])
+        assert run.exit_code == 0, run.output
+        return t.cast(Object, run.last_result("pc_partition_step")["receipt"])
 
     return update
 
 
 def measure_upgrade(cluster: Cluster, update: t.Callable[[Cluster], Object]) -> UpgradeMeasurement:
     """Run an upgrade while a client writes and the pods are watched, and return the measurements."""
-    leader = int(cluster.module("pc_health", wait_timeout=60)["groups"][0]["leader"])
-    with PodWatcher(cluster.namespace) as pods, Writer(cluster, FAST) as writer:
+    leader = int(cluster.run_module("pc_health", wait_timeout=60)["groups"][0]["leader"])
+    with PodWatcher(cluster.namespace) as pods, Writer(cluster, FAST_PAUSE_SECONDS) as writer:
         time.sleep(1)
         start = time.monotonic()
         receipt = update(cluster)
         seconds = time.monotonic() - start
         time.sleep(1)
-    return UpgradeMeasurement(leader, seconds, writer.stopped, len(writer.missing()), pods, receipt)
+    return UpgradeMeasurement(
+        leader, seconds, writer.stalled_seconds, len(writer.find_lost_writes()), pods, receipt
+    )
 
 
 def force_leader(cluster: Cluster, ordinal: int) -> None:
     """Make each leader step down until the member with this ordinal is the leader."""
     while (
-        leader := cluster.module("pc_health", wait_timeout=60, must_pass=True)["groups"][0]["leader"]
+        leader := cluster.run_module("pc_health", wait_timeout=60, must_pass=True)["groups"][0]["leader"]
     ) != ordinal:
         set_fault(cluster, leader, "no_leader", "--seconds", "5")
         time.sleep(6)
@@ -170,7 +172,7 @@ def force_leader(cluster: Cluster, ordinal: int) -> None:
 def deploy(cluster: Cluster, **variables: t.Any) -> None:
     """Deploy three members without a stability window."""
     run = cluster.play("deploy", pc_stable_seconds=0, **variables)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
 
 def benchmark_write_gaps(namespace: str, rounds: int) -> t.Iterator[bool]:

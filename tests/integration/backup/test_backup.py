@@ -12,41 +12,45 @@ from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, wait_h
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
-    UNFROZEN,
-    backup,
-    contents,
-    made,
-    manifest,
-    refused,
-    repository,
-    secret,
-    tools,
-    volumes,
+    UNFROZEN_SNAPSHOTS,
+    apply_restic_secret,
+    create_backup,
+    create_repository,
+    expect_backup_failure,
+    list_backup_leftovers,
+    list_pv_claim_names,
+    list_snapshot_contents,
+    read_verified_manifest,
+    run_backup,
 )
-from tests.integration.support.playbooks.upgrade_runs import deployed, until
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, wait_for_condition
 
 DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 
 
 @pytest.mark.core
 def test_a_snapshot_is_kept_and_proven_while_the_cluster_is_written_to(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    before = cluster.versions()
-    planned = backup(cluster, "--check")
+    before = cluster.read_resource_versions()
+    planned = run_backup(cluster, "--check")
     assert (
-        planned.code == 0
-        and planned.last("pc_backup")["state"] == "planned"
-        and planned.last("pc_backup")["member"] == 2
-    ), planned.screen
-    assert cluster.versions() == before and tools(cluster) == [] and contents(cluster) == []
+        planned.exit_code == 0
+        and planned.last_result("pc_backup")["state"] == "planned"
+        and planned.last_result("pc_backup")["member"] == 2
+    ), planned.output
+    assert (
+        cluster.read_resource_versions() == before
+        and list_backup_leftovers(cluster) == []
+        and list_snapshot_contents(cluster) == []
+    )
     with Writer(cluster) as writer:
-        first = made(cluster)
-        applied = cluster.raft(0)["metadata_0"]["last_applied"]["index"]
-        second = made(cluster, pc_keep_last=1, **UNFROZEN)
+        first = create_backup(cluster)
+        applied = cluster.read_raft_metrics(0)["metadata_0"]["last_applied"]["index"]
+        second = create_backup(cluster, pc_keep_last=1, **UNFROZEN_SNAPSHOTS)
     assert (first["grade"], first["level"]) == ("B", 2) and 0 < first["fence"]["metadata_0"] <= applied
     assert second["removed"] == [first["id"]] and second["fence"]["metadata_0"] > first["fence"]["metadata_0"]
-    found = manifest(cluster, second["id"])
+    found = read_verified_manifest(cluster, second["id"])
     assert found["opened"]["metadata_0"]["last_log"] >= second["fence"]["metadata_0"]
     assert found["bytes"] == sum(f["size"] for f in found["files"]) and "raft/metadata" in {
         f["path"] for f in found["files"]
@@ -55,53 +59,64 @@ def test_a_snapshot_is_kept_and_proven_while_the_cluster_is_written_to(cluster: 
     assert apart["policyTypes"] == ["Ingress", "Egress"] and "egress" not in apart, "copies reach nobody"
     sources = [source for rule in apart["ingress"] for source in rule["from"]]
     assert all("ipBlock" in source or "namespaceSelector" in source for source in sources)
-    until(lambda: len(contents(cluster)) == 1, "the storage has let the first one go")
-    kept = contents(cluster)[0]
+    wait_for_condition(
+        lambda: len(list_snapshot_contents(cluster)) == 1, "the storage has let the first one go"
+    )
+    kept = list_snapshot_contents(cluster)[0]
     assert (
         kept["spec"]["deletionPolicy"] == "Retain"
         and kept["metadata"]["name"] == found["data"]["snapshot"]["content"]
     )
-    assert tools(cluster) == []
-    until(lambda: volumes(cluster) == DATA, "the volumes that were made for a moment are gone")
-    assert writer.missing() == []
+    assert list_backup_leftovers(cluster) == []
+    wait_for_condition(
+        lambda: list_pv_claim_names(cluster) == DATA, "the volumes that were made for a moment are gone"
+    )
+    assert writer.find_lost_writes() == []
 
 
 @pytest.mark.core
 def test_restic_stores_a_snapshot_or_a_stopped_member_and_gives_every_file_back(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    repository(cluster)
+    create_repository(cluster)
     with Writer(cluster) as writer:
-        warm = made(cluster, **RESTIC)
-        cold = made(cluster, **RESTIC, pc_backup_source="cold")
+        warm = create_backup(cluster, **RESTIC)
+        cold = create_backup(cluster, **RESTIC, pc_backup_source="cold")
         wait_healthy(cluster)
-        secret(cluster, RESTIC_PASSWORD="another one")
-        wrong = refused(cluster, **RESTIC)
+        apply_restic_secret(cluster, RESTIC_PASSWORD="another one")
+        wrong = expect_backup_failure(cluster, **RESTIC)
         assert wrong["reason"] == "repository_password", wrong
         assert "another one" not in str(wrong)
     assert ((warm["grade"], warm["level"]), (cold["grade"], cold["level"])) == (("B", 2), ("A", 2))
-    assert manifest(cluster, cold["id"])["source"]["ordinal"] == 2
-    assert tools(cluster) == [] and contents(cluster) == []
-    until(
-        lambda: volumes(cluster) == [*DATA, "repository"], "the volumes that were made for a moment are gone"
+    assert read_verified_manifest(cluster, cold["id"])["source"]["ordinal"] == 2
+    assert list_backup_leftovers(cluster) == [] and list_snapshot_contents(cluster) == []
+    wait_for_condition(
+        lambda: list_pv_claim_names(cluster) == [*DATA, "repository"],
+        "the volumes that were made for a moment are gone",
     )
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 def test_what_cannot_be_a_good_copy_is_refused_and_nothing_is_left(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    before = cluster.versions()
-    assert refused(cluster, pc_backup_method="restic")["reason"] == "repository_missing"
-    assert refused(cluster, **RESTIC, pc_backup_source="live")["reason"] == "live_copy_refused"
+    before = cluster.read_resource_versions()
+    assert expect_backup_failure(cluster, pc_backup_method="restic")["reason"] == "repository_missing"
+    assert expect_backup_failure(cluster, **RESTIC, pc_backup_source="live")["reason"] == "live_copy_refused"
     assert (
-        refused(cluster, pc_backup_method="restic", pc_backup_repository="rest:https://me:word@host/")[
-            "reason"
-        ]
+        expect_backup_failure(
+            cluster, pc_backup_method="restic", pc_backup_repository="rest:https://me:word@host/"
+        )["reason"]
         == "bad_input"
     )
-    assert refused(cluster, pc_snapshot_class="foreign-snapshots")["reason"] == "no_snapshot_class"
-    assert cluster.versions() == before and tools(cluster) == [] and contents(cluster) == []
+    assert (
+        expect_backup_failure(cluster, pc_snapshot_class="foreign-snapshots")["reason"] == "no_snapshot_class"
+    )
+    assert (
+        cluster.read_resource_versions() == before
+        and list_backup_leftovers(cluster) == []
+        and list_snapshot_contents(cluster) == []
+    )
 
 
 @pytest.mark.parametrize(
@@ -115,9 +130,9 @@ def test_every_generation_is_copied_and_opened_with_all_its_groups(
     cluster: Cluster, generation: tuple[str, str, int]
 ) -> None:
     profile, image, groups = generation
-    deployed(cluster, pc_profile=profile, pc_image=image)
-    for blocks in ({}, UNFROZEN):
-        found = manifest(cluster, made(cluster, pc_profile=profile, **blocks)["id"])
+    deploy_cluster(cluster, pc_profile=profile, pc_image=image)
+    for blocks in ({}, UNFROZEN_SNAPSHOTS):
+        found = read_verified_manifest(cluster, create_backup(cluster, pc_profile=profile, **blocks)["id"])
         assert (
             found["level"] == 2
             and len(found["fence"]) == groups

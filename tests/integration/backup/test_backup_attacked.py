@@ -10,48 +10,61 @@ import pytest
 
 from tests.integration.support.access import another_team, attacks
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.playbooks.backup_runs import PREFIX, contents, made
-from tests.integration.support.playbooks.upgrade_runs import deployed
+from tests.integration.support.playbooks.backup_runs import (
+    LABEL_PREFIX,
+    create_backup,
+    list_snapshot_contents,
+)
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 
 VOLUME = "pc-volume-of-team-b"
 
 
 def test_changed_configmaps_cost_no_backup_its_snapshot(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    labelled, emptied = made(cluster)["id"], made(cluster)["id"]
-    before = {o["metadata"]["uid"] for o in contents(cluster)}
+    labelled, emptied = create_backup(cluster)["id"], create_backup(cluster)["id"]
+    before = {o["metadata"]["uid"] for o in list_snapshot_contents(cluster)}
     assert len(before) == 2
 
     space = ("-n", cluster.namespace)
-    kubectl("label", "cm", f"{NAME}-b-{labelled}", f"{PREFIX}/backup-state=unfinished", "--overwrite", *space)
+    kubectl(
+        "label",
+        "cm",
+        f"{NAME}-b-{labelled}",
+        f"{LABEL_PREFIX}/backup-state=unfinished",
+        "--overwrite",
+        *space,
+    )
     told = cluster.get("configmap", f"{NAME}-b-{emptied}")["data"]
     paper = {**json.loads(told["manifest.json"]), "data": {}}
     patch = json.dumps({"data": {"manifest.json": json.dumps(paper)}})
     kubectl("patch", "cm", f"{NAME}-b-{emptied}", "--type=merge", "-p", patch, *space)
 
-    assert made(cluster)["cleaned"] == []
-    after = {o["metadata"]["uid"]: o["spec"]["deletionPolicy"] for o in contents(cluster)}
+    assert create_backup(cluster)["cleaned"] == []
+    after = {o["metadata"]["uid"]: o["spec"]["deletionPolicy"] for o in list_snapshot_contents(cluster)}
     assert before < after.keys() and set(after.values()) == {"Retain"}
     assert len(cluster.get("volumesnapshot")["items"]) == 3
 
 
 def planted(cluster: Cluster, name: str) -> None:
     """A claim that looks like a killed backup's, and names that volume."""
-    found = attacks.claim(name, VOLUME, {f"{PREFIX}/set": NAME, f"{PREFIX}/backup": attacks.ID})
+    found = attacks.build_forged_pvc(
+        name, VOLUME, {f"{LABEL_PREFIX}/set": NAME, f"{LABEL_PREFIX}/backup": attacks.FAKE_BACKUP_ID}
+    )
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(found))
 
 
 @pytest.mark.long
 def test_a_claim_with_a_backups_labels_gives_no_power_over_the_volume_that_it_names(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    like_ours = f"{NAME}-b-{attacks.ID}-source"
-    with another_team.kept(VOLUME):
+    like_ours = f"{NAME}-b-{attacks.FAKE_BACKUP_ID}-source"
+    with another_team.temporary_released_pv(VOLUME):
         planted(cluster, like_ours)
         planted(cluster, "x")
-        assert made(cluster)["cleaned"] == [f"PersistentVolumeClaim/{like_ours}"]
-        assert another_team.volume(VOLUME)["persistentVolumeReclaimPolicy"] == "Retain"
+        assert create_backup(cluster)["cleaned"] == [f"PersistentVolumeClaim/{like_ours}"]
+        assert another_team.read_pv_spec(VOLUME)["persistentVolumeReclaimPolicy"] == "Retain"
         claims = [o["metadata"]["name"] for o in cluster.get("pvc")["items"]]
         assert "x" in claims and like_ours not in claims
     kubectl("delete", "pvc", "x", "-n", cluster.namespace)

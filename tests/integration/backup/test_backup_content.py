@@ -15,13 +15,18 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 )
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.eventually import until
-from tests.integration.support.members.faults import stopped
-from tests.integration.support.members.raw_grpc import Line, get, values
-from tests.integration.support.playbooks.backup_runs import made, manifest, refused, seal
-from tests.integration.support.playbooks.health_rows import host, roles
-from tests.integration.support.playbooks.restore_runs import bound, journal, restore
-from tests.integration.support.playbooks.upgrade_runs import deployed
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.faults import suspend_members
+from tests.integration.support.members.raw_grpc import MemberConnection, get_key, list_values
+from tests.integration.support.playbooks.backup_runs import (
+    compute_signature,
+    create_backup,
+    expect_backup_failure,
+    read_verified_manifest,
+)
+from tests.integration.support.playbooks.health_cases import find_roles, read_member_ip
+from tests.integration.support.playbooks.restore_runs import read_bound_pv_names, read_journal, run_restore
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.messages import mentions
 
 # Its snapshots bring nothing, which the profile does not know: so nobody compares the members.
@@ -35,7 +40,7 @@ MANY = 400  # values; whoever is more than 50 entries behind is filled by a snap
 
 def write(address: str, word: str) -> None:
     """So many values, each acknowledged by the leader."""
-    line = Line(address)
+    line = MemberConnection(address)
     for number in range(MANY):
         line.put(f"{word}/{number}", f"{word} {number}")
     line.close()
@@ -43,51 +48,60 @@ def write(address: str, word: str) -> None:
 
 def hollow(cluster: Cluster) -> tuple[int, int]:
     """A follower that lacks values, though raft calls it whole; and one that has them."""
-    found = roles(wait_healthy(cluster))
+    found = find_roles(wait_healthy(cluster))
     missed, other = found[1], found[2]
-    with stopped(cluster, missed):
-        write(host(cluster, found[0]), "missed")
-    address = host(cluster, missed)
-    leader = roles(wait_healthy(cluster))[0]
-    write(host(cluster, leader), "had")  # a member starts again only once it has made a snapshot of its own
-    until(lambda: get(address, f"had/{MANY - 1}") != "", what="it follows again")
-    assert get(address, "missed/100") == "" and get(host(cluster, other), "missed/100") == "missed 100"
+    with suspend_members(cluster, missed):
+        write(read_member_ip(cluster, found[0]), "missed")
+    address = read_member_ip(cluster, missed)
+    leader = find_roles(wait_healthy(cluster))[0]
+    write(
+        read_member_ip(cluster, leader), "had"
+    )  # a member starts again only once it has made a snapshot of its own
+    wait_until(lambda: get_key(address, f"had/{MANY - 1}") != "", message="it follows again")
+    assert (
+        get_key(address, "missed/100") == ""
+        and get_key(read_member_ip(cluster, other), "missed/100") == "missed 100"
+    )
     return missed, other
 
 
 def with_content(cluster: Cluster, backup: str, content: t.Any) -> None:
     """The manifest of a backup, signed anew with the records of another."""
     text = json.dumps(
-        {**manifest(cluster, backup), "content": content}, sort_keys=True, separators=(",", ":")
+        {**read_verified_manifest(cluster, backup), "content": content}, sort_keys=True, separators=(",", ":")
     )
-    data = {"manifest.json": text, "seal.json": json.dumps(seal(cluster, text))}
+    data = {"manifest.json": text, "seal.json": json.dumps(compute_signature(cluster, text))}
     name = f"{NAME}-b-{backup}"
     kubectl("patch", "configmap", name, "-n", cluster.namespace, "-p", json.dumps({"data": data}))
 
 
 @pytest.mark.long
 def test_a_copy_of_a_member_that_lacks_records_is_no_backup_and_is_not_restored(cluster: Cluster) -> None:
-    deployed(cluster, pc_env=UNKNOWN)
+    deploy_cluster(cluster, pc_env=UNKNOWN)
     missed, other = hollow(cluster)
-    lacks = MANY - len(values(host(cluster, missed), "missed/"))  # a few may have waited in its socket
-    why = refused(cluster, pc_ordinal=missed)
+    lacks = MANY - len(
+        list_values(read_member_ip(cluster, missed), "missed/")
+    )  # a few may have waited in its socket
+    why = expect_backup_failure(cluster, pc_ordinal=missed)
     assert why["reason"] == "content_missing" and mentions(why["msg"], f"member {missed}"), why
 
-    whole = made(cluster, pc_ordinal=other)["id"]
-    content = manifest(cluster, whole)["content"]
+    whole = create_backup(cluster, pc_ordinal=other)["id"]
+    content = read_verified_manifest(cluster, whole)["content"]
     assert content["records"]["m"][0] == MANY and content["unapplied"] == 0
 
-    unproven = made(cluster, pc_ordinal=missed, pc_backup_verify=False)["id"]
-    plan = restore(cluster, unproven, "--check", typed=False)
-    assert plan.screen.count(CONTENT_NOT_RECORDED_MESSAGE) == 1, plan.screen
+    unproven = create_backup(cluster, pc_ordinal=missed, pc_backup_verify=False)["id"]
+    plan = run_restore(cluster, unproven, "--check", confirm=False)
+    assert plan.output.count(CONTENT_NOT_RECORDED_MESSAGE) == 1, plan.output
 
-    before = bound(cluster)
+    before = read_bound_pv_names(cluster)
     with_content(cluster, unproven, content)
-    failure = restore(cluster, unproven, pc_on_failure="rollback").failure()
+    failure = run_restore(cluster, unproven, pc_on_failure="rollback").failure()
     assert failure["reason"] == "content_lost" and mentions(failure["msg"], lacks), failure
-    assert journal(cluster)["ended"] == "rolled_back" and bound(cluster) == before
+    assert read_journal(cluster)["ended"] == "rolled_back" and read_bound_pv_names(cluster) == before
     wait_healthy(cluster)
 
-    restored = restore(cluster, whole)
-    assert restored.code == 0, restored.screen
-    assert get(host(cluster, missed), "missed/100") == "missed 100", "every member has what the whole one had"
+    restored = run_restore(cluster, whole)
+    assert restored.exit_code == 0, restored.output
+    assert get_key(read_member_ip(cluster, missed), "missed/100") == "missed 100", (
+        "every member has what the whole one had"
+    )

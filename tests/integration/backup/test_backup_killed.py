@@ -16,30 +16,36 @@ from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wa
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import try_to_evict
 from tests.integration.support.playbooks.backup_runs import (
-    LATE,
     RESTIC,
-    bulk,
-    contents,
-    made,
-    manifest,
-    repository,
-    running,
-    tools,
-    volumes,
+    SLOW_MOVER,
+    add_random_data,
+    create_backup,
+    create_repository,
+    list_backup_leftovers,
+    list_pv_claim_names,
+    list_running_job_pods,
+    list_snapshot_contents,
+    read_verified_manifest,
 )
-from tests.integration.support.playbooks.upgrade_runs import Running, deployed, down, start, until
+from tests.integration.support.playbooks.upgrade_runs import (
+    PlaybookProcess,
+    deploy_cluster,
+    list_unready_members,
+    start_upgrade,
+    wait_for_condition,
+)
 from tests.phrases import Phrase
 
 KILLS = int(os.environ.get("KILLS", "10"))
 COLD: Object = {**RESTIC, "pc_backup_source": "cold"}
 DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 
-Seen = t.Callable[[Cluster, Running, t.Collection[str]], t.Any]  # given what was there before the run
+Seen = t.Callable[[Cluster, PlaybookProcess, t.Collection[str]], t.Any]  # given what was there before the run
 
 
 def says(words: str) -> Seen:
     """It has told this."""
-    return lambda _cluster, run, _old: words in run.screen
+    return lambda _cluster, run, _old: words in run.output
 
 
 def there(kind: str, part: str) -> Seen:
@@ -54,7 +60,7 @@ def names(cluster: Cluster, kind: str) -> list[str]:
 
 def reads(part: str) -> Seen:
     """A pod of this Job runs now."""
-    return lambda cluster, _run, old: set(running(cluster, part)) - set(old)
+    return lambda cluster, _run, old: set(list_running_job_pods(cluster, part)) - set(old)
 
 
 SNAPSHOT_MOMENTS: tuple[tuple[str, Seen], ...] = (
@@ -83,7 +89,7 @@ COLD_MOMENTS: tuple[tuple[str, Seen], ...] = (
     (
         "its pod is gone",
         lambda cluster, run, _old: (
-            Phrase.COLD_COPY_STOPS_MEMBER in run.screen and f"{NAME}-2" not in names(cluster, "pod")
+            Phrase.COLD_COPY_STOPS_MEMBER in run.output and f"{NAME}-2" not in names(cluster, "pod")
         ),
     ),
     ("its files are listed", says(Phrase.FILES_HASHED)),
@@ -97,24 +103,26 @@ def killed(cluster: Cluster, moment: tuple[str, Seen], **variables: t.Any) -> No
     """Start it, and kill it with all that it has started when that is seen."""
     what, seen = moment
     old = [name for kind in ("pod", "job", "pvc", "volumesnapshot") for name in names(cluster, kind)]
-    run = start(cluster, playbook="backup", **variables)
+    run = start_upgrade(cluster, playbook="backup", **variables)
     try:
-        run.until(lambda: seen(cluster, run, old), what, 300)
+        run.wait_until(lambda: seen(cluster, run, old), what, 300)
     finally:
         run.kill()
-    print(f"killed when {what}: {tools(cluster)}")
+    print(f"killed when {what}: {list_backup_leftovers(cluster)}")
 
 
 def right(cluster: Cluster, **variables: t.Any) -> Object:
     """The next run ends right, the cluster has three members, and nothing is left that is no backup."""
-    found = made(cluster, **variables)
-    assert found["level"] == 2 and manifest(cluster, found["id"])["level"] == 2
-    assert tools(cluster) == []
-    until(lambda: not down(cluster), "three members serve")
+    found = create_backup(cluster, **variables)
+    assert found["level"] == 2 and read_verified_manifest(cluster, found["id"])["level"] == 2
+    assert list_backup_leftovers(cluster) == []
+    wait_for_condition(lambda: not list_unready_members(cluster), "three members serve")
     claims = sorted([*DATA, *(c for c in names(cluster, "pvc") if c == "repository")])
-    until(lambda: volumes(cluster) == claims, "the volumes that were made for a moment are gone")
-    until(
-        lambda: len(contents(cluster)) == len(names(cluster, "volumesnapshot")),
+    wait_for_condition(
+        lambda: list_pv_claim_names(cluster) == claims, "the volumes that were made for a moment are gone"
+    )
+    wait_for_condition(
+        lambda: len(list_snapshot_contents(cluster)) == len(names(cluster, "volumesnapshot")),
         "the storage keeps no snapshot that is no backup",
     )
     return found
@@ -122,14 +130,14 @@ def right(cluster: Cluster, **variables: t.Any) -> Object:
 
 def test_killed_while_a_member_is_away_for_a_cold_copy(cluster: Cluster) -> None:
     """The worst moment, so that every test run has it; and the next backup is of another kind."""
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    repository(cluster)
+    create_repository(cluster)
     with Writer(cluster) as writer:
-        killed(cluster, ("restic stores", reads("-store")), **COLD, **LATE)
-        assert down(cluster) == [f"{NAME}-2"]
+        killed(cluster, ("restic stores", reads("-store")), **COLD, **SLOW_MOVER)
+        assert list_unready_members(cluster) == [f"{NAME}-2"]
         right(cluster)
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 @pytest.mark.long
@@ -141,30 +149,32 @@ def test_killed_while_a_member_is_away_for_a_cold_copy(cluster: Cluster) -> None
 def test_killed_at_every_action(
     cluster: Cluster, method: Object, moments: tuple[tuple[str, Seen], ...]
 ) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     if method:  # a claim that nobody ever uses has no volume
-        repository(cluster)
+        create_repository(cluster)
     with Writer(cluster) as writer:
         for moment in moments:
             killed(cluster, moment, **method)
-            assert down(cluster) in ([], [f"{NAME}-2"]) and (method is COLD or not down(cluster))
+            assert list_unready_members(cluster) in ([], [f"{NAME}-2"]) and (
+                method is COLD or not list_unready_members(cluster)
+            )
         right(cluster, **method, pc_keep_last=1)
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 @pytest.mark.long
 def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    repository(cluster, "2Gi")
+    create_repository(cluster, "2Gi")
     with Writer(cluster) as writer:
         for number in range(KILLS):
-            bulk(cluster, 64)  # without new data, restic would end before it can be killed
-            run = start(cluster, playbook="backup", **RESTIC, **LATE)
-            run.until(lambda: running(cluster, "-store"), "restic stores")
+            add_random_data(cluster, 64)  # without new data, restic would end before it can be killed
+            run = start_upgrade(cluster, playbook="backup", **RESTIC, **SLOW_MOVER)
+            run.wait_until(lambda: list_running_job_pods(cluster, "-store"), "restic stores")
             time.sleep(random.uniform(0, 10))
-            victims = running(cluster, "-store")
+            victims = list_running_job_pods(cluster, "-store")
             with contextlib.suppress(AssertionError):  # it may just have ended
                 kubectl(
                     "delete",
@@ -175,25 +185,25 @@ def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
                     f"--grace-period={random.choice((0, 30))}",
                     "--wait=false",
                 )
-            code = run.ends()
+            code = run.wait_for_exit()
             print(
                 f"{number + 1}/{KILLS}: {len(victims)} pods killed,"
                 f" {'ended right' if code == 0 else run.lines[-8:]}"
             )
-            assert code == 0 or "reason code mover_killed" in run.screen, run.screen
-            assert tools(cluster) == []
+            assert code == 0 or "reason code mover_killed" in run.output, run.output
+            assert list_backup_leftovers(cluster) == []
         right(cluster, **RESTIC)
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 @pytest.mark.long
 def test_a_backup_continues_after_restics_pod_is_evicted(cluster: Cluster) -> None:
-    deployed(cluster)
-    repository(cluster)
-    bulk(cluster, 64)
-    run = start(cluster, playbook="backup", **RESTIC, **LATE)
-    run.said(" of 64 MiB")  # restic has begun to store
-    (victim,) = running(cluster, "-store")
+    deploy_cluster(cluster)
+    create_repository(cluster)
+    add_random_data(cluster, 64)
+    run = start_upgrade(cluster, playbook="backup", **RESTIC, **SLOW_MOVER)
+    run.wait_for_output(" of 64 MiB")  # restic has begun to store
+    (victim,) = list_running_job_pods(cluster, "-store")
     assert try_to_evict(cluster, victim) == ""
-    assert run.ends() == 0, run.screen
-    assert tools(cluster) == []
+    assert run.wait_for_exit() == 0, run.output
+    assert list_backup_leftovers(cluster) == []

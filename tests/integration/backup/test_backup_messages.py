@@ -11,20 +11,24 @@ import pytest
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.members.messages import RETAINED, Messages
+from tests.integration.support.members.messages import RETAINED_TOPIC, Messages
 from tests.integration.support.playbooks import releases, restore_runs
 from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
-    UNFROZEN,
-    backup,
-    contents,
-    made,
-    manifest,
-    repository,
-    tools,
+    UNFROZEN_SNAPSHOTS,
+    create_backup,
+    create_repository,
+    list_backup_leftovers,
+    list_snapshot_contents,
+    read_verified_manifest,
+    run_backup,
 )
-from tests.integration.support.playbooks.restore_runs import restore
-from tests.integration.support.playbooks.upgrade_runs import deployed, serving, until
+from tests.integration.support.playbooks.restore_runs import run_restore
+from tests.integration.support.playbooks.upgrade_runs import (
+    deploy_cluster,
+    wait_for_condition,
+    wait_for_writes,
+)
 
 PROFILE, IMAGE, _GROUPS = GENERATIONS[2]
 QUICK_ELECTIONS = {"REFERENCE_ELECTION_MIN_MS": "3000", "REFERENCE_ELECTION_MAX_MS": "5000"}
@@ -32,10 +36,10 @@ QUICK_ELECTIONS = {"REFERENCE_ELECTION_MIN_MS": "3000", "REFERENCE_ELECTION_MAX_
 
 def deploy_with_messages(cluster: Cluster, **variables) -> Messages:
     cluster.profile, cluster.ordinals = PROFILE, (1, 2, 3)
-    deployed(cluster, pc_profile=PROFILE, pc_image=IMAGE, **variables)
+    deploy_cluster(cluster, pc_profile=PROFILE, pc_image=IMAGE, **variables)
     messages = Messages(cluster)
     messages.publish()
-    assert {shard.leader for shard in messages.shards()} == {1, 2, 3}
+    assert {shard.leader for shard in messages.list_shards()} == {1, 2, 3}
     return messages
 
 
@@ -46,19 +50,22 @@ def move_leadership_to_last_member(cluster: Cluster) -> None:
     """
 
     def find_leader(ordinals):
-        return next((o for o in ordinals if cluster.raft(o)["metadata_0"]["state"] == "Leader"), None)
+        return next(
+            (o for o in ordinals if cluster.read_raft_metrics(o)["metadata_0"]["state"] == "Leader"), None
+        )
 
     for _attempt in range(20):
         leader = find_leader(cluster.ordinals)
         if leader == 3:
             return
-        with faults.stopped(cluster, leader):
+        with faults.suspend_members(cluster, leader):
             follower = 1 if leader == 2 else 2
-            with faults.stopped(cluster, follower):
-                until(
-                    lambda: cluster.raft(3)["metadata_0"]["state"] == "Candidate", "member 3 asks for votes"
+            with faults.suspend_members(cluster, follower):
+                wait_for_condition(
+                    lambda: cluster.read_raft_metrics(3)["metadata_0"]["state"] == "Candidate",
+                    "member 3 asks for votes",
                 )
-            until(lambda follower=follower: find_leader([3, follower]), "another leader")
+            wait_for_condition(lambda follower=follower: find_leader([3, follower]), "another leader")
         wait_healthy(cluster)
     raise AssertionError("member 3 never became the leader")
 
@@ -72,12 +79,12 @@ def topics(rows) -> set[str]:
 
 
 def restore_and_check(cluster: Cluster, backup_id: str, **variables):
-    run = restore(cluster, backup_id, **variables)
-    assert run.code == 0, run.screen
+    run = run_restore(cluster, backup_id, **variables)
+    assert run.exit_code == 0, run.output
     spec = cluster.get("statefulset", NAME)["spec"]
     assert (spec["ordinals"]["start"], spec["replicas"]) == (1, 3)
     wait_healthy(cluster)
-    return run.last("pc_restore")
+    return run.last_result("pc_restore")
 
 
 @pytest.mark.core
@@ -85,113 +92,119 @@ def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_las
     messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
     move_leadership_to_last_member(cluster)
     with Writer(cluster, pause=0.05) as writer:
-        serving(writer)
+        wait_for_writes(writer)
         before_backup = list(writer.acknowledged)
-        result = made(cluster)
+        result = create_backup(cluster)
 
     assert (result["members"], result["complete"], result["level"]) == ([1, 2, 3], True, 2)
     assert result["concerns"] == []
     assert topics(result["shards"]["covered"]) >= {topic for topic, _shard in messages.acknowledged}
-    assert manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
-    assert len(contents(cluster)) == 3 and tools(cluster) == []
+    assert read_verified_manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
+    assert len(list_snapshot_contents(cluster)) == 3 and list_backup_leftovers(cluster) == []
 
-    restore_runs.destroyed(cluster)
+    restore_runs.destroy_members_and_data(cluster)
     assert codes(restore_and_check(cluster, result["id"])) == []
-    assert messages.missing() == {}
+    assert messages.count_lost() == {}
     writer.acknowledged = before_backup
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 def test_a_drill_and_a_killed_restore_start_the_member_with_the_longest_log_first(cluster: Cluster):
     messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
     move_leadership_to_last_member(cluster)
     with Writer(cluster, pause=0.05) as writer:
-        serving(writer)
-        result = made(cluster, **UNFROZEN)
-    assert manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
+        wait_for_writes(writer)
+        result = create_backup(cluster, **UNFROZEN_SNAPSHOTS)
+    assert read_verified_manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
 
     drill = cluster.play("drill")
-    assert drill.code == 0 and drill.last("pc_drill")["proven"], drill.screen
-    assert restore_runs.left_by_drills(cluster) == []
+    assert drill.exit_code == 0 and drill.last_result("pc_drill")["proven"], drill.output
+    assert restore_runs.list_drill_leftovers(cluster) == []
 
-    run = restore_runs.start(cluster, result["id"])
-    run.until(lambda: cluster.get("statefulset", NAME)["spec"]["ordinals"]["start"] == 2, "members 2, 3", 300)
+    run = restore_runs.start_restore(cluster, result["id"])
+    run.wait_until(
+        lambda: cluster.get("statefulset", NAME)["spec"]["ordinals"]["start"] == 2, "members 2, 3", 300
+    )
     run.kill()
     restore_and_check(cluster, result["id"])
-    assert messages.missing() == {}
+    assert messages.count_lost() == {}
 
 
 @pytest.mark.parametrize("source", ["snapshot", "cold"])
 def test_restic_stores_and_restores_every_volume(cluster: Cluster, source: str):
     messages = deploy_with_messages(cluster)
-    repository(cluster)
-    result = made(cluster, **RESTIC, pc_backup_source=source)
+    create_repository(cluster)
+    result = create_backup(cluster, **RESTIC, pc_backup_source=source)
     assert (result["members"], result["complete"]) == ([1, 2, 3], True), result
-    assert tools(cluster) == [] and contents(cluster) == []
+    assert list_backup_leftovers(cluster) == [] and list_snapshot_contents(cluster) == []
 
-    restore_runs.destroyed(cluster)
+    restore_runs.destroy_members_and_data(cluster)
     restore_and_check(cluster, result["id"], **RESTIC)
-    assert messages.missing() == {}
+    assert messages.count_lost() == {}
 
 
 def test_copies_that_cannot_be_verified_are_stored_and_never_displace_a_complete_backup(cluster: Cluster):
     messages = deploy_with_messages(cluster)
-    older = made(cluster, pc_backup_verify=False)
-    complete = made(cluster, pc_keep_last=1)
+    older = create_backup(cluster, pc_backup_verify=False)
+    complete = create_backup(cluster, pc_keep_last=1)
     assert older["complete"] and complete["removed"] == [older["id"]]
-    until(lambda: len(contents(cluster)) == 3, "all snapshots of the older backup are deleted")
+    wait_for_condition(
+        lambda: len(list_snapshot_contents(cluster)) == 3, "all snapshots of the older backup are deleted"
+    )
 
-    with faults.stopped(cluster, 2):
-        partial = made(cluster, pc_keep_last=1, pc_backup_verify=False)
+    with faults.suspend_members(cluster, 2):
+        partial = create_backup(cluster, pc_keep_last=1, pc_backup_verify=False)
     assert (partial["members"], partial["complete"], partial["removed"]) == ([1, 2, 3], False, [])
     assert codes(partial) == ["copies_inconsistent", "messages_not_covered"]
     announced = topics(partial["shards"]["not_covered"])
-    assert announced == {shard.topic for shard in messages.shards() if shard.leader == 2}
+    assert announced == {shard.topic for shard in messages.list_shards() if shard.leader == 2}
 
-    planned = restore(cluster, "latest", typed=False)
-    assert complete["id"] in planned.screen
+    planned = run_restore(cluster, "latest", confirm=False)
+    assert complete["id"] in planned.output
     assert codes(restore_and_check(cluster, partial["id"])) == codes(partial)
-    assert set(messages.missing()) == announced
+    assert set(messages.count_lost()) == announced
 
 
 def test_a_quota_for_one_more_pvc_is_enough(cluster: Cluster):
     deploy_with_messages(cluster)
     kubectl("create", "quota", "tight", "-n", cluster.namespace, "--hard=persistentvolumeclaims=4,pods=4")
-    until(lambda: cluster.get("resourcequota", "tight").get("status", {}).get("used"), "the quota is counted")
-    result = made(cluster)
-    assert (result["complete"], result["level"]) == (True, 2) and tools(cluster) == []
+    wait_for_condition(
+        lambda: cluster.get("resourcequota", "tight").get("status", {}).get("used"), "the quota is counted"
+    )
+    result = create_backup(cluster)
+    assert (result["complete"], result["level"]) == (True, 2) and list_backup_leftovers(cluster) == []
 
 
 def test_a_missing_volume_and_another_number_of_members_are_refused_and_change_nothing(cluster: Cluster):
     deploy_with_messages(cluster)
-    planned = backup(cluster, "--check").last("pc_backup")
-    assert planned["members"] == [1, 2, 3] and RETAINED in topics(planned["shards"]["covered"])
-    result = made(cluster)
+    planned = run_backup(cluster, "--check").last_result("pc_backup")
+    assert planned["members"] == [1, 2, 3] and RETAINED_TOPIC in topics(planned["shards"]["covered"])
+    result = create_backup(cluster)
 
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=1")
-    volumes = restore_runs.bound(cluster)
-    assert restore(cluster, result["id"]).failure()["reason"] == "replicas_differ"
+    volumes = restore_runs.read_bound_pv_names(cluster)
+    assert run_restore(cluster, result["id"]).failure()["reason"] == "replicas_differ"
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=3")
 
-    lost = manifest(cluster, result["id"])["others"][0]["data"]["snapshot"]
+    lost = read_verified_manifest(cluster, result["id"])["others"][0]["data"]["snapshot"]
     policy = json.dumps({"spec": {"deletionPolicy": "Delete"}})
     kubectl("patch", "volumesnapshotcontent", lost["content"], "--type=merge", "-p", policy)
     kubectl("delete", "volumesnapshot", lost["name"], "-n", cluster.namespace)
-    until(lambda: len(contents(cluster)) == 2, "the snapshot is gone")
-    for run in (restore(cluster, result["id"]), cluster.play("drill", pc_backup_id=result["id"])):
+    wait_for_condition(lambda: len(list_snapshot_contents(cluster)) == 2, "the snapshot is gone")
+    for run in (run_restore(cluster, result["id"]), cluster.play("drill", pc_backup_id=result["id"])):
         assert run.failure()["reason"] == "snapshot_gone" and not run.changed
-    assert restore_runs.bound(cluster) == volumes and restore_runs.journal(cluster) == {}
+    assert restore_runs.read_bound_pv_names(cluster) == volumes and restore_runs.read_journal(cluster) == {}
 
 
 def test_a_backup_of_one_volume_from_an_earlier_release_restores_and_names_what_it_lacks(cluster, tmp_path):
-    cluster.env = releases.install_release(releases.BACKS_UP_ONE_VOLUME, tmp_path)
+    cluster.env = releases.install_release(releases.SINGLE_VOLUME_BACKUP_COMMIT, tmp_path)
     messages = deploy_with_messages(cluster)
-    old = made(cluster)
-    assert manifest(cluster, old["id"])["schema"] == 1
+    old = create_backup(cluster)
+    assert read_verified_manifest(cluster, old["id"])["schema"] == 1
 
     cluster.env = {}
-    elsewhere = {shard.topic for shard in messages.shards() if shard.leader != old["member"]}
+    elsewhere = {shard.topic for shard in messages.list_shards() if shard.leader != old["member"]}
     result = restore_and_check(cluster, old["id"])
     assert set(codes(result)) == {"messages_not_covered"}
     assert all(topic in "\n".join(result["plan"]) for topic in elsewhere)
-    assert RETAINED in messages.missing() and set(messages.missing()) <= elsewhere
+    assert RETAINED_TOPIC in messages.count_lost() and set(messages.count_lost()) <= elsewhere

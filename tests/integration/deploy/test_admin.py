@@ -16,10 +16,10 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
 from tests.integration.support.access.operator_account import Operator
-from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl
-from tests.integration.support.members.login import ADMIN, logs_in, secret, values
-from tests.integration.support.playbooks.backup_runs import made
-from tests.integration.support.playbooks.restore_runs import destroyed, restore
+from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult, kubectl
+from tests.integration.support.members.login import ADMIN_SECRET, apply_secret, can_log_in, read_secret
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.restore_runs import destroy_members_and_data, run_restore
 
 V0_4: Object = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
 HIDDEN = ("password", "jwt_secret")
@@ -37,19 +37,19 @@ def copies(cluster: Cluster) -> set[str]:
     return {
         n
         for s in cluster.get("secret")["items"]
-        if re.fullmatch(rf"{ADMIN}-[0-9a-f]{{10}}", n := s["metadata"]["name"])
+        if re.fullmatch(rf"{ADMIN_SECRET}-[0-9a-f]{{10}}", n := s["metadata"]["name"])
     }
 
 
-def deployed(cluster: Cluster, *flags: str, **variables: t.Any) -> Run:
+def deployed(cluster: Cluster, *flags: str, **variables: t.Any) -> PlaybookResult:
     run = cluster.play("deploy", *flags, **V0_4, **variables)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     return run
 
 
 def let_in(cluster: Cluster, user: str, password: str) -> list[bool]:
     return [
-        logs_in(cluster.get("pod", f"{NAME}-{o}")["status"]["podIP"], user, password)
+        can_log_in(cluster.get("pod", f"{NAME}-{o}")["status"]["podIP"], user, password)
         for o in cluster.ordinals
     ]
 
@@ -69,33 +69,38 @@ def told_nowhere(cluster: Cluster, values: t.Mapping[str, str], *screens: str) -
 def test_the_login_is_random_changes_behind_the_gates_and_is_told_nowhere(cluster: Cluster) -> None:
     plans = [deployed(cluster, "--check", "--diff") for _time in range(2)]
     # The class is everybody's: a test beside this one may make it in between.
-    told = [[a for a in run.last("pc_apply")["actions"] if a["kind"] != "StorageClass"] for run in plans]
-    assert told[0] == told[1] and {"action": "create", "kind": "Secret", "name": f"{ADMIN}-<hash>"} in told[0]
+    told = [
+        [a for a in run.last_result("pc_apply")["actions"] if a["kind"] != "StorageClass"] for run in plans
+    ]
+    assert (
+        told[0] == told[1]
+        and {"action": "create", "kind": "Secret", "name": f"{ADMIN_SECRET}-<hash>"} in told[0]
+    )
 
     first = deployed(cluster, "--diff", "-vvv")
-    before = values(cluster)
-    assert f"Secret {ADMIN} in namespace {cluster.namespace}" in first.screen
+    before = read_secret(cluster)
+    assert f"Secret {ADMIN_SECRET} in namespace {cluster.namespace}" in first.output
     assert let_in(cluster, "admin", "admin") == [False] * 3, "the template's own"
     assert let_in(cluster, before["username"], before["password"]) == [True] * 3
-    told_nowhere(cluster, before, first.screen, json.dumps(first.tasks))
-    written = cluster.versions()
-    assert deployed(cluster).changed == 0 and cluster.versions() == written
+    told_nowhere(cluster, before, first.output, json.dumps(first.tasks))
+    written = cluster.read_resource_versions()
+    assert deployed(cluster).changed == 0 and cluster.read_resource_versions() == written
 
     after = {
         "username": 'op"s',
         "password": f"\"\\ #='{secrets.token_hex(8)}",
         "jwt_secret": secrets.token_hex(32),
     }
-    secret(cluster, **after)
+    apply_secret(cluster, **after)
     second = deployed(cluster, "--diff")
-    assert second.last("pc_partition_step")["receipt"], "an update like another"
+    assert second.last_result("pc_partition_step")["receipt"], "an update like another"
     assert let_in(cluster, after["username"], after["password"]) == [True] * 3
     assert let_in(cluster, before["username"], before["password"]) == [False] * 3
-    told_nowhere(cluster, after, second.screen, json.dumps(second.tasks))
+    told_nowhere(cluster, after, second.output, json.dumps(second.tasks))
     assert len(copies(cluster)) == 2, "a revision carries its login"
 
     back = cluster.play("rollback", pc_profile="v0_4")
-    assert back.code == 0, back.screen
+    assert back.exit_code == 0, back.output
     assert let_in(cluster, before["username"], before["password"]) == [True] * 3
 
 
@@ -107,12 +112,12 @@ def test_copies_that_no_revision_names_go_with_the_next_deployment_and_one_that_
     kubectl(
         "patch", "statefulset", NAME, "-n", cluster.namespace, "-p", '{"spec":{"revisionHistoryLimit":0}}'
     )
-    secret(cluster, username="ops", password="another one", jwt_secret=secrets.token_hex(32))
+    apply_secret(cluster, username="ops", password="another one", jwt_secret=secrets.token_hex(32))
     deployed(cluster)
     run = deployed(cluster)
     (new,) = copies(cluster)
     assert new != old
-    assert deployed(cluster).changed == 0, run.screen
+    assert deployed(cluster).changed == 0, run.output
 
     kubectl("delete", "secret", new, "-n", cluster.namespace)
     refused = cluster.play("upgrade", pc_profile="v0_4", pc_env={"A": "b"})
@@ -144,25 +149,25 @@ def test_a_secret_that_cannot_be_used_changes_nothing(cluster: Cluster) -> None:
     for name, texts, reason in BAD:
         kubectl("delete", "secret", "mine", "-n", cluster.namespace, "--ignore-not-found")
         if texts is not None:
-            secret(cluster, "mine", **texts)
-        before = cluster.versions()
+            apply_secret(cluster, "mine", **texts)
+        before = cluster.read_resource_versions()
         run = cluster.play("deploy", **V0_4, pc_admin_secret="mine")
-        assert run.code and run.failure()["reason"] == reason, (name, run.screen)
-        assert cluster.versions() == before and "hidden" not in run.screen, name
+        assert run.exit_code and run.failure()["reason"] == reason, (name, run.output)
+        assert cluster.read_resource_versions() == before and "hidden" not in run.output, name
     for given in (
         {"pc_config": {"admin": {"password": "hidden one"}}},
         {"pc_env": {"ROBUST_MQ_SERVER_ADMIN_PASSWORD": "hidden one"}},
     ):
         run = cluster.play("deploy", **V0_4, **given)
-        assert run.failure()["reason"] == "admin_secret_in_config" and cluster.versions() == before, (
-            run.screen
-        )
+        assert (
+            run.failure()["reason"] == "admin_secret_in_config" and cluster.read_resource_versions() == before
+        ), run.output
 
 
 def test_what_starts_the_server_elsewhere_has_a_login_too(cluster: Cluster) -> None:
     deployed(cluster)
-    before = values(cluster)
-    found = made(cluster, pc_profile="v0_4")
+    before = read_secret(cluster)
+    found = create_backup(cluster, pc_profile="v0_4")
     assert found["level"] == 2, "the server opened the copy"
     configmaps = kubectl("get", "configmap", "-n", cluster.namespace, "-o", "yaml")
     assert not any(
@@ -170,33 +175,35 @@ def test_what_starts_the_server_elsewhere_has_a_login_too(cluster: Cluster) -> N
         for key in HIDDEN
     )
     drilled = cluster.play("drill", pc_profile="v0_4", pc_backup_id=found["id"])
-    assert drilled.code == 0, drilled.screen
+    assert drilled.exit_code == 0, drilled.output
 
     kubectl("delete", "secret", *copies(cluster), "-n", cluster.namespace)
-    destroyed(cluster)
-    back = restore(cluster, found["id"], pc_profile="v0_4")
-    assert back.code == 0, back.screen
+    destroy_members_and_data(cluster)
+    back = run_restore(cluster, found["id"], pc_profile="v0_4")
+    assert back.exit_code == 0, back.output
     assert let_in(cluster, before["username"], before["password"]) == [True] * 3, (
         "of the Secret that was there"
     )
 
-    destroyed(cluster)
-    kubectl("delete", "secret", ADMIN, *copies(cluster), "-n", cluster.namespace)
-    refused = restore(cluster, found["id"], pc_profile="v0_4", pc_restore_again=True)
-    assert refused.failure()["reason"] == "named_missing", refused.screen
+    destroy_members_and_data(cluster)
+    kubectl("delete", "secret", ADMIN_SECRET, *copies(cluster), "-n", cluster.namespace)
+    refused = run_restore(cluster, found["id"], pc_profile="v0_4", pc_restore_again=True)
+    assert refused.failure()["reason"] == "named_missing", refused.output
 
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace)
-    anew = restore(cluster, found["id"], pc_profile="v0_4", pc_restore_again=True)
-    assert anew.code == 0, anew.screen
-    after = values(cluster)
+    anew = run_restore(cluster, found["id"], pc_profile="v0_4", pc_restore_again=True)
+    assert anew.exit_code == 0, anew.output
+    after = read_secret(cluster)
     assert (
         after["password"] != before["password"]
         and let_in(cluster, after["username"], after["password"]) == [True] * 3
     )
 
     gone = cluster.play("destroy", pc_confirm=NAME)
-    assert gone.code == 0 and gone.last("pc_destroy")["kept_secrets"] == [ADMIN], gone.screen
-    assert not copies(cluster) and values(cluster) == after
+    assert gone.exit_code == 0 and gone.last_result("pc_destroy")["kept_secrets"] == [ADMIN_SECRET], (
+        gone.output
+    )
+    assert not copies(cluster) and read_secret(cluster) == after
 
 
 def test_the_policy_is_per_port(cluster: Cluster) -> None:
@@ -217,12 +224,12 @@ def test_the_documented_roles_are_enough(cluster: Cluster, operator: t.Callable[
     kubectl(
         "patch", "statefulset", NAME, "-n", cluster.namespace, "-p", '{"spec":{"revisionHistoryLimit":0}}'
     )
-    secret(cluster, username="ops", password="another one", jwt_secret=secrets.token_hex(32))
+    apply_secret(cluster, username="ops", password="another one", jwt_secret=secrets.token_hex(32))
     deployed(cluster)
     deployed(cluster)
     assert len(copies(cluster)) == 1, "the one before was removed"
     gone = cluster.play("destroy", pc_confirm=NAME)
-    assert gone.code == 0 and not copies(cluster), gone.screen
+    assert gone.exit_code == 0 and not copies(cluster), gone.output
 
 
 def test_without_the_right_to_secrets_a_deployment_says_so_and_changes_nothing(
@@ -231,6 +238,10 @@ def test_without_the_right_to_secrets_a_deployment_says_so_and_changes_nothing(
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
         "observe", "deploy", "administrator", "api-server", without=Permission("get", "secrets")
     ).kubeconfig
-    before = cluster.versions()
+    before = cluster.read_resource_versions()
     failure = cluster.play("deploy", **V0_4).failure()
-    assert failure["reason"] == "forbidden" and "secrets" in failure["msg"] and cluster.versions() == before
+    assert (
+        failure["reason"] == "forbidden"
+        and "secrets" in failure["msg"]
+        and cluster.read_resource_versions() == before
+    )

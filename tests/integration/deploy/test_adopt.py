@@ -12,11 +12,16 @@ import pytest
 
 from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import NAME, XFS, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.members.raw_grpc import get
-from tests.integration.support.playbooks.backup_runs import made
-from tests.integration.support.playbooks.health_rows import hosts, write
-from tests.integration.support.playbooks.restore_runs import destroyed, restore
-from tests.integration.support.playbooks.upgrade_runs import identity, images, until, upgrade
+from tests.integration.support.members.raw_grpc import get_key
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.health_cases import read_member_ips, write_key
+from tests.integration.support.playbooks.restore_runs import destroy_members_and_data, run_restore
+from tests.integration.support.playbooks.upgrade_runs import (
+    read_member_versions,
+    read_pod_uid,
+    run_upgrade,
+    wait_for_condition,
+)
 from tests.messages import mentions
 
 VALUE = "written before the backup"
@@ -142,51 +147,53 @@ def applied(cluster: Cluster, kind: str = "ssd", name: str = NAME, template: str
 def test_a_cluster_made_by_hand_is_adopted_updated_backed_up_and_restored(cluster: Cluster) -> None:
     applied(cluster)
     wait_healthy(cluster)
-    before, pods = cluster.versions(), [identity(cluster, o) for o in range(3)]
+    before, pods = cluster.read_resource_versions(), [read_pod_uid(cluster, o) for o in range(3)]
     refused = cluster.play("deploy").failure()
     assert refused["reason"] == "set_foreign" and "kubectl-client-side-apply" in refused["msg"], refused
     assert mentions(refused["msg"], f"PodDisruptionBudget {NAME}", "pod template"), refused
-    assert cluster.versions() == before, "nothing is taken over unasked"
+    assert cluster.read_resource_versions() == before, "nothing is taken over unasked"
     adopted = cluster.play("deploy", pc_adopt=True)
-    assert adopted.code == 0, adopted.screen
-    assert [identity(cluster, o) for o in range(3)] == pods, "and no member is restarted for it"
+    assert adopted.exit_code == 0, adopted.output
+    assert [read_pod_uid(cluster, o) for o in range(3)] == pods, "and no member is restarted for it"
     assert cluster.get("configmap", f"{NAME}-config")["data"]["placement-center.toml"] == config(
         cluster.namespace
     )
     assert cluster.get("poddisruptionbudget", NAME)["spec"]["maxUnavailable"] == 1
-    write(cluster, "it", VALUE)
-    run = upgrade(cluster, "0.4.0")
-    assert run.code == 0 and images(cluster) == ["0.4.0"] * 3, run.screen
+    write_key(cluster, "it", VALUE)
+    run = run_upgrade(cluster, "0.4.0")
+    assert run.exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
     template = cluster.get("statefulset", NAME)["spec"]["template"]
     assert (
         template["metadata"]["labels"]["team"] == "messaging"
         and "securityContext" not in template["spec"]["containers"][0]
     ), template
-    backup = made(cluster)["id"]
-    write(cluster, "it", "written after the backup")
-    destroyed(cluster)
-    back = restore(cluster, backup)
-    assert back.code == 0, back.screen
+    backup = create_backup(cluster)["id"]
+    write_key(cluster, "it", "written after the backup")
+    destroy_members_and_data(cluster)
+    back = run_restore(cluster, backup)
+    assert back.exit_code == 0, back.output
     wait_healthy(cluster)
-    assert [get(host, "it") for host in hosts(cluster)] == [VALUE] * 3 and images(cluster) == ["0.4.0"] * 3
+    assert [get_key(host, "it") for host in read_member_ips(cluster)] == [VALUE] * 3 and read_member_versions(
+        cluster
+    ) == ["0.4.0"] * 3
 
 
 @pytest.mark.long
 def test_it_is_updated_grown_and_copied_without_being_adopted(cluster: Cluster) -> None:
     applied(cluster, XFS["pc_storage_class"])
     wait_healthy(cluster)
-    assert made(cluster)["level"] == 2
+    assert create_backup(cluster)["level"] == 2
     grown = cluster.play("expand", quick=False, pc_storage_size="2Gi", pc_stable_seconds=1)
-    assert grown.code == 0, grown.screen
+    assert grown.exit_code == 0, grown.output
     change: Object = {"pc_config": {"raft": {"election_timeout_max_ms": 2500}}}
     assert (
-        upgrade(cluster, "0.4.0", **change).failure()["reason"] == "field_conflict"
-        and images(cluster) == ["0.3.0"] * 3
+        run_upgrade(cluster, "0.4.0", **change).failure()["reason"] == "field_conflict"
+        and read_member_versions(cluster) == ["0.3.0"] * 3
     )
-    run = upgrade(cluster, "0.4.0", **change, pc_force=True)
-    assert run.code == 0 and images(cluster) == ["0.4.0"] * 3, run.screen
-    until(
-        lambda: cluster.module("pc_pvc_check")["reasons"] == [],
+    run = run_upgrade(cluster, "0.4.0", **change, pc_force=True)
+    assert run.exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
+    wait_for_condition(
+        lambda: cluster.run_module("pc_pvc_check")["reasons"] == [],
         "the kubelet has measured what the new pods use",
         60,
     )
@@ -195,10 +202,10 @@ def test_it_is_updated_grown_and_copied_without_being_adopted(cluster: Cluster) 
 def test_a_member_and_its_claims_are_found_under_any_name(cluster: Cluster) -> None:
     applied(cluster, name="server", template="storage")
     wait_healthy(cluster)
-    pods = [identity(cluster, o) for o in range(3)]
-    refused = upgrade(cluster, "0.4.9").failure()
+    pods = [read_pod_uid(cluster, o) for o in range(3)]
+    refused = run_upgrade(cluster, "0.4.9").failure()
     assert refused["reason"] == "image_unavailable", refused
-    assert [identity(cluster, o) for o in range(3)] == pods
+    assert [read_pod_uid(cluster, o) for o in range(3)] == pods
 
     replace = [{"op": "replace", "path": "/spec/template/spec/containers/1/image", "value": PAUSE_IMAGE}]
     remove = [
@@ -210,10 +217,10 @@ def test_a_member_and_its_claims_are_found_under_any_name(cluster: Cluster) -> N
     # A rolling update would wait for ever once the last real member has lost its quorum and is not Ready.
     kubectl("delete", "pods", "--all", "-n", cluster.namespace)
     kubectl("rollout", "status", f"statefulset/{NAME}", "-n", cluster.namespace, "--timeout=100s")
-    found = cluster.module("pc_health", min_free_percent=0)
+    found = cluster.run_module("pc_health", min_free_percent=0)
     assert not found["healthy"], "three programs that do nothing are Ready, and no servers"
 
     gone = cluster.play("destroy", quick=False, pc_confirm=NAME)
-    assert gone.code == 0, gone.screen
-    kept = [each["claim"] for each in gone.last("pc_destroy")["kept"]]
+    assert gone.exit_code == 0, gone.output
+    kept = [each["claim"] for each in gone.last_result("pc_destroy")["kept"]]
     assert kept == [f"storage-{NAME}-{o}" for o in range(3)]

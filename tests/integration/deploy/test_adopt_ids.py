@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import toml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl, wait_healthy
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl, wait_healthy
 
 IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 ELECTIONS = {
@@ -37,7 +37,12 @@ def apply_by_hand(cluster: Cluster) -> None:
     files |= {f"{NAME}-{o}.toml": toml.render({**shared, "broker_id": o + 1}) for o in where.ordinals}
 
     options = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
-    options |= {"image": IMAGE, "resources": QUICK["pc_resources"], "storage_size": "1Gi", "env": ELECTIONS}
+    options |= {
+        "image": IMAGE,
+        "resources": QUICK_VARIABLES["pc_resources"],
+        "storage_size": "1Gi",
+        "env": ELECTIONS,
+    }
     options["probes"] = {"preset": "tcp", "readiness": {"initialDelaySeconds": 8, "periodSeconds": 1}}
     statefulset = render.build_statefulset(where, options, where.config_map_name, {})
     statefulset["metadata"] |= {"annotations": {}, "labels": {**where.labels, **GITOPS}}
@@ -47,7 +52,7 @@ def apply_by_hand(cluster: Cluster) -> None:
     server["env"][-1] = {"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}
 
     items = [*render.build_config_maps(where, files, False), *network.build_services(where), statefulset]
-    assert not cluster.module("pc_apply", storage={}).get("failed")
+    assert not cluster.run_module("pc_apply", storage={}).get("failed")
     kubectl("apply", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
 
 
@@ -57,7 +62,7 @@ def set_owners(cluster: Cluster, owners: list[Object] | None) -> None:
 
 
 def ids(cluster: Cluster) -> list[int]:
-    return [cluster.raft(ordinal)["metadata_0"]["id"] for ordinal in range(3)]
+    return [cluster.read_raft_metrics(ordinal)["metadata_0"]["id"] for ordinal in range(3)]
 
 
 def test_raft_ids_stay_through_adoption_hibernation_and_an_update(cluster: Cluster, space: str) -> None:
@@ -65,17 +70,17 @@ def test_raft_ids_stay_through_adoption_hibernation_and_an_update(cluster: Clust
     assert list(wait_healthy(cluster)["broker"]["meta_addrs"]) == ["1", "2", "3"]
     for playbook in ("hibernate", "wake"):
         run = cluster.play(playbook, quick=False, pc_stable_seconds=1, pc_backup_first=False)
-        assert run.code == 0, run.screen
+        assert run.exit_code == 0, run.output
 
     pods = [each["metadata"]["uid"] for each in cluster.get("pod")["items"]]
     adopted = cluster.play("deploy", pc_adopt=True)
-    assert adopted.code == 0, adopted.screen
+    assert adopted.exit_code == 0, adopted.output
     assert cluster.play("deploy", pc_adopt=True).changed == 0
     assert cluster.play("deploy", pc_config_versioned=False).failure()["reason"] == "set_immutable"
     assert [each["metadata"]["uid"] for each in cluster.get("pod")["items"]] == pods
 
     run = cluster.play("upgrade", quick=False, pc_env={"A": "b"}, pc_stable_seconds=1)
-    assert run.code == 0 and ids(cluster) == [1, 2, 3], run.screen
+    assert run.exit_code == 0 and ids(cluster) == [1, 2, 3], run.output
 
 
 WRITERS: dict[str, Object] = {
@@ -106,12 +111,12 @@ def test_no_module_writes_to_a_statefulset_that_a_controller_owns(cluster: Clust
         cluster,
         [{"apiVersion": "v1", "kind": "ConfigMap", "name": "operator", "uid": uid, "controller": True}],
     )
-    assert not cluster.module("pc_health").get("failed")
+    assert not cluster.run_module("pc_health").get("failed")
 
-    before = cluster.versions()
-    results = {name: cluster.module(name, **options) for name, options in WRITERS.items()}
+    before = cluster.read_resource_versions()
+    results = {name: cluster.run_module(name, **options) for name, options in WRITERS.items()}
     assert {name: each for name, each in results.items() if each.get("reason") != "set_controlled"} == {}
-    assert cluster.versions() == before
+    assert cluster.read_resource_versions() == before
 
     set_owners(cluster, None)
-    assert cluster.module("pc_pause")["changed"]
+    assert cluster.run_module("pc_pause")["changed"]

@@ -11,8 +11,8 @@ import typing as t
 import pytest
 import yaml
 
-from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
+from tests.integration.support.eventually import wait_until
 from tests.messages import mentions
 
 BIG = {"requests": {"memory": "500Gi", "cpu": "20m"}, "limits": {"memory": "500Gi"}}
@@ -107,13 +107,13 @@ def test_rbac_names_verb_and_resource(cluster: Cluster, tmp_path: t.Any) -> None
     path = tmp_path / "kubeconfig"
     path.write_text(yaml.safe_dump(config))
     cluster.env = {"K8S_AUTH_KUBECONFIG": str(path), "KUBECONFIG": str(path)}
-    before = Cluster(cluster.namespace).versions()
+    before = Cluster(cluster.namespace).read_resource_versions()
     failure = cluster.play("deploy").failure()
     assert failure["reason"] == "forbidden"
     assert "storageclasses" in failure["msg"] or "pods/proxy" in failure["msg"]
     assert any(verb in failure["msg"] for verb in ("get", "list", "patch", "create"))
-    assert Cluster(cluster.namespace).versions() == before
-    told = cluster.module("pc_health")
+    assert Cluster(cluster.namespace).read_resource_versions() == before
+    told = cluster.run_module("pc_health")
     assert told["reasons"][0]["code"] == "set_missing"
 
 
@@ -183,10 +183,10 @@ def test_a_claim_of_another_size_is_not_taken(cluster: Cluster) -> None:
         },
     }
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(claim))
-    before = cluster.versions()
+    before = cluster.read_resource_versions()
     failure = cluster.play("deploy").failure()
     assert failure["reason"] == "claim_taken" and "3Gi" in failure["msg"] and "1Gi" in failure["msg"]
-    assert cluster.versions() == before
+    assert cluster.read_resource_versions() == before
 
 
 def test_a_namespace_that_is_being_deleted(cluster: Cluster) -> None:
@@ -221,11 +221,11 @@ def test_a_namespace_that_is_being_deleted(cluster: Cluster) -> None:
 def test_a_quota_without_room(cluster: Cluster) -> None:
     kubectl("create", "namespace", cluster.namespace)
     kubectl("create", "quota", "small", "--hard=pods=2", "-n", cluster.namespace)
-    until(lambda: cluster.get("resourcequota", "small").get("status", {}).get("hard"))
-    before = cluster.versions()
+    wait_until(lambda: cluster.get("resourcequota", "small").get("status", {}).get("hard"))
+    before = cluster.read_resource_versions()
     failure = cluster.play("deploy").failure()
     assert failure["reason"] == "quota_exceeded" and mentions(failure["msg"], "small", 2, "pods")
-    assert cluster.versions() == before
+    assert cluster.read_resource_versions() == before
 
 
 def test_a_node_without_room_is_told_in_the_schedulers_words(cluster: Cluster) -> None:
@@ -233,7 +233,7 @@ def test_a_node_without_room_is_told_in_the_schedulers_words(cluster: Cluster) -
     half = f"{int(node['status']['allocatable']['memory'].removesuffix('Ki')) * 6 // 10}Ki"
     resources = {"requests": {"cpu": "10m", "memory": half}, "limits": {"memory": half}}
     started = time.monotonic()
-    run = cluster.play("deploy", **{**QUICK, "pc_resources": resources})
+    run = cluster.play("deploy", **{**QUICK_VARIABLES, "pc_resources": resources})
     failure = run.failure()
     assert failure["reason"] == "pod_unschedulable" and "Insufficient memory" in failure["msg"], failure[
         "msg"

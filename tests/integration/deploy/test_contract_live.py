@@ -64,7 +64,7 @@ def normal(value: t.Any) -> t.Any:
 def test_the_live_set_and_class_are_the_contract(cluster: Cluster) -> None:
     cluster.namespace = "robustmq"
     run = cluster.play("deploy", quick=False)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     live = cluster.get("statefulset", NAME)
     config = live["spec"]["template"]["spec"]["volumes"][0]["configMap"]["name"]
     copy, plain = cluster.get("configmap", config), cluster.get("configmap", f"{NAME}-config")
@@ -89,4 +89,4 @@ def test_the_live_set_and_class_are_the_contract(cluster: Cluster) -> None:
     assert headless["spec"]["clusterIP"] == "None" and headless["spec"]["publishNotReadyAddresses"]
     assert [p["port"] for p in client["spec"]["ports"]] == [1228, 1227]
     assert cluster.get("pdb", NAME)["spec"]["maxUnavailable"] == 1
-    assert run.last("pc_health")["healthy"]
+    assert run.last_result("pc_health")["healthy"]

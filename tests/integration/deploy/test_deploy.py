@@ -14,7 +14,7 @@ from itertools import pairwise
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, ready_since, wait_healthy
-from tests.integration.support.members.raw_grpc import get, metrics, put
+from tests.integration.support.members.raw_grpc import get_key, put_key, read_metrics
 
 PODS = [f"{NAME}-{i}" for i in range(3)]
 
@@ -40,7 +40,7 @@ class LeaderWatch(threading.Thread):
             leading: dict[str, list[int]] = {}
             for address in self.addresses.values():
                 with contextlib.suppress(OSError, ValueError):
-                    for group, said in metrics(address).items():
+                    for group, said in read_metrics(address).items():
                         if said["state"] == "Leader":
                             leading.setdefault(group, []).append(said["id"])
             self.samples += bool(leading)
@@ -60,59 +60,66 @@ def test_members_start_one_after_the_other_and_there_are_never_two_leaders(clust
     run = cluster.play("deploy")
     watch.ended.set()
     watch.join()
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     pods = [cluster.get("pod", name) for name in PODS]
     for before, after in pairwise(pods):
         assert datetime.fromisoformat(after["metadata"]["creationTimestamp"]) >= ready_since(before)
     assert watch.samples > 10 and watch.doubled == []
-    health = run.last("pc_health")
+    health = run.last_result("pc_health")
     assert health["healthy"] and health["restart_safe"] == [0, 1, 2]
     assert [m["claim"] for m in health["members"]] == [f"data-{name}" for name in PODS]
     for name in PODS:
-        assert f"{name}  Ready" in run.screen, "the wait tells each change of a member"
+        assert f"{name}  Ready" in run.output, "the wait tells each change of a member"
 
 
 @pytest.mark.core
 def test_a_second_deploy_writes_nothing_and_a_plan_changes_nothing(cluster: Cluster) -> None:
     plan = cluster.play("deploy", "--check", "--diff")
-    assert plan.code == 0, plan.screen
+    assert plan.exit_code == 0, plan.output
     assert kubectl("get", "namespace", cluster.namespace, "--ignore-not-found") == ""
-    assert "podManagementPolicy: OrderedReady" in plan.screen
+    assert "podManagementPolicy: OrderedReady" in plan.output
     first = cluster.play("deploy")
-    assert first.code == 0, first.screen
+    assert first.exit_code == 0, first.output
     written = [
         action for task in first.tasks if task["action"].endswith("pc_apply") for action in task["actions"]
     ]
-    assert plan.last("pc_apply")["actions"] == written
-    before = cluster.versions()
+    assert plan.last_result("pc_apply")["actions"] == written
+    before = cluster.read_resource_versions()
     second = cluster.play("deploy")
-    assert second.code == 0 and second.changed == 0, second.screen
-    assert cluster.versions() == before
+    assert second.exit_code == 0 and second.changed == 0, second.output
+    assert cluster.read_resource_versions() == before
     assert cluster.play("deploy", "--check").changed == 0
 
 
 def test_a_changed_template_goes_the_staged_way_and_other_changes_are_refused(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
-    before = cluster.versions()
+    assert cluster.play("deploy").exit_code == 0
+    before = cluster.read_resource_versions()
     change = {
         "pc_image": "robustmq/placement-center:0.4.0",
         "pc_config": {"raft": {"heartbeat_interval_ms": 150}},
     }
     plan = cluster.play("deploy", "--check", **change)
-    assert plan.code == 0 and plan.last("pc_apply")["template"] and cluster.versions() == before, plan.screen
+    assert (
+        plan.exit_code == 0
+        and plan.last_result("pc_apply")["template"]
+        and cluster.read_resource_versions() == before
+    ), plan.output
     run = cluster.play("deploy", **change)
-    assert run.code == 0, run.screen
-    assert [s["ordinal"] for s in run.last("pc_partition_step")["receipt"]["steps"]] == [2, 1, 0]
+    assert run.exit_code == 0, run.output
+    assert [s["ordinal"] for s in run.last_result("pc_partition_step")["receipt"]["steps"]] == [2, 1, 0]
     assert {p["spec"]["containers"][0]["image"] for p in cluster.get("pod")["items"]} == {change["pc_image"]}
     assert cluster.play("deploy", **change).changed == 0
-    before = cluster.versions()
+    before = cluster.read_resource_versions()
     grown = cluster.play("deploy", pc_storage_size="2Gi", **change).failure()
     assert grown["reason"] == "claim_template_changed" and "expand" in grown["msg"]
-    assert cluster.versions() == before
+    assert cluster.read_resource_versions() == before
 
 
 def written(cluster: Cluster, ordinal: int) -> dict[str, int]:
-    return {group: metrics["last_applied"]["index"] for group, metrics in cluster.raft(ordinal).items()}
+    return {
+        group: metrics["last_applied"]["index"]
+        for group, metrics in cluster.read_raft_metrics(ordinal).items()
+    }
 
 
 def volumes(cluster: Cluster) -> dict[str, str]:
@@ -145,8 +152,8 @@ def test_all_pods_deleted_at_once_come_back_with_their_data_and_one_leader(runni
 
 def write(cluster: Cluster, value: str) -> str:
     """One acknowledged write through the member itself; the key."""
-    lead = next(o for o in range(3) if cluster.raft(o)["metadata_0"]["state"] == "Leader")
-    put(cluster.get("pod", f"{NAME}-{lead}")["status"]["podIP"], "test", value)
+    lead = next(o for o in range(3) if cluster.read_raft_metrics(o)["metadata_0"]["state"] == "Leader")
+    put_key(cluster.get("pod", f"{NAME}-{lead}")["status"]["podIP"], "test", value)
     return "test"
 
 
@@ -154,7 +161,7 @@ def read(cluster: Cluster, ordinal: int, key: str) -> str:
     end = time.monotonic() + 5
     found = ""
     while not found and time.monotonic() < end:  # a follower answers for itself and may be a moment behind
-        found = get(cluster.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"], key)
+        found = get_key(cluster.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"], key)
     return found
 
 
@@ -165,21 +172,21 @@ def test_destroy_wants_the_name(cluster: Cluster, wrong: str) -> None:
 
 
 def test_destroy_keeps_the_data_which_a_later_deploy_meets_again(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     key = write(cluster, "kept")
     bound = volumes(cluster)
     planned = cluster.play("destroy", "--check", pc_confirm=NAME)
-    assert planned.code == 0 and cluster.get("statefulset")["items"], planned.screen
+    assert planned.exit_code == 0 and cluster.get("statefulset")["items"], planned.output
     run = cluster.play("destroy", pc_confirm=NAME)
-    assert run.code == 0, run.screen
-    assert [a["name"] for a in run.last("pc_destroy")["actions"]] == [
-        a["name"] for a in planned.last("pc_destroy")["actions"]
+    assert run.exit_code == 0, run.output
+    assert [a["name"] for a in run.last_result("pc_destroy")["actions"]] == [
+        a["name"] for a in planned.last_result("pc_destroy")["actions"]
     ]
     assert cluster.get("statefulset,service,pdb,networkpolicy")["items"] == []
     assert volumes(cluster) == bound
     assert cluster.play("destroy", pc_confirm=NAME).changed == 0
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     assert volumes(cluster) == bound and read(cluster, 0, key) == "kept"
-    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).code == 0
+    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).exit_code == 0
     gone: t.Any = kubectl("get", "pvc", "-n", cluster.namespace, "--no-headers", "--ignore-not-found")
     assert gone == "" or "Terminating" in gone

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
 
 IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 ELECTIONS = {
@@ -35,7 +35,7 @@ def server_config(cluster: Cluster) -> Object:
 
 def succeed(cluster: Cluster, playbook: str, **variables: t.Any) -> None:
     run = cluster.play(playbook, quick=playbook == "deploy", **{"pc_stable_seconds": 1, **variables})
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
 
 def deploy_with_implicit_settings(cluster: Cluster) -> None:
@@ -47,11 +47,11 @@ def deploy_with_implicit_settings(cluster: Cluster) -> None:
     members = {
         "image": IMAGE,
         "env": ELECTIONS,
-        "probes": QUICK["pc_probes"],
-        "resources": QUICK["pc_resources"],
-        "storage_size": QUICK["pc_storage_size"],
+        "probes": QUICK_VARIABLES["pc_probes"],
+        "resources": QUICK_VARIABLES["pc_resources"],
+        "storage_size": QUICK_VARIABLES["pc_storage_size"],
     }
-    result = cluster.module("pc_apply", storage={}, statefulset=members, record_claims=True)
+    result = cluster.run_module("pc_apply", storage={}, statefulset=members, record_claims=True)
     assert not result.get("failed"), result
     port = [{"op": "replace", "path": "/spec/ingress/2/ports/0/port", "value": 1778}]
     patch = ("--type=json", f"--field-manager={FIELD_MANAGER}", "-p", json.dumps(port))
@@ -66,7 +66,11 @@ def test_deploy_corrects_the_policy_of_an_existing_cluster_without_a_restart(
 
     def untouched() -> list[t.Any]:
         pods = [each["metadata"]["uid"] for each in cluster.get("pod")["items"]]
-        versions = {name: each for name, each in cluster.versions().items() if name.startswith("ConfigMap")}
+        versions = {
+            name: each
+            for name, each in cluster.read_resource_versions().items()
+            if name.startswith("ConfigMap")
+        }
         return [pods, versions, cluster.get("statefulset", NAME)["spec"]]
 
     before = untouched()
@@ -96,6 +100,6 @@ def test_the_policy_follows_a_changed_port_and_the_cluster_keeps_it(cluster: Clu
     changed = server_config(cluster)
     assert cluster.play("deploy", **OPTIONS).changed == 0
 
-    assert cluster.play("destroy", pc_confirm=NAME).code == 0
+    assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
     succeed(cluster, "deploy", **OPTIONS)
     assert engine_ports(cluster) == [2000] and server_config(cluster) == changed

@@ -17,10 +17,10 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from tests.integration.support.access.operator_account import Operator
-from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import member_processes
-from tests.integration.support.members.faults import stopped, unable_to_call
+from tests.integration.support.members.faults import reject_outgoing_connections, suspend_members
 
 PUBLISHED = "ghcr.io/robustmq/robustmq:v0.4.11"
 DEFAULT = "robustmq/placement-center:0.3.0"
@@ -36,7 +36,8 @@ def voters(cluster: Cluster, ordinal: int) -> set[int]:
     """Return the voters that a member knows in any group; empty if it does not answer."""
     with contextlib.suppress(OSError, ValueError, KeyError, AssertionError):
         configs = [
-            group["membership_config"]["membership"]["configs"] for group in cluster.raft(ordinal).values()
+            group["membership_config"]["membership"]["configs"]
+            for group in cluster.read_raft_metrics(ordinal).values()
         ]
         return {voter for each in configs for config in each for voter in config}
     return set()
@@ -77,7 +78,7 @@ def unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
         for kind, spec in specs.items():
             made = {"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": name}}
             kubectl("apply", "-f", "-", text=json.dumps({**made, "spec": spec}))
-        until(lambda: "unavailable:1" in kubectl(*probe, check=False), seconds=30)
+        wait_until(lambda: "unavailable:1" in kubectl(*probe, check=False), seconds=30)
         yield
     finally:
         for kind in reversed(specs):
@@ -103,12 +104,12 @@ def test_the_command_printed_for_the_default_image_corrects_the_deployment(
 
         variables = dict(re.findall(r"-e (\w+)=(\S+)", failure["hint"]))
         assert variables == {"pc_image": PUBLISHED, "pc_namespace": space}
-        before = Cluster(space).versions()
+        before = Cluster(space).read_resource_versions()
         plan = cluster.play("deploy", "--check", **variables)
-        assert plan.code == 0 and Cluster(space).versions() == before, plan.screen
+        assert plan.exit_code == 0 and Cluster(space).read_resource_versions() == before, plan.output
         run = cluster.play("deploy", **variables)
 
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     assert [pod["metadata"]["name"] for pod in cluster.get("pod")["items"]] == [
         f"{NAME}-{i}" for i in (1, 2, 3)
     ]
@@ -116,14 +117,14 @@ def test_the_command_printed_for_the_default_image_corrects_the_deployment(
     assert_complete(cluster, (1, 2, 3))
     assert cluster.play("deploy", **variables).changed == 0
 
-    health = cluster.module("pc_health")
+    health = cluster.run_module("pc_health")
     assert health["healthy"] and health["broker"] == next(
         each["broker"] for each in run.tasks if "broker" in each
     )
     assert health["broker"]["client_labels"] == {"app": "robustmq"}
     assert list(health["broker"]["meta_addrs"]) == ["1", "2", "3"]
     assert health["broker"]["summary"] in [line["text"] for line in health["screen"]]
-    assert health["broker"]["summary"] in run.screen
+    assert health["broker"]["summary"] in run.output
 
 
 def test_a_member_that_has_run_keeps_its_profile_but_its_template_can_be_corrected(cluster: Cluster) -> None:
@@ -136,7 +137,7 @@ def test_a_member_that_has_run_keeps_its_profile_but_its_template_can_be_correct
     assert cluster.get("statefulset", NAME)["spec"]["template"] == template
 
     run = cluster.play("deploy")
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     assert_complete(cluster, (0, 1, 2))
 
 
@@ -144,26 +145,26 @@ def apply_members(cluster: Cluster, env: Object, **options: t.Any) -> Object:
     members = {
         "image": PUBLISHED,
         "env": env,
-        "probes": QUICK["pc_probes"],
-        "resources": QUICK["pc_resources"],
-        "storage_size": QUICK["pc_storage_size"],
+        "probes": QUICK_VARIABLES["pc_probes"],
+        "resources": QUICK_VARIABLES["pc_resources"],
+        "storage_size": QUICK_VARIABLES["pc_storage_size"],
     }
-    return cluster.module("pc_apply", statefulset=members, **options)
+    return cluster.run_module("pc_apply", statefulset=members, **options)
 
 
 @pytest.mark.core
 def test_a_member_that_reaches_no_peer_does_not_bootstrap_although_no_playbook_runs(cluster: Cluster) -> None:
-    assert not cluster.module("pc_apply", profile="v0_4", storage={}, config={}).get("failed")
+    assert not cluster.run_module("pc_apply", profile="v0_4", storage={}, config={}).get("failed")
     slow = {"REFERENCE_FAULT": "slow_start=6"}
     assert apply_members(cluster, slow, wait_timeout=0)["bootstrapping"]
-    until(lambda: cluster.get("statefulset", NAME)["status"].get("readyReplicas"), seconds=90)
-    until(lambda: voters(cluster, 1), seconds=30)
+    wait_until(lambda: cluster.get("statefulset", NAME)["status"].get("readyReplicas"), seconds=90)
+    wait_until(lambda: voters(cluster, 1), seconds=30)
     assert replicas(cluster) == 1
-    assert "bootstrap_unfinished" in [each["code"] for each in cluster.module("pc_health")["reasons"]]
+    assert "bootstrap_unfinished" in [each["code"] for each in cluster.run_module("pc_health")["reasons"]]
 
     # A run that ends early leaves what a killed run leaves.
-    until(lambda: cluster.module("pc_apply", wait_timeout=1) and replicas(cluster) == 2, seconds=60)
-    with stopped(cluster, 1):
+    wait_until(lambda: cluster.run_module("pc_apply", wait_timeout=1) and replicas(cluster) == 2, seconds=60)
+    with suspend_members(cluster, 1):
         assert voters(cluster, 2) == set(), "member 2 has joined before member 1 was stopped"
 
         def has_exited() -> bool:
@@ -171,7 +172,7 @@ def test_a_member_that_reaches_no_peer_does_not_bootstrap_although_no_playbook_r
             statuses = cluster.find("pod", f"{NAME}-2").get("status", {}).get("containerStatuses", [])
             return any(each["restartCount"] for each in statuses)
 
-        until(has_exited, seconds=90)
+        wait_until(has_exited, seconds=90)
 
     result = apply_members(cluster, slow, wait_timeout=180, wait_patience=60)
     assert not result.get("failed") and not result["bootstrapping"], result
@@ -180,26 +181,28 @@ def test_a_member_that_reaches_no_peer_does_not_bootstrap_although_no_playbook_r
 
 def test_a_join_that_cannot_be_repeated_is_reported_and_the_advice_works(cluster: Cluster) -> None:
     assert apply_members(cluster, {}, storage={}, config={}, wait_timeout=0)["bootstrapping"]
-    until(lambda: voters(cluster, 1), seconds=90)
-    with unable_to_call(cluster, 1, 1228):  # so member 2 receives no data
-        until(lambda: cluster.module("pc_apply", wait_timeout=1) and replicas(cluster) == 2, seconds=60)
-        until(lambda: 2 in voters(cluster, 1), seconds=90)
-        os.kill(member_processes.served_by(cluster, 2), signal.SIGKILL)
+    wait_until(lambda: voters(cluster, 1), seconds=90)
+    with reject_outgoing_connections(cluster, 1, 1228):  # so member 2 receives no data
+        wait_until(
+            lambda: cluster.run_module("pc_apply", wait_timeout=1) and replicas(cluster) == 2, seconds=60
+        )
+        wait_until(lambda: 2 in voters(cluster, 1), seconds=90)
+        os.kill(member_processes.wait_for_server_pid(cluster, 2), signal.SIGKILL)
         blocked = apply_members(cluster, {}, wait_timeout=180, wait_patience=3)
     assert blocked["reason"] == "join_blocked" and "pc_destroy_claims" in blocked["hint"], blocked
 
-    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).code == 0
+    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).exit_code == 0
     run = cluster.play("deploy", pc_image=PUBLISHED)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     assert_complete(cluster, (1, 2, 3))
 
 
 def test_a_first_start_continues_on_the_volumes_that_destroy_kept(cluster: Cluster) -> None:
     assert apply_members(cluster, {}, storage={}, config={}, wait_timeout=0)["bootstrapping"]
-    until(lambda: voters(cluster, 1), seconds=90)
-    assert cluster.play("destroy", pc_confirm=NAME).code == 0
+    wait_until(lambda: voters(cluster, 1), seconds=90)
+    assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
     run = cluster.play("deploy", pc_image=PUBLISHED)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     assert_complete(cluster, (1, 2, 3))
 
 
@@ -213,12 +216,12 @@ def test_a_first_member_that_crashes_at_a_random_moment_never_leads_to_two_clust
     phase, delay_seconds = 1 + seed % 3, chance.uniform(0, 5)
 
     def crash() -> None:
-        until(lambda: replicas(cluster) >= phase and cluster.find("pod", f"{NAME}-{phase}"), seconds=180)
-        member_processes.served_by(cluster, 1, seconds=120)
+        wait_until(lambda: replicas(cluster) >= phase and cluster.find("pod", f"{NAME}-{phase}"), seconds=180)
+        member_processes.wait_for_server_pid(cluster, 1, seconds=120)
         time.sleep(delay_seconds)
         pid = None
         for _crash in range(chance.choice((1, 2))):  # after a second crash the kubelet waits ten seconds
-            pid = member_processes.served_by(cluster, 1, other_than=pid, seconds=60)
+            pid = member_processes.wait_for_server_pid(cluster, 1, other_than=pid, seconds=60)
             os.kill(pid, signal.SIGKILL)
 
     options = {"pc_image": PUBLISHED, "pc_evidence": False, "pc_wait_patience": 45}
@@ -233,11 +236,13 @@ def test_a_first_member_that_crashes_at_a_random_moment_never_leads_to_two_clust
         crashed.result()
 
     run = deployed.result()
-    if run.code:  # a crash can leave the groups with different leaders, or a join that cannot be repeated
-        assert run.failure()["reason"] == "join_blocked", run.screen
+    if (
+        run.exit_code
+    ):  # a crash can leave the groups with different leaders, or a join that cannot be repeated
+        assert run.failure()["reason"] == "join_blocked", run.output
         first, second = voters(cluster, 1), voters(cluster, 2)
         assert 1 in first and (not second or first >= second >= {1})
         print("one cluster, but the first start is blocked")
     else:
-        until(lambda: voters(cluster, 1), seconds=60)
+        wait_until(lambda: voters(cluster, 1), seconds=60)
         assert_complete(cluster, (1, 2, 3))

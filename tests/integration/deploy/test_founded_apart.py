@@ -20,6 +20,6 @@ def test_who_may_not_ask_a_node_is_told_how_to_found_it_anew(
     given: dict[str, t.Any] = {"pc_min_free_percent": 0, "pc_wait_patience": 5}
     apart = cluster.play("deploy", **given, pc_cluster_domain="corp.internal", pc_step_timeout=60).failure()
     assert apart["reason"] == "founded_apart" and "pc_destroy_claims" in str(apart), apart
-    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).code == 0
+    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).exit_code == 0
     again = cluster.play("deploy", **given)
-    assert again.code == 0, again.screen
+    assert again.exit_code == 0, again.output

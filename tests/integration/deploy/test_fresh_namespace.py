@@ -10,7 +10,7 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import Cluster, kubectl, wait_healthy
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 
 WRONG = {
     "limits below requests": (
@@ -26,7 +26,7 @@ WRONG = {
 def test_nothing_stays_behind_a_refusal(cluster: Cluster, given: dict[str, t.Any], words: str) -> None:
     refused = cluster.play("deploy", **given).failure()
     assert words in refused["msg"], refused
-    until(lambda: there(cluster) in ("", "Terminating"), what="the namespace stays")
+    wait_until(lambda: there(cluster) in ("", "Terminating"), message="the namespace stays")
 
 
 def there(cluster: Cluster) -> str:
@@ -35,7 +35,7 @@ def there(cluster: Cluster) -> str:
 
 
 def test_a_plan_makes_no_namespace_and_a_deployment_does(cluster: Cluster) -> None:
-    assert cluster.play("deploy", "--check").code == 0 and not there(cluster)
+    assert cluster.play("deploy", "--check").exit_code == 0 and not there(cluster)
     done = cluster.play("deploy")
-    assert done.code == 0, done.screen
+    assert done.exit_code == 0, done.output
     wait_healthy(cluster)

@@ -11,9 +11,9 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.eventually import until
-from tests.integration.support.playbooks.backup_runs import made
-from tests.integration.support.playbooks.upgrade_runs import identity, upgrade
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.upgrade_runs import read_pod_uid, run_upgrade
 
 LABEL = "cost-centre"
 GIVEN = {"pc_labels": {LABEL: 42}, "pc_pull_secrets": ["registry"]}
@@ -62,7 +62,7 @@ def wanted(cluster: Cluster) -> t.Iterator[None]:
         "apply", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": [policy, binding]})
     )
     try:
-        until(lambda: "wanted" in probe(cluster), bool, what="the policy is not in force")
+        wait_until(lambda: "wanted" in probe(cluster), bool, message="the policy is not in force")
         yield
     finally:
         for kind in ("validatingadmissionpolicybinding", "validatingadmissionpolicy"):
@@ -84,26 +84,26 @@ def test_everything_that_is_made_has_the_labels_that_are_told(cluster, own_class
         refused = cluster.play("deploy", **own_class).failure()
         assert f"a label {LABEL} is wanted" in refused["msg"], refused
         deployed = cluster.play("deploy", **GIVEN, **own_class)
-        assert deployed.code == 0, deployed.screen
+        assert deployed.exit_code == 0, deployed.output
         again = cluster.play("deploy", **GIVEN, **own_class)
-        assert again.code == 0 and again.changed == 0, again.screen
+        assert again.exit_code == 0 and again.changed == 0, again.output
         wait_healthy(cluster)
-        made(cluster)  # nothing is told here: what it makes is like the set
+        create_backup(cluster)  # nothing is told here: what it makes is like the set
         drill = cluster.play("drill")
-        assert drill.code == 0, drill.screen
-        assert upgrade(cluster, "0.4.0").code == 0
+        assert drill.exit_code == 0, drill.output
+        assert run_upgrade(cluster, "0.4.0").exit_code == 0
 
 
 @pytest.mark.long
 def test_a_set_that_is_there_gets_labels_member_by_member_and_is_left_alone_then(cluster, own_class):
-    assert cluster.play("deploy", **own_class).code == 0
+    assert cluster.play("deploy", **own_class).exit_code == 0
     wait_healthy(cluster)
     first = cluster.play("deploy", **GIVEN, **own_class)
-    assert first.code == 0, first.screen
-    before = [identity(cluster, ordinal) for ordinal in range(3)]
+    assert first.exit_code == 0, first.output
+    before = [read_pod_uid(cluster, ordinal) for ordinal in range(3)]
     again = cluster.play("deploy", **GIVEN, **own_class)
-    assert again.code == 0 and again.changed == 0, again.screen
-    assert [identity(cluster, ordinal) for ordinal in range(3)] == before
+    assert again.exit_code == 0 and again.changed == 0, again.output
+    assert [read_pod_uid(cluster, ordinal) for ordinal in range(3)] == before
     found: Object = cluster.get("statefulset", NAME)
     for meta in (found["metadata"], found["spec"]["template"]["metadata"]):
         assert meta["labels"][LABEL] == "42"

@@ -10,10 +10,10 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.playbooks.call_health import look
-from tests.integration.support.playbooks.restore_runs import bound
-from tests.integration.support.playbooks.typed_advice import follow
-from tests.integration.support.playbooks.upgrade_runs import until
+from tests.integration.support.playbooks.call_health import probe_health
+from tests.integration.support.playbooks.hint_follower import follow_hint
+from tests.integration.support.playbooks.restore_runs import read_bound_pv_names
+from tests.integration.support.playbooks.upgrade_runs import wait_for_condition
 from tests.phrases import Phrase
 
 pytestmark = pytest.mark.long
@@ -22,47 +22,47 @@ IMAGE = "robustmq/placement-center:0.4.0"
 
 def serving(cluster: Cluster) -> Writer:
     """Three members that hold what was written."""
-    assert cluster.play("deploy", pc_image=IMAGE).code == 0
+    assert cluster.play("deploy", pc_image=IMAGE).exit_code == 0
     with Writer(cluster) as writer:
-        until(lambda: len(writer.acknowledged) > 20, "writes")
+        wait_for_condition(lambda: len(writer.acknowledged) > 20, "writes")
     return writer
 
 
 def without_set(cluster: Cluster) -> None:
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace)
-    until(lambda: not cluster.get("pods")["items"], "all are down")
+    wait_for_condition(lambda: not cluster.get("pods")["items"], "all are down")
 
 
 def codes(cluster: Cluster) -> set[str]:
-    return {each["code"] for each in look(cluster.namespace)["reasons"]}
+    return {each["code"] for each in probe_health(cluster.namespace)["reasons"]}
 
 
 def test_claims_that_are_gone_find_their_volumes_by_what_is_said(cluster: Cluster) -> None:
     writer = serving(cluster)
-    before = bound(cluster)
+    before = read_bound_pv_names(cluster)
     without_set(cluster)
     kubectl("delete", "pvc", "--all", "-n", cluster.namespace)
 
     refused = cluster.play("deploy", pc_image=IMAGE).failure()
     assert refused["reason"] == "volumes_left" and cluster.get("pvc")["items"] == [], refused
     keep_advice, discard_advice = refused["hint"].split(Phrase.START_WITHOUT_VOLUMES)
-    assert follow(cluster, {**refused, "hint": keep_advice}, "deploy", pc_image=IMAGE).code == 0
-    assert bound(cluster) == before and writer.missing() == []
+    assert follow_hint(cluster, {**refused, "hint": keep_advice}, "deploy", pc_image=IMAGE).exit_code == 0
+    assert read_bound_pv_names(cluster) == before and writer.find_lost_writes() == []
 
     assert "pc_destroy_claims" in discard_advice
-    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).code == 0
+    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).exit_code == 0
     assert cluster.get("pvc")["items"] == [], "it waits for the claims"
-    assert cluster.play("deploy", pc_image=IMAGE).code == 0
-    assert not set(bound(cluster).values()) & set(before.values())
+    assert cluster.play("deploy", pc_image=IMAGE).exit_code == 0
+    assert not set(read_bound_pv_names(cluster).values()) & set(before.values())
 
 
 def test_the_first_member_does_not_start_empty_beside_the_others(cluster: Cluster) -> None:
     serving(cluster)
-    lost = bound(cluster)[0]
+    lost = read_bound_pv_names(cluster)[0]
     without_set(cluster)
     kubectl("patch", "pv", lost, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
     kubectl("delete", "pvc", f"data-{NAME}-0", "-n", cluster.namespace)
-    until(lambda: not kubectl("get", "pv", lost, "--ignore-not-found"), "its volume is gone")
+    wait_for_condition(lambda: not kubectl("get", "pv", lost, "--ignore-not-found"), "its volume is gone")
     assert cluster.play("deploy", pc_image=IMAGE).failure()["reason"] == "claim_missing"
     assert cluster.get("statefulset")["items"] == []
 
@@ -77,18 +77,18 @@ def test_a_set_that_is_being_deleted_is_not_well_and_is_not_deployed_to(cluster:
 
     let_go = json.dumps({"metadata": {"finalizers": None}})
     kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", let_go)
-    until(lambda: not cluster.get("statefulset")["items"], "the set is gone")
-    assert cluster.play("deploy", pc_image=IMAGE).code == 0 and writer.missing() == []
+    wait_for_condition(lambda: not cluster.get("statefulset")["items"], "the set is gone")
+    assert cluster.play("deploy", pc_image=IMAGE).exit_code == 0 and writer.find_lost_writes() == []
 
 
 @pytest.mark.parametrize("service", [NAME, f"{NAME}-headless"])
 def test_a_service_that_is_gone_is_missed_before_a_member_restarts(cluster: Cluster, service: str) -> None:
     serving(cluster)
     kubectl("delete", "service", service, "-n", cluster.namespace)
-    until(lambda: "service_missing" in codes(cluster), "it is told")
+    wait_for_condition(lambda: "service_missing" in codes(cluster), "it is told")
     held = cluster.play("upgrade", quick=False, pc_env={"A": "b"}, pc_stable_seconds=1).failure()
     assert held["reason"] == "service_missing", held
-    assert cluster.play("deploy", pc_image=IMAGE).code == 0
+    assert cluster.play("deploy", pc_image=IMAGE).exit_code == 0
     wait_healthy(cluster)
 
 
@@ -105,9 +105,9 @@ def test_claims_that_the_set_still_owns_outlive_it(cluster: Cluster) -> None:
 
     serving(cluster)
     policy("Delete")
-    until(lambda: owned() == 3, "the set owns its claims")
+    wait_for_condition(lambda: owned() == 3, "the set owns its claims")
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=0")
-    until(lambda: not cluster.get("pods")["items"], "all are down")
+    wait_for_condition(lambda: not cluster.get("pods")["items"], "all are down")
     policy("Retain")
-    assert cluster.play("destroy", pc_confirm=NAME).code == 0
+    assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
     assert owned() == 0 and len(cluster.get("pvc")["items"]) == 3

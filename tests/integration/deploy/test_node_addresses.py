@@ -9,7 +9,7 @@ import time
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, wait_healthy
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.messages import Messages
 
 V0_4 = {"pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
@@ -20,12 +20,12 @@ def deploy(cluster: Cluster, timeout_ms: int = 0, **runtime: int) -> Messages:
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     timeout = {"meta_runtime": {"heartbeat_timeout_ms": timeout_ms}} if timeout_ms else {}
     run = cluster.play("deploy", **V0_4, pc_config={"runtime": runtime, **timeout})
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     return Messages(cluster)
 
 
 def is_warned(cluster: Cluster) -> bool:
-    return any(each["code"] == "restart_unsafe" for each in cluster.module("pc_health")["concerns"])
+    return any(each["code"] == "restart_unsafe" for each in cluster.run_module("pc_health")["concerns"])
 
 
 def list_names(cluster: Cluster) -> dict[int, str]:
@@ -38,10 +38,10 @@ def test_a_member_of_a_new_cluster_keeps_its_shards_through_a_long_absence(clust
     messages = deploy(cluster)
     messages.publish(topics=2)
     messages.publish(topics=4, replicas=2)
-    assert messages.registered_hosts() == list_names(cluster) and not is_warned(cluster)
+    assert messages.read_registered_hosts() == list_names(cluster) and not is_warned(cluster)
 
     # No replica takes over, so a replacement would also make the followers truncate their copies.
-    led = {shard.topic for shard in messages.shards() if shard.leader == 3}
+    led = {shard.topic for shard in messages.list_shards() if shard.leader == 3}
     assert {topic.split("-")[1] for topic in led} == {"1", "2"}
     failure = cluster.play("replace_member", "--check", pc_ordinal=3, pc_discard=f"{NAME}-3").failure()
     assert failure["reason"] == "messages_at_risk" and all(topic in failure["msg"] for topic in led)
@@ -50,36 +50,36 @@ def test_a_member_of_a_new_cluster_keeps_its_shards_through_a_long_absence(clust
     time.sleep(DEFAULT_TIMEOUT_SECONDS + 5)
     cluster.scale(3)
     wait_healthy(cluster)
-    assert messages.missing() == {}
-    assert messages.registered_hosts() == list_names(cluster)
+    assert messages.count_lost() == {}
+    assert messages.read_registered_hosts() == list_names(cluster)
 
 
 def test_status_warns_about_a_single_copy_that_a_timeout_would_reset(cluster: Cluster) -> None:
     """The control of the test above: with a timeout, the member does lose those shards."""
     messages = deploy(cluster, timeout_ms=8000, default_topic_replica_num=2)
     messages.publish(topics=4, replicas=2)
-    until(lambda: not is_warned(cluster), what="the system topics have no second replica")
+    wait_until(lambda: not is_warned(cluster), message="the system topics have no second replica")
     messages.publish(topics=6)
-    assert messages.registered_hosts() == list_names(cluster) and is_warned(cluster)
-    only_copies = {shard.topic for shard in messages.shards() if shard.replicas == [3]}
+    assert messages.read_registered_hosts() == list_names(cluster) and is_warned(cluster)
+    only_copies = {shard.topic for shard in messages.list_shards() if shard.replicas == [3]}
 
     cluster.scale(2)
-    until(lambda: 3 not in messages.registered_hosts(), what="member 3 does not time out")
+    wait_until(lambda: 3 not in messages.read_registered_hosts(), message="member 3 does not time out")
     cluster.scale(3)
     wait_healthy(cluster)
-    assert only_copies and set(messages.missing()) == only_copies
+    assert only_copies and set(messages.count_lost()) == only_copies
 
 
 def test_the_advice_for_members_with_ip_addresses_gives_them_names(cluster: Cluster) -> None:
     messages = deploy(cluster, timeout_ms=DEFAULT_TIMEOUT_SECONDS * 1000)
     messages.publish(topics=2)
     addresses = {pod["status"]["podIP"] for pod in cluster.get("pods")["items"]}
-    assert set(messages.registered_hosts().values()) == addresses and is_warned(cluster)
+    assert set(messages.read_registered_hosts().values()) == addresses and is_warned(cluster)
     assert cluster.play("deploy", **V0_4).changed == 0, "the cluster keeps its timeout"
 
     deploy(cluster, timeout_ms=1000000000000)
-    assert messages.registered_hosts() == list_names(cluster) and not is_warned(cluster)
-    assert messages.missing() == {}
+    assert messages.read_registered_hosts() == list_names(cluster) and not is_warned(cluster)
+    assert messages.count_lost() == {}
 
     shorter = {"meta_runtime": {"heartbeat_timeout_ms": 30000}}
     failure = cluster.play("upgrade", pc_config=shorter).failure()

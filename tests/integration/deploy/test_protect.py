@@ -7,12 +7,12 @@ from __future__ import annotations
 import subprocess
 import typing as t
 
-from tests.integration.support.access.operator_account import Operator, documented
+from tests.integration.support.access.operator_account import Operator, load_documented_roles
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks import restore_runs
-from tests.integration.support.playbooks.backup_runs import made
-from tests.integration.support.playbooks.upgrade_runs import deployed, down
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, list_unready_members
 
 
 def may_delete(cluster: Cluster, *what: str) -> bool:
@@ -32,29 +32,32 @@ def test_only_destroy_takes_a_protected_cluster_away(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "deploy", "api-server")
-    (role,) = documented("protect")
+    (role,) = load_documented_roles("protect")
     role["rules"][0]["resourceNames"] = [f"{NAME}.{cluster.namespace}.placement-center.robustmq.io"]
     account.grant(role)
     cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)
 
-    assert cluster.play("deploy", "--check", pc_protect=True).last("pc_protect")["changed"]
-    deployed(cluster, pc_protect=True)
-    until(lambda: not may_delete(cluster, "statefulset", NAME))
+    assert cluster.play("deploy", "--check", pc_protect=True).last_result("pc_protect")["changed"]
+    deploy_cluster(cluster, pc_protect=True)
+    wait_until(lambda: not may_delete(cluster, "statefulset", NAME))
     assert not may_delete(cluster, "pvc", f"data-{NAME}-1")
     assert not may_delete(cluster, "namespace", cluster.namespace)
     assert not may_delete(cluster, "--raw", f"/api/v1/namespaces/{cluster.namespace}/persistentvolumeclaims")
     assert may_delete(cluster, "pod", f"{NAME}-1")
     for users in ([], [f"system:serviceaccount:{cluster.namespace}:operator"]):
-        assert not cluster.module("pc_protect", users=users)["changed"]
+        assert not cluster.run_module("pc_protect", users=users)["changed"]
 
     other = Cluster(cluster.namespace)
-    before = down(other), restore_runs.bound(other)
-    for run in (restore_runs.restore(other, made(other)["id"]), other.play("destroy", pc_confirm=NAME)):
-        assert "pc_protect_users" in run.failure()["msg"], run.screen
-    assert (down(other), restore_runs.bound(other)) == before
+    before = list_unready_members(other), restore_runs.read_bound_pv_names(other)
+    for run in (
+        restore_runs.run_restore(other, create_backup(other)["id"]),
+        other.play("destroy", pc_confirm=NAME),
+    ):
+        assert "pc_protect_users" in run.failure()["msg"], run.output
+    assert (list_unready_members(other), restore_runs.read_bound_pv_names(other)) == before
 
     run = cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     assert cluster.namespace not in kubectl(
         "get", "validatingadmissionpolicy,validatingadmissionpolicybinding"
     )

@@ -32,8 +32,8 @@ def template(cluster: Cluster) -> Object:
 def test_a_server_that_ignores_sigterm_stops_by_its_handler_and_the_handler_can_be_replaced(
     cluster: Cluster,
 ) -> None:
-    given: Object = {"pc_profile": "v0_1", "pc_image": shell_image.load()}
-    assert cluster.play("deploy", **given).code == 0
+    given: Object = {"pc_profile": "v0_1", "pc_image": shell_image.load_shell_image()}
+    assert cluster.play("deploy", **given).exit_code == 0
     assert template(cluster) == {
         "grace": 30,
         "hooks": {"preStop": {"exec": {"command": ["/bin/sh", "-c", "kill -INT 1"]}}},
@@ -43,7 +43,7 @@ def test_a_server_that_ignores_sigterm_stops_by_its_handler_and_the_handler_can_
     update = cluster.play(
         "upgrade", quick=False, pc_profile="v0_1", pc_grace_period=5, pc_pre_stop={}, **SOON
     )
-    assert update.code == 0 and template(cluster) == {"grace": 5, "hooks": None}, update.screen
+    assert update.exit_code == 0 and template(cluster) == {"grace": 5, "hooks": None}, update.output
     assert seconds_to_stop(cluster, 3) > 4, "without it the whole period is waited"
     same = cluster.play("deploy", **given, pc_grace_period=5, pc_pre_stop={})
-    assert same.code == 0 and same.changed == 0, "deploy can say the same"
+    assert same.exit_code == 0 and same.changed == 0, "deploy can say the same"

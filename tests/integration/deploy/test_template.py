@@ -19,8 +19,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
+from tests.integration.support.eventually import wait_until
 
 DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
 
@@ -32,9 +32,9 @@ def of_the_first_release(cluster: Cluster) -> list[Object]:
     maps = render.build_config_maps(where, data, True)
     own = {
         "image": "robustmq/placement-center:0.3.0",
-        "probes": QUICK["pc_probes"],
-        "resources": QUICK["pc_resources"],
-        "storage_size": QUICK["pc_storage_size"],
+        "probes": QUICK_VARIABLES["pc_probes"],
+        "resources": QUICK_VARIABLES["pc_resources"],
+        "storage_size": QUICK_VARIABLES["pc_storage_size"],
     }
     made = render.build_statefulset(
         where, {**DEFAULTS, **own}, maps[-1]["metadata"]["name"], data, config.FIRST_GENERATION
@@ -51,10 +51,10 @@ def test_a_newer_collection_restarts_nobody_and_brings_what_it_adds_with_the_nex
     cluster: Cluster,
 ) -> None:
     kubectl("create", "namespace", cluster.namespace)
-    assert cluster.module("pc_apply", storage={}).get("actions")
+    assert cluster.run_module("pc_apply", storage={}).get("actions")
     text = json.dumps({"apiVersion": "v1", "kind": "List", "items": of_the_first_release(cluster)})
     kubectl("apply", "--server-side", f"--field-manager={FIELD_MANAGER}", "-f", "-", text=text)
-    until(
+    wait_until(
         lambda: cluster.get("statefulset", NAME)["status"].get("readyReplicas"),
         lambda ready: ready == 3,
         seconds=120,
@@ -62,16 +62,18 @@ def test_a_newer_collection_restarts_nobody_and_brings_what_it_adds_with_the_nex
     pods = {p["metadata"]["name"]: p["metadata"]["uid"] for p in cluster.get("pod")["items"]}
 
     run = cluster.play("deploy")
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     assert {p["metadata"]["name"]: p["metadata"]["uid"] for p in cluster.get("pod")["items"]} == pods, (
         "a pod was replaced"
     )
-    assert startup_probes(cluster) == [False] * 3 and not run.last("pc_apply")["template"]
+    assert startup_probes(cluster) == [False] * 3 and not run.last_result("pc_apply")["template"]
     assert cluster.play("deploy").changed == 0
 
-    asked: Object = {"pc_resources": {**QUICK["pc_resources"], "requests": {"cpu": "10m", "memory": "32Mi"}}}
+    asked: Object = {
+        "pc_resources": {**QUICK_VARIABLES["pc_resources"], "requests": {"cpu": "10m", "memory": "32Mi"}}
+    }
     changed = cluster.play("deploy", **asked)
-    assert changed.code == 0, changed.screen
+    assert changed.exit_code == 0, changed.output
     assert startup_probes(cluster) == [True] * 3
     assert cluster.play("deploy", **asked).changed == 0
 
@@ -102,6 +104,6 @@ def test_a_long_replay_of_the_log_is_not_killed(cluster: Cluster, seconds: int, 
         pc_step_timeout=seconds + 180,
         pc_wait_patience=seconds + 60,
     )
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     (pod,) = cluster.get("pod")["items"]
     assert pod["status"]["containerStatuses"][0]["restartCount"] == 0

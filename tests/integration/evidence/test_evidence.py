@@ -27,10 +27,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 )
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_evidence
 
-from tests.integration.support.access.operator_account import Operator, less
+from tests.integration.support.access.operator_account import Operator, remove_permission
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.members.member_processes import served_by
-from tests.integration.support.playbooks.evidence_archive import unpacked
+from tests.integration.support.members.member_processes import wait_for_server_pid
+from tests.integration.support.playbooks.evidence_archive import read_archive
 
 PASSWORD, LINE, NOTE, WORDS = "planted-swordfish-1", "planted-herring-2", "planted-pike-3", "planted-carp-4"
 PLANTED = (PASSWORD, LINE, NOTE, WORDS)
@@ -102,9 +102,9 @@ def plant(cluster: Cluster) -> None:
 
 
 def crash(cluster: Cluster, ordinal: int) -> None:
-    pid = served_by(cluster, ordinal)
+    pid = wait_for_server_pid(cluster, ordinal)
     os.kill(pid, signal.SIGKILL)
-    served_by(cluster, ordinal, other_than=pid)
+    wait_for_server_pid(cluster, ordinal, other_than=pid)
 
 
 @pytest.mark.core
@@ -112,18 +112,18 @@ def test_everything_is_in_the_archive_but_secrets(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("observe", "evidence")
-    assert cluster.play("deploy", pc_env={"MQ_PASSWORD": PASSWORD, "PLAIN": "plain-trout-5"}).code == 0
+    assert cluster.play("deploy", pc_env={"MQ_PASSWORD": PASSWORD, "PLAIN": "plain-trout-5"}).exit_code == 0
     plant(cluster)
     crash(cluster, 2)
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     cluster.env.pop("KUBECONFIG", None)
     run = cluster.play("evidence", pc_evidence_dest=str(tmp_path / "made"))
-    assert run.code == 0, run.screen
-    said = run.last("pc_evidence")
-    assert said["failed_items"] == [] and said["path"] in run.screen
+    assert run.exit_code == 0, run.output
+    said = run.last_result("pc_evidence")
+    assert said["failed_items"] == [] and said["path"] in run.output
     path = pathlib.Path(said["path"])
     assert stat.S_IMODE(path.stat().st_mode) == 0o600 and path.stat().st_size == said["size"]
-    files = unpacked(said["path"])
+    files = read_archive(said["path"])
     assert set(files) == set(said["entries"]) == PARTS
     whole = gzip.decompress(path.read_bytes())
     assert not [secret for secret in (*PLANTED, token(account)) if secret.encode() in whole]
@@ -158,12 +158,12 @@ def each_missing_right_is_one_missing_part(cluster: Cluster, account: Operator, 
     name = f"placement-center-evidence-{cluster.namespace}"
     role = json.loads(kubectl("get", "role", name, "-n", cluster.namespace, "-o", "json"))
     for right in EVIDENCE_PERMISSIONS:
-        grant(cluster, name, less(role["rules"], right))
+        grant(cluster, name, remove_permission(role["rules"], right))
         found = collect(cluster, folder, kubeconfig=account.kubeconfig, tail=10)
         hurt = {item["item"] for item in found["failed_items"]}
         assert hurt == missing(right), (right, found["failed_items"])
         assert all("forbidden" in item["reason"] for item in found["failed_items"])
-        assert {e["item"] for e in json.loads(unpacked(found["path"])["manifest.json"])["failed"]} == hurt
+        assert {e["item"] for e in json.loads(read_archive(found["path"])["manifest.json"])["failed"]} == hurt
     grant(cluster, name, role["rules"])
 
 
@@ -193,5 +193,5 @@ def test_where_nothing_answers_the_archive_says_that(cluster: Cluster, tmp_path:
 
 
 def test_check_mode_names_the_archive_and_writes_none(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    planned = cluster.module("pc_evidence", "--check", dest=str(tmp_path / "none"))
+    planned = cluster.run_module("pc_evidence", "--check", dest=str(tmp_path / "none"))
     assert planned["changed"] and planned["entries"] == [] and not (tmp_path / "none").exists()

@@ -13,7 +13,7 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.playbooks.evidence_archive import unpacked
+from tests.integration.support.playbooks.evidence_archive import read_archive
 from tests.phrases import Phrase
 
 IMAGE = "robustmq/placement-center:"
@@ -28,7 +28,7 @@ def images(cluster: Cluster) -> list[str]:
 
 def ended(run: t.Any) -> str:
     """The message that ends the play."""
-    assert run.code != 0, run.screen
+    assert run.exit_code != 0, run.output
     return str([task for task in run.tasks if task["failed"]][-1]["msg"])
 
 
@@ -42,9 +42,9 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
     first = cluster.play("deploy", pc_image=BROKEN, pc_evidence_dest=str(tmp_path / "first"), **SOON)
     (archive,) = archives(tmp_path / "first")
     assert ended(first).startswith(first.failure()["msg"]) and ended(first).endswith(str(archive)), (
-        first.screen
+        first.output
     )
-    assert cluster.play("deploy", pc_image=IMAGE + "0.3.0").code == 0
+    assert cluster.play("deploy", pc_image=IMAGE + "0.3.0").exit_code == 0
     run = cluster.play(
         "upgrade",
         quick=False,
@@ -55,10 +55,10 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
         **SOON,
     )
     (archive,) = archives(tmp_path / "made")
-    held = run.last("pc_partition_step")
-    assert ended(run).startswith(held["msg"]) and ended(run).endswith(str(archive)), run.screen
+    held = run.last_result("pc_partition_step")
+    assert ended(run).startswith(held["msg"]) and ended(run).endswith(str(archive)), run.output
     assert Phrase.ROLLED_BACK in ended(run) and images(cluster) == ["0.3.0"] * 3
-    files = unpacked(str(archive))
+    files = read_archive(str(archive))
     receipt = json.loads(next(iter(json.loads(files["receipts.json"]).values())))
     assert receipt["state"] == "held" and receipt["reason"] == held["reason"] == "pod_crashing"
     assert "health.json" in files and f"logs/{NAME}-2/{NAME}.previous.log" in files, (
@@ -71,14 +71,14 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
 def test_what_cannot_be_collected_changes_neither_reason_nor_result(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     (tmp_path / "file").write_text("")
     nowhere = str(tmp_path / "file" / "below")
     run = cluster.play(
         "upgrade", quick=False, pc_image=BROKEN, pc_on_failure="rollback", pc_evidence_dest=nowhere, **SOON
     )
     message = ended(run)
-    assert message.startswith(run.last("pc_partition_step")["msg"]), run.screen
+    assert message.startswith(run.last_result("pc_partition_step")["msg"]), run.output
     assert Phrase.NO_EVIDENCE in message and images(cluster) == ["0.3.0"] * 3, (
         "the way back is taken all the same"
     )
@@ -90,20 +90,20 @@ def test_what_cannot_be_collected_changes_neither_reason_nor_result(
         pc_evidence_dest=str(tmp_path / "off"),
         **SOON,
     )
-    assert ended(off) == off.last("pc_partition_step")["msg"] and not archives(tmp_path / "off")
-    assert cluster.play("rollback", quick=False, **SOON).code == 0
+    assert ended(off) == off.last_result("pc_partition_step")["msg"] and not archives(tmp_path / "off")
+    assert cluster.play("rollback", quick=False, **SOON).exit_code == 0
 
 
 @pytest.mark.long
 def test_a_deploy_and_a_way_back_collect_as_well(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     cluster.env["XDG_STATE_HOME"] = str(tmp_path / "state")
     broken = cluster.play("deploy", pc_image=BROKEN, pc_wait_patience=5)
     (archive,) = archives(tmp_path / "state/robustmq-placement-center/evidence")
-    assert ended(broken).startswith(broken.last("pc_partition_step")["msg"]) and ended(broken).endswith(
-        str(archive)
-    ), broken.screen
-    assert cluster.play("rollback", quick=False, **SOON).code == 0
+    assert ended(broken).startswith(broken.last_result("pc_partition_step")["msg"]) and ended(
+        broken
+    ).endswith(str(archive)), broken.output
+    assert cluster.play("rollback", quick=False, **SOON).exit_code == 0
     hold_at_nothing(cluster)
     given: Object = {**SOON, "pc_step_timeout": 15, "pc_evidence_dest": str(tmp_path / "both")}
     both = cluster.play(
@@ -115,13 +115,13 @@ def test_a_deploy_and_a_way_back_collect_as_well(cluster: Cluster, tmp_path: pat
         **given,
     )
     (archive,) = archives(tmp_path / "both")
-    first, second = both.last("pc_partition_step")["msg"], both.last("pc_rollback")["msg"]
-    assert ended(both).startswith(first) and ended(both).endswith(str(archive)), both.screen
-    assert second in ended(both).removeprefix(first), both.screen
+    first, second = both.last_result("pc_partition_step")["msg"], both.last_result("pc_rollback")["msg"]
+    assert ended(both).startswith(first) and ended(both).endswith(str(archive)), both.output
+    assert second in ended(both).removeprefix(first), both.output
     back = cluster.play("rollback", quick=False, **{**given, "pc_evidence_dest": str(tmp_path / "back")})
     (archive,) = archives(tmp_path / "back")
-    assert ended(back).startswith(back.last("pc_rollback")["msg"]), back.screen
-    assert ended(back).endswith(str(archive)), back.screen
+    assert ended(back).startswith(back.last_result("pc_rollback")["msg"]), back.output
+    assert ended(back).endswith(str(archive)), back.output
 
 
 def hold_at_nothing(cluster: Cluster) -> None:
@@ -132,11 +132,13 @@ def hold_at_nothing(cluster: Cluster) -> None:
 
 
 def test_a_canary_and_a_pause_are_no_failure(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     given: Object = {"pc_image": IMAGE + "0.4.0", "pc_evidence_dest": str(tmp_path), **SOON}
-    assert cluster.play("upgrade", quick=False, pc_canary=True, **given).code == 0
-    assert cluster.play("pause").code == 0
+    assert cluster.play("upgrade", quick=False, pc_canary=True, **given).exit_code == 0
+    assert cluster.play("pause").exit_code == 0
     paused = cluster.play("upgrade", quick=False, **given)
     assert (
-        paused.code == 0 and paused.last("pc_partition_step")["state"] == "paused" and not archives(tmp_path)
+        paused.exit_code == 0
+        and paused.last_result("pc_partition_step")["state"] == "paused"
+        and not archives(tmp_path)
     )

@@ -14,8 +14,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, wait_healthy
-from tests.integration.support.playbooks.backup_runs import made
-from tests.integration.support.playbooks.upgrade_runs import deployed, upgrade
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, run_upgrade
 from tests.integration.support.services.browser import Browser, Tab
 from tests.phrases import Phrase
 
@@ -25,21 +25,21 @@ OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"
 def report(cluster: Cluster, folder: pathlib.Path, *flags: str, **variables: t.Any) -> Object:
     """The playbook's own result."""
     run = cluster.play("report", *flags, quick=False, pc_report_dest=str(folder), **variables)
-    assert run.code == 0, run.screen
-    return run.last("pc_report")
+    assert run.exit_code == 0, run.output
+    return run.last_result("pc_report")
 
 
 def test_an_update_can_be_looked_at(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     kubeconfig = operator("report").kubeconfig
-    deployed(cluster)
+    deploy_cluster(cluster)
     empty = report(cluster, tmp_path / "empty")
     assert empty["operations"] == [] and Phrase.NO_RECEIPTS in pathlib.Path(empty["path"]).read_text()
-    done = upgrade(cluster, "0.4.0").last("pc_partition_step")["receipt"]
+    done = run_upgrade(cluster, "0.4.0").last_result("pc_partition_step")["receipt"]
     wait_healthy(cluster)
-    backup = made(cluster)["id"]
-    before = cluster.versions()
+    backup = create_backup(cluster)["id"]
+    before = cluster.read_resource_versions()
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     planned = report(cluster, tmp_path / "out", "--check")
     assert (
@@ -61,17 +61,17 @@ def test_an_update_can_be_looked_at(
     )
     again = report(cluster, tmp_path / "out", pc_receipts=done["operation"])
     assert not again["changed"] and again["summary"][-1].endswith(Phrase.REPORT_UNCHANGED)
-    assert cluster.versions() == before, "a report writes nothing into the cluster"
+    assert cluster.read_resource_versions() == before, "a report writes nothing into the cluster"
     check_receipt(done)
     with Browser(tmp_path) as browser:
         for width in (1280, 390):
             tab = Tab(browser, page.as_uri(), width, dark=False)
             assert (
-                tab.ask("document.documentElement.scrollWidth") <= width
-                and tab.complaints == []
-                and tab.requests == [page.as_uri()]
+                tab.evaluate("document.documentElement.scrollWidth") <= width
+                and tab.console_events == []
+                and tab.requested_urls == [page.as_uri()]
             )
-            tab.picture(OUTPUT / f"cluster-{width}.png")
+            tab.save_screenshot(OUTPUT / f"cluster-{width}.png")
 
 
 def check_receipt(receipt: Object) -> None:
@@ -105,12 +105,12 @@ def test_without_the_right_to_backups_the_receipts_are_drawn_all_the_same(
     kubeconfig = operator(
         "report", without=Permission("list", "volumesnapshotcontents", "snapshot.storage.k8s.io", True)
     ).kubeconfig
-    deployed(cluster)
-    upgrade(cluster, "0.4.0")
+    deploy_cluster(cluster)
+    run_upgrade(cluster, "0.4.0")
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     told = report(cluster, tmp_path)
     assert len(told["operations"]) == 1 and Phrase.REPORT_INCOMPLETE in pathlib.Path(told["path"]).read_text()
     run = cluster.play("report", quick=False, pc_report_dest=str(tmp_path), pc_receipts="update-none")
     assert run.failure()["reason"] == "receipt_missing" and told["operations"][0] in run.failure()["msg"], (
-        run.screen
+        run.output
     )

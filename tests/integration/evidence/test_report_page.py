@@ -110,11 +110,11 @@ def check(tab: Tab, url: str, width: int) -> list[dict[str, t.Any]]:
     """What holds for every page: nothing to scroll for sideways, nothing asked, nothing to complain of, all
     words to be read.
     """
-    texts: list[dict[str, t.Any]] = tab.ask(TEXTS)
+    texts: list[dict[str, t.Any]] = tab.evaluate(TEXTS)
     assert (
-        tab.ask("document.documentElement.scrollWidth") <= width
-        and tab.requests == [url]
-        and tab.complaints == []
+        tab.evaluate("document.documentElement.scrollWidth") <= width
+        and tab.requested_urls == [url]
+        and tab.console_events == []
     )
     assert texts
     for each in texts:
@@ -133,15 +133,15 @@ def test_a_page_can_be_read(
 ) -> None:
     tab = Tab(browser, files[name].as_uri(), width, dark)
     check(tab, files[name].as_uri(), width)
-    tab.picture(OUTPUT / f"{name}-{NAMES[SCREENS.index((width, dark))]}.png")
-    tab.ask(OPEN)
+    tab.save_screenshot(OUTPUT / f"{name}-{NAMES[SCREENS.index((width, dark))]}.png")
+    tab.evaluate(OPEN)
     check(tab, files[name].as_uri(), width)
 
 
 @pytest.mark.parametrize("width, dark", SCREENS, ids=NAMES)
 def test_every_lane_is_seen(browser: Browser, files: dict[str, pathlib.Path], width: int, dark: bool) -> None:
     tab = Tab(browser, files["all"].as_uri(), width, dark)
-    texts = [x for x in tab.ask(TEXTS) if x["svg"] >= 0]
+    texts = [x for x in tab.evaluate(TEXTS) if x["svg"] >= 0]
     for name in ("rollback", "hold", "update"):
         for ordinal in drawn(name).member_ordinals:
             lanes = [x for x in texts if x["words"] == f"placement-center-{ordinal}"]
@@ -151,10 +151,10 @@ def test_every_lane_is_seen(browser: Browser, files: dict[str, pathlib.Path], wi
         "[...document.querySelectorAll('svg .phase')].map(e => e.getBoundingClientRect()).filter(b => b.width"
         " && b.height).length"
     )
-    assert tab.ask(shown) >= sum(
+    assert tab.evaluate(shown) >= sum(
         len(step.phases) for name in ("rollback", "hold", "update") for step in drawn(name).steps
     )
-    background = rgb(tab.ask("getComputedStyle(document.body).backgroundColor"))
+    background = rgb(tab.evaluate("getComputedStyle(document.body).backgroundColor"))
     assert (sum(background) < 300) is dark
 
 
@@ -166,4 +166,4 @@ def test_the_picture_stands_alone(
     url = files[f"{name} picture"].as_uri()
     tab = Tab(browser, url, 1200, dark)
     check(tab, url, 1200)
-    tab.picture(OUTPUT / f"{name}-picture-{'dark' if dark else 'light'}.png")
+    tab.save_screenshot(OUTPUT / f"{name}-picture-{'dark' if dark else 'light'}.png")

@@ -16,11 +16,11 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl, wait_healthy
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.members.faults import growth_fails
-from tests.integration.support.members.member_processes import data
-from tests.integration.support.playbooks.expand_runs import expand, start
+from tests.integration.support.members.faults import fail_volume_expansion
+from tests.integration.support.members.member_processes import find_data_dir
+from tests.integration.support.playbooks.expand_runs import run_expand, start_expand
 
 CLAIMS = [f"data-{NAME}-{o}" for o in range(3)]
 GIB = 1 << 30
@@ -30,7 +30,7 @@ FINALIZER = "placement-center.test/hold"
 def deployed(cluster: Cluster, **variables: t.Any) -> None:
     """Three members with claims of 1Gi."""
     run = cluster.play("deploy", **{**XFS, **variables})
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     wait_healthy(cluster)
 
 
@@ -76,7 +76,7 @@ def revisions(cluster: Cluster) -> list[str]:
 
 
 def left(cluster: Cluster) -> dict[str, str]:
-    return {k: v for k, v in cluster.versions().items() if not k.startswith("Lease")}
+    return {k: v for k, v in cluster.read_resource_versions().items() if not k.startswith("Lease")}
 
 
 def ends_right(cluster: Cluster, before: dict[str, tuple[str, int]]) -> None:
@@ -85,28 +85,29 @@ def ends_right(cluster: Cluster, before: dict[str, tuple[str, int]]) -> None:
     """
     assert sizes(cluster) == dict.fromkeys(CLAIMS, ("2Gi", "2Gi")) and template(cluster) == "2Gi"
     for ordinal in range(3):
-        seen = os.statvfs(data(cluster, ordinal))
+        seen = os.statvfs(find_data_dir(cluster, ordinal))
         assert seen.f_blocks * seen.f_frsize > 1.8 * GIB
     assert pods(cluster) == before
-    assert not [name for name in cluster.versions() if name.endswith("-recreate")]
+    assert not [name for name in cluster.read_resource_versions() if name.endswith("-recreate")]
     wait_healthy(cluster)
 
 
 def test_claims_grow_while_members_serve_and_no_pod_is_touched(cluster: Cluster) -> None:
     deployed(cluster)
     before, written, known, history = pods(cluster), left(cluster), managers(cluster), revisions(cluster)
-    plan = expand(cluster, "2Gi", "--check")
-    assert plan.code == 0 and [row["claim"] for row in plan.last("pc_pvc_grow")["plan"]] == CLAIMS[::-1], (
-        plan.screen
-    )
+    plan = run_expand(cluster, "2Gi", "--check")
+    assert (
+        plan.exit_code == 0
+        and [row["claim"] for row in plan.last_result("pc_pvc_grow")["plan"]] == CLAIMS[::-1]
+    ), plan.output
     assert left(cluster) == written, "a plan changes nothing"
     refused = cluster.play("deploy", **{**XFS, "pc_storage_size": "2Gi"}).failure()
     assert refused["reason"] == "claim_template_changed" and "expand" in refused["msg"]
     with Writer(cluster) as writer:
-        run = expand(cluster, "2Gi")
-        assert run.code == 0, run.screen
+        run = run_expand(cluster, "2Gi")
+        assert run.exit_code == 0, run.output
     ends_right(cluster, before)
-    result = run.last("pc_pvc_grow")
+    result = run.last_result("pc_pvc_grow")
     assert result["state"] == "done" and all(
         row["seconds"] > 0 and row["filesystem_bytes"] > 1.8 * GIB for row in result["claims"]
     )
@@ -116,14 +117,16 @@ def test_claims_grow_while_members_serve_and_no_pod_is_touched(cluster: Cluster)
         "done",
         "2Gi",
     )
-    assert f"{CLAIMS[2]}  1Gi -> 2Gi  " in run.screen, "each change of a claim is told as it comes"
+    assert f"{CLAIMS[2]}  1Gi -> 2Gi  " in run.output, "each change of a claim is told as it comes"
     assert managers(cluster) == known, "every field is whose it was"
     assert revisions(cluster) == history, "no rollout was begun"
     written = left(cluster)
-    again = expand(cluster, "2Gi")
-    assert again.code == 0 and again.changed == 0 and left(cluster) == written, "a second run writes nothing"
+    again = run_expand(cluster, "2Gi")
+    assert again.exit_code == 0 and again.changed == 0 and left(cluster) == written, (
+        "a second run writes nothing"
+    )
     assert cluster.play("deploy", **{**XFS, "pc_storage_size": "2Gi"}).changed == 0
-    assert writer.acknowledged and writer.missing() == []
+    assert writer.acknowledged and writer.find_lost_writes() == []
     kubectl("delete", "pod", f"{NAME}-1", "-n", cluster.namespace)
     wait_healthy(cluster)
     assert pods(cluster)[f"{NAME}-1"] != before[f"{NAME}-1"], (
@@ -142,12 +145,12 @@ def test_what_cannot_work_is_refused_and_nothing_changes(cluster: Cluster) -> No
             ("512Mi", "claim_shrink"),
             ("2Gi", "not_expandable"),
         ):
-            failure = expand(cluster, size).failure()
+            failure = run_expand(cluster, size).failure()
             assert failure["reason"] == reason, failure
         kubectl("patch", "storageclass", rigid, "-p", '{"allowVolumeExpansion":true}')
         kubectl("create", "quota", "small", "--hard=requests.storage=5Gi", "-n", cluster.namespace)
-        until(lambda: cluster.get("resourcequota", "small").get("status", {}).get("used"))
-        failure = expand(cluster, "2Gi").failure()
+        wait_until(lambda: cluster.get("resourcequota", "small").get("status", {}).get("used"))
+        failure = run_expand(cluster, "2Gi").failure()
         assert failure["reason"] == "quota_exceeded" and "small" in failure["msg"], failure
         kubectl("delete", "quota", "small", "-n", cluster.namespace)
         assert left(cluster) == written
@@ -164,9 +167,9 @@ def test_an_update_that_is_under_way_is_not_disturbed(cluster: Cluster) -> None:
         pc_canary=True,
         pc_stable_seconds=1,
     )
-    assert canary.code == 0, canary.screen
+    assert canary.exit_code == 0, canary.output
     written = left(cluster)
-    failure = expand(cluster, "2Gi").failure()
+    failure = run_expand(cluster, "2Gi").failure()
     assert failure["reason"] == "revisions_differ" and left(cluster) == written, failure
 
 
@@ -176,15 +179,15 @@ def test_a_growth_that_the_driver_fails_is_told_in_its_words_and_gone_on_with(cl
     before = pods(cluster)
 
     def held(words: str) -> None:
-        failure = expand(cluster, "2Gi", pc_wait_patience=5).failure()
+        failure = run_expand(cluster, "2Gi", pc_wait_patience=5).failure()
         assert (
             failure["reason"] == "resize_failed" and words in failure["msg"] and failure["state"] == "held"
         ), failure
         assert [asked for asked, _has in sizes(cluster).values()] == ["1Gi", "1Gi", "2Gi"]
         assert template(cluster) == "1Gi" and pods(cluster) == before
 
-    with growth_fails(cluster, 2, "node", "INTERNAL the file system is too old"):
-        with growth_fails(cluster, 2, "controller", "RESOURCE_EXHAUSTED the pool is full"):
+    with fail_volume_expansion(cluster, 2, "node", "INTERNAL the file system is too old"):
+        with fail_volume_expansion(cluster, 2, "controller", "RESOURCE_EXHAUSTED the pool is full"):
             held("the pool is full")
             update = cluster.play(
                 "upgrade", quick=False, pc_image="robustmq/placement-center:0.4.0", pc_stable_seconds=1
@@ -192,8 +195,8 @@ def test_a_growth_that_the_driver_fails_is_told_in_its_words_and_gone_on_with(cl
             assert "claim_resizing" in {r["reason"] for r in update["refusals"]}, update
         held("the file system is too old")
     # The kubelet tries again after up to two minutes.
-    run = expand(cluster, "2Gi", pc_wait_patience=240, pc_step_timeout=300)
-    assert run.code == 0, run.screen
+    run = run_expand(cluster, "2Gi", pc_wait_patience=240, pc_step_timeout=300)
+    assert run.exit_code == 0, run.output
     ends_right(cluster, before)
 
 
@@ -213,8 +216,8 @@ def test_killed_between_delete_and_recreate_it_is_finished_by_the_next_run(clust
         json.dumps({"metadata": {"finalizers": [FINALIZER]}}),
     )
     with Writer(cluster) as writer:
-        run = start(cluster, "2Gi")
-        run.until(
+        run = start_expand(cluster, "2Gi")
+        run.wait_until(
             lambda: "deletionTimestamp" in cluster.get("statefulset", NAME)["metadata"],
             "the set deleted",
             180,
@@ -235,8 +238,8 @@ def test_killed_between_delete_and_recreate_it_is_finished_by_the_next_run(clust
         assert pods(cluster) == before, "pods run on without their set"
         refused = cluster.play("deploy", **{**XFS, "pc_storage_size": "2Gi"}).failure()
         assert refused["reason"] == "recreate_pending", refused
-        last = expand(cluster, "2Gi")
-        assert last.code == 0 and last.last("pc_pvc_grow")["repaired"], last.screen
+        last = run_expand(cluster, "2Gi")
+        assert last.exit_code == 0 and last.last_result("pc_pvc_grow")["repaired"], last.output
         kubectl(
             "patch",
             "statefulset",
@@ -249,14 +252,14 @@ def test_killed_between_delete_and_recreate_it_is_finished_by_the_next_run(clust
         )
         ends_right(cluster, before)
     assert [m for m in managers(cluster) if m[0] != "kubectl-patch"] == known
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 def gone(cluster: Cluster) -> None:
     """Wait until there is no set; with a finalizer removed early, the garbage collector's own may still be on
     it.
     """
-    until(lambda: not kubectl("get", "statefulset", NAME, "-n", cluster.namespace, "--ignore-not-found"))
+    wait_until(lambda: not kubectl("get", "statefulset", NAME, "-n", cluster.namespace, "--ignore-not-found"))
 
 
 @pytest.mark.long
@@ -265,11 +268,11 @@ def test_killed_at_any_moment_it_is_run_again_and_ends_right(cluster: Cluster) -
     before = pods(cluster)
     with Writer(cluster) as writer:
         for _kill in range(int(os.environ.get("KILLS", "2"))):
-            run = start(cluster, "2Gi")
+            run = start_expand(cluster, "2Gi")
             time.sleep(random.uniform(3, 15))
             run.kill()
             assert pods(cluster) == before
-        last = expand(cluster, "2Gi")
-        assert last.code == 0, last.screen
+        last = run_expand(cluster, "2Gi")
+        assert last.exit_code == 0, last.output
         ends_right(cluster, before)
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []

@@ -12,13 +12,19 @@ import pytest
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records
-from tests.integration.support.members.faults import stopped
-from tests.integration.support.playbooks.backup_runs import PREFIX, UNFROZEN, backup, made, manifest
-from tests.integration.support.playbooks.call_health import findings, look
-from tests.integration.support.playbooks.health_rows import host
-from tests.integration.support.playbooks.replace_runs import claim, replace
+from tests.integration.support.members.faults import suspend_members
+from tests.integration.support.playbooks.backup_runs import (
+    LABEL_PREFIX,
+    UNFROZEN_SNAPSHOTS,
+    create_backup,
+    read_verified_manifest,
+    run_backup,
+)
+from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.replace_runs import find_member_pvc, run_replace
 
 LEADER, FOLLOWER = 1, 3
 MANY = 1300  # raft entries; a member that is more than 1,000 behind installs a snapshot
@@ -30,11 +36,11 @@ def deploy(cluster: Cluster, **variables: t.Any) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image, **variables)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
 
 def health(cluster: Cluster, **options: t.Any) -> Object:
-    return look(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
+    return probe_health(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
 
 def write_many_entries(leader: str) -> None:
@@ -50,7 +56,7 @@ def write_many_entries(leader: str) -> None:
 
 def recorded_installs(cluster: Cluster) -> Object:
     annotations = cluster.get("statefulset", NAME)["metadata"]["annotations"]
-    return t.cast(Object, json.loads(annotations.get(f"{PREFIX}/snapshot-installs", "{}")))
+    return t.cast(Object, json.loads(annotations.get(f"{LABEL_PREFIX}/snapshot-installs", "{}")))
 
 
 @pytest.mark.core
@@ -59,12 +65,12 @@ def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
 ) -> None:
     observer = str(operator("observe").kubeconfig)
     deploy(cluster, pc_env=NO_ELECTIONS)
-    leader = host(cluster, LEADER)
+    leader = read_member_ip(cluster, LEADER)
     broker_records.create_one_of_each(leader, "existing")
-    until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
+    wait_until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
     group = broker_records.subscribe(leader, "idle", "alarms")
 
-    with stopped(cluster, FOLLOWER):
+    with suspend_members(cluster, FOLLOWER):
         for _attempt in range(20):  # these may wait in the member's socket and still arrive
             broker_records.create_session(leader, "existing")
             broker_records.commit_offset(leader, "kafka-group", 0)
@@ -74,38 +80,40 @@ def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
 
     def is_missing_both(found: Object) -> bool:
         missing = [(m["content"] or {}).get("missing") for m in found["members"]]
-        return missing == [0, 0, 2] and findings(found) == {("content_missing", FOLLOWER)}
+        return missing == [0, 0, 2] and reason_codes_with_members(found) == {("content_missing", FOLLOWER)}
 
-    until(lambda: health(cluster, kubeconfig=observer), is_missing_both)
-    backup(cluster, "--check", pc_ordinal=FOLLOWER)
+    wait_until(lambda: health(cluster, kubeconfig=observer), is_missing_both)
+    run_backup(cluster, "--check", pc_ordinal=FOLLOWER)
     assert recorded_installs(cluster) == {}, "neither status nor check mode writes"
 
-    assert cluster.play("restart", pc_step_timeout=5).code != 0
-    assert recorded_installs(cluster) == {claim(cluster, FOLLOWER)["metadata"]["uid"]: ["data_0", "offset_0"]}
+    assert cluster.play("restart", pc_step_timeout=5).exit_code != 0
+    assert recorded_installs(cluster) == {
+        find_member_pvc(cluster, FOLLOWER)["metadata"]["uid"]: ["data_0", "offset_0"]
+    }
     write_many_entries(leader)
-    until(lambda: all(g["snapshot"]["index"] - g["purged"]["index"] >= 1000 for g in cut_logs(cluster)))
+    wait_until(lambda: all(g["snapshot"]["index"] - g["purged"]["index"] >= 1000 for g in cut_logs(cluster)))
     later = health(cluster, kubeconfig=observer, content="off")
     assert ("filled_by_snapshot", FOLLOWER) in {(r["code"], r["member"]) for r in later["concerns"]}
 
-    repaired = replace(cluster, FOLLOWER, **UNFROZEN)
-    assert repaired.code == 0, repaired.screen
-    healthy = until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
+    repaired = run_replace(cluster, FOLLOWER, **UNFROZEN_SNAPSHOTS)
+    assert repaired.exit_code == 0, repaired.output
+    healthy = wait_until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
     assert "filled_by_snapshot" not in {r["code"] for r in healthy["concerns"]}
 
 
 def cut_logs(cluster: Cluster) -> list[Object]:
     """Return the follower's metrics of the two groups that were written to."""
-    metrics = cluster.raft(FOLLOWER)
+    metrics = cluster.read_raft_metrics(FOLLOWER)
     return [metrics["data_0"], metrics["offset_0"]]
 
 
 def test_a_backup_lists_the_records_of_brokers_and_its_drill_passes(cluster: Cluster) -> None:
     deploy(cluster)
-    expected = broker_records.create_one_of_each(host(cluster, LEADER), "kept")
+    expected = broker_records.create_one_of_each(read_member_ip(cluster, LEADER), "kept")
     expected["topics"] += 7  # the system topics
 
-    backup_id = made(cluster, **UNFROZEN)["id"]
-    listed = manifest(cluster, backup_id)["content"]["records"]
+    backup_id = create_backup(cluster, **UNFROZEN_SNAPSHOTS)["id"]
+    listed = read_verified_manifest(cluster, backup_id)["content"]["records"]
     assert {kind: listed[kind][0] for kind in expected} == expected
     drill = cluster.play("drill", pc_backup_id=backup_id)
-    assert drill.code == 0, drill.screen
+    assert drill.exit_code == 0, drill.output

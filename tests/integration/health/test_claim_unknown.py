@@ -15,16 +15,16 @@ import pytest
 from tests.documented import RST
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.playbooks.call_health import findings, look
-from tests.integration.support.playbooks.replace_runs import claim
-from tests.integration.support.playbooks.upgrade_runs import identity, note
+from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.replace_runs import find_member_pvc
+from tests.integration.support.playbooks.upgrade_runs import read_annotation, read_pod_uid
 
 
 def recorded(cluster: Cluster) -> dict[str, list[str]]:
     """Claim -> its UID and volume, as the set has them."""
-    return t.cast(dict[str, list[str]], json.loads(note(cluster, "claims") or "{}"))
+    return t.cast(dict[str, list[str]], json.loads(read_annotation(cluster, "claims") or "{}"))
 
 
 def bound(cluster: Cluster) -> dict[str, list[str]]:
@@ -40,38 +40,42 @@ def test_a_claim_made_again_by_the_controller_is_unknown_until_a_deployment_has_
     account = operator("observe", "node-statistics", "deploy", "api-server")
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     first = cluster.play("deploy")
-    assert first.code == 0 and recorded(cluster) == bound(cluster), first.screen
+    assert first.exit_code == 0 and recorded(cluster) == bound(cluster), first.output
     wait_healthy(cluster)
     with Writer(cluster) as writer:
-        until(lambda: len(writer.acknowledged), lambda written: written > 50)
+        wait_until(lambda: len(writer.acknowledged), lambda written: written > 50)
 
-    leader = look(cluster.namespace)["groups"][0]["leader"]
+    leader = probe_health(cluster.namespace)["groups"][0]["leader"]
     lost = max({0, 1, 2} - {leader})
-    old, others = claim(cluster, lost), [identity(cluster, o) for o in range(3) if o != lost]
+    old, others = find_member_pvc(cluster, lost), [read_pod_uid(cluster, o) for o in range(3) if o != lost]
     kubectl("delete", "pvc", old["metadata"]["name"], "-n", cluster.namespace, "--wait=false")
     kubectl("delete", "pod", f"{NAME}-{lost}", "-n", cluster.namespace)
-    found = until(
-        lambda: look(cluster.namespace), lambda found: findings(found) == {("claim_unknown", lost)}, 90
+    found = wait_until(
+        lambda: probe_health(cluster.namespace),
+        lambda found: reason_codes_with_members(found) == {("claim_unknown", lost)},
+        90,
     )
     (reason,) = found["reasons"]
     assert not found["healthy"] and found["restart_safe"] == [lost]
-    for volume in (old["spec"]["volumeName"], claim(cluster, lost)["spec"]["volumeName"]):
+    for volume in (old["spec"]["volumeName"], find_member_pvc(cluster, lost)["spec"]["volumeName"]):
         assert volume in reason["message"]
-    check = cluster.module("pc_pvc_check", min_free_percent=0)
+    check = cluster.run_module("pc_pvc_check", min_free_percent=0)
     assert [(r["code"], r["ordinal"]) for r in check["reasons"]] == [("claim_unknown", lost)]
 
-    written = cluster.versions()
+    written = cluster.read_resource_versions()
     plan = cluster.play("deploy", "--check")
     record = {"action": "record", "kind": "StatefulSet", "name": NAME}
-    assert record in plan.last("pc_apply")["actions"] and cluster.versions() == written, plan.screen
+    assert (
+        record in plan.last_result("pc_apply")["actions"] and cluster.read_resource_versions() == written
+    ), plan.output
     accepted = cluster.play("deploy")
-    assert accepted.code == 0 and recorded(cluster) == bound(cluster), accepted.screen
-    assert look(cluster.namespace)["healthy"] and writer.missing() == []
-    assert [identity(cluster, o) for o in range(3) if o != lost] == others, "nobody was restarted for it"
+    assert accepted.exit_code == 0 and recorded(cluster) == bound(cluster), accepted.output
+    assert probe_health(cluster.namespace)["healthy"] and writer.find_lost_writes() == []
+    assert [read_pod_uid(cluster, o) for o in range(3) if o != lost] == others, "nobody was restarted for it"
 
-    written = cluster.versions()
+    written = cluster.read_resource_versions()
     again = cluster.play("deploy")
-    assert again.changed == 0 and cluster.versions() == written, "a second run writes nothing"
+    assert again.changed == 0 and cluster.read_resource_versions() == written, "a second run writes nothing"
 
 
 def typed(cluster: Cluster) -> list[str]:
@@ -84,18 +88,20 @@ def typed(cluster: Cluster) -> list[str]:
 
 def test_most_members_on_unknown_volumes_are_accepted_only_by_a_person(cluster: Cluster) -> None:
     """As after the whole cluster's objects were brought back from elsewhere, with volumes of other names."""
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     mine = recorded(cluster)
     others = {name: [uid, f"{volume}-before"] for name, (uid, volume) in mine.items()}
     record = f"placement-center.robustmq.io/claims={json.dumps(others)}"
     kubectl("annotate", "statefulset", NAME, "-n", cluster.namespace, "--overwrite", record)
-    assert findings(look(cluster.namespace)) == {("claim_unknown", o) for o in range(3)}
+    assert reason_codes_with_members(probe_health(cluster.namespace)) == {
+        ("claim_unknown", o) for o in range(3)
+    }
 
     refused = cluster.play("deploy", pc_wait_patience=2)
-    assert refused.failure()["reason"] == "claim_unknown", refused.screen
-    assert "3 of 3" in " ".join(refused.screen.split()) and recorded(cluster) == others
+    assert refused.failure()["reason"] == "claim_unknown", refused.output
+    assert "3 of 3" in " ".join(refused.output.split()) and recorded(cluster) == others
 
     kubectl(*typed(cluster))
-    assert look(cluster.namespace)["healthy"], "a set without a record is as before there was one"
+    assert probe_health(cluster.namespace)["healthy"], "a set without a record is as before there was one"
     accepted = cluster.play("deploy")
-    assert accepted.code == 0 and recorded(cluster) == mine, accepted.screen
+    assert accepted.exit_code == 0 and recorded(cluster) == mine, accepted.output

@@ -13,16 +13,16 @@ import pytest
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.elections import make_leader
-from tests.integration.support.members.faults import stopped
-from tests.integration.support.members.raw_grpc import Line, get
-from tests.integration.support.playbooks.backup_runs import UNFROZEN, refused
-from tests.integration.support.playbooks.call_health import findings, look
-from tests.integration.support.playbooks.health_rows import host
-from tests.integration.support.playbooks.replace_runs import claim, replace
-from tests.integration.support.playbooks.upgrade_runs import identity, upgrade
+from tests.integration.support.members.faults import suspend_members
+from tests.integration.support.members.raw_grpc import MemberConnection, get_key
+from tests.integration.support.playbooks.backup_runs import UNFROZEN_SNAPSHOTS, expect_backup_failure
+from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.replace_runs import find_member_pvc, run_replace
+from tests.integration.support.playbooks.upgrade_runs import read_pod_uid, run_upgrade
 
 MANY = 1300  # values; whoever is more than 1,000 entries behind is filled by a snapshot
 WRITERS = 8
@@ -41,7 +41,7 @@ def flood(address: str) -> None:
     """Write so many values, and have each acknowledged."""
 
     def write(writer: int) -> None:
-        line = Line(address)
+        line = MemberConnection(address)
         for number in range(writer, MANY, WRITERS):
             line.put(f"flood/{number}", str(number))
         line.close()
@@ -54,8 +54,8 @@ def frozen(cluster: Cluster, first: Object) -> tuple[int, int]:
     """A follower that stood still while all that was written, and who leads."""
     leader = t.cast(int, led_by(first))
     follower = max(o for o in first["restart_safe"] if o != leader)
-    with stopped(cluster, follower):
-        flood(host(cluster, leader))
+    with suspend_members(cluster, follower):
+        flood(read_member_ip(cluster, leader))
     return follower, leader
 
 
@@ -71,12 +71,12 @@ def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
     kubeconfig = operator("observe", "replace_member").kubeconfig
     profile, image, _groups = GENERATIONS[-1]
     run = cluster.play("deploy", pc_profile=profile, pc_image=image, pc_env=NO_ELECTIONS)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
     def ask(**options: t.Any) -> Object:
-        return look(cluster.namespace, profile=profile, request_timeout=5, **options)
+        return probe_health(cluster.namespace, profile=profile, request_timeout=5, **options)
 
-    first = until(ask, lambda found: bool(found["healthy"]))
+    first = wait_until(ask, lambda found: bool(found["healthy"]))
     assert {m["content"] for m in first["members"]} == {None}, (
         "a log that reaches back to its beginning is whole"
     )
@@ -84,33 +84,33 @@ def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
 
     def whole_to_raft(found: Object) -> bool:
         members = {m["ordinal"]: m for m in found["members"]}
-        return ("content_missing", hollow) in findings(found) and (
+        return ("content_missing", hollow) in reason_codes_with_members(found) and (
             members[hollow]["lags"] == members[leader]["lags"]
         )
 
-    found = until(ask, whole_to_raft)
+    found = wait_until(ask, whole_to_raft)
 
     members = {m["ordinal"]: m for m in found["members"]}
     assert members[hollow]["content"]["missing"] > 100 and members[leader]["content"]["missing"] == 0
     assert found["restart_safe"] == [hollow], "nobody else may go while it is all that is left beside one"
-    assert "content_missing" not in {code for code, _member in findings(ask(content="off"))}
+    assert "content_missing" not in {code for code, _member in reason_codes_with_members(ask(content="off"))}
 
-    lost = claim(cluster, hollow)["spec"]["volumeName"]
+    lost = find_member_pvc(cluster, hollow)["spec"]["volumeName"]
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     with Writer(cluster) as writer:
-        healed = replace(cluster, hollow, **UNFROZEN)
+        healed = run_replace(cluster, hollow, **UNFROZEN_SNAPSHOTS)
     cluster.env.clear()
-    assert healed.code == 0, healed.screen
-    result = healed.last("pc_replace_member")
+    assert healed.exit_code == 0, healed.output
+    result = healed.last_result("pc_replace_member")
     assert [step["step"] for step in result["plan"]][-3:] == ["copy", "release", "start"]
     assert [kept["volume"] for kept in result["kept"]] == [lost]
 
-    whole = until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
+    whole = wait_until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
     assert [m["content"]["missing"] for m in whole["members"]] == [0, 0, 0]
-    assert writer.acknowledged and writer.missing() == []
+    assert writer.acknowledged and writer.find_lost_writes() == []
     left = kubectl("get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", LABEL, "-o", "name")
     assert left == "", "nothing of the copy's making is left"
-    assert replace(cluster, hollow).changed == 0, "a second run finds nothing to do"
+    assert run_replace(cluster, hollow).changed == 0, "a second run finds nothing to do"
 
 
 @pytest.mark.long
@@ -119,33 +119,33 @@ def test_one_that_leads_without_them_is_the_odd_one_and_healed(cluster: Cluster)
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image, pc_env=QUICK_ELECTIONS)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
     def ask(**options: t.Any) -> Object:
-        return look(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
+        return probe_health(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
-    hollow, _leader = frozen(cluster, until(ask, lambda found: bool(found["healthy"])))
-    until(ask, lambda found: ("content_missing", hollow) in findings(found))
+    hollow, _leader = frozen(cluster, wait_until(ask, lambda found: bool(found["healthy"])))
+    wait_until(ask, lambda found: ("content_missing", hollow) in reason_codes_with_members(found))
     make_leader(cluster, hollow)
-    until(ask, lambda found: led_by(found) == hollow and all(m["content"] for m in found["members"]))
+    wait_until(ask, lambda found: led_by(found) == hollow and all(m["content"] for m in found["members"]))
     other = min(set(cluster.ordinals) - {hollow})
 
-    told = until(ask, lambda found: ("content_missing", hollow) in findings(found))
+    told = wait_until(ask, lambda found: ("content_missing", hollow) in reason_codes_with_members(found))
     lacks = {m["ordinal"]: m["content"]["missing"] for m in told["members"]}
     assert led_by(told) == hollow and lacks.pop(hollow) > 100 and set(lacks.values()) == {0}
 
-    pods = [identity(cluster, o) for o in cluster.ordinals]
+    pods = [read_pod_uid(cluster, o) for o in cluster.ordinals]
     given_up = {"pc_discard": f"{NAME}-{other}", "pc_seed_from": hollow}
     for failure in (
-        refused(cluster, pc_ordinal=hollow),
-        replace(cluster, other, **given_up).failure(),
-        upgrade(cluster, pc_image=NEXT).failure(),
+        expect_backup_failure(cluster, pc_ordinal=hollow),
+        run_replace(cluster, other, **given_up).failure(),
+        run_upgrade(cluster, pc_image=NEXT).failure(),
     ):
         assert failure["reason"] in ("content_missing", "filled_by_snapshot"), failure
-    assert [identity(cluster, o) for o in cluster.ordinals] == pods, "nobody went"
+    assert [read_pod_uid(cluster, o) for o in cluster.ordinals] == pods, "nobody went"
 
-    healed = replace(cluster, hollow, **UNFROZEN)
-    assert healed.code == 0, healed.screen
-    whole = until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
+    healed = run_replace(cluster, hollow, **UNFROZEN_SNAPSHOTS)
+    assert healed.exit_code == 0, healed.output
+    whole = wait_until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
     assert [m["content"]["missing"] for m in whole["members"]] == [0, 0, 0]
-    assert get(host(cluster, hollow), f"flood/{MANY - 1}") == str(MANY - 1)
+    assert get_key(read_member_ip(cluster, hollow), f"flood/{MANY - 1}") == str(MANY - 1)

@@ -10,7 +10,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.faults import set_fault
-from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.playbooks.call_health import probe_health
 
 
 def codes(found: Object) -> set[str]:
@@ -21,7 +21,7 @@ def soon(cluster: Cluster, wanted: set[str], seconds: float = 20) -> Object:
     """The first answer that has these codes."""
     end = time.monotonic() + seconds
     while True:
-        found = cluster.module("pc_health")
+        found = cluster.run_module("pc_health")
         assert not found.get("failed"), found
         if wanted <= codes(found):
             return found
@@ -29,12 +29,12 @@ def soon(cluster: Cluster, wanted: set[str], seconds: float = 20) -> Object:
 
 
 def test_nothing_there_is_not_healthy(cluster: Cluster) -> None:
-    found = cluster.module("pc_health")
+    found = cluster.run_module("pc_health")
     assert not found["healthy"] and codes(found) == {"set_missing"} and not found["changed"]
 
 
 def test_a_wait_that_fails_says_why(cluster: Cluster) -> None:
-    found = cluster.module("pc_health", wait_timeout=2, must_pass=True)
+    found = cluster.run_module("pc_health", wait_timeout=2, must_pass=True)
     assert found["failed"] and found["reason"] == "set_missing" and found["waited_seconds"] >= 2
 
 
@@ -60,7 +60,9 @@ def test_what_hurts_has_a_name(running: Cluster) -> None:
     set_fault(running, 2, "clear", "all")
     wait_healthy(running)
     set_fault(running, 2, "deadlock")
-    found = look(running.namespace, request_timeout=3)  # in this process, so Ansible's start is not counted
+    found = probe_health(
+        running.namespace, request_timeout=3
+    )  # in this process, so Ansible's start is not counted
     assert "no_answer" in codes(found) and found["seconds"] < 15
     kubectl("delete", "pod", f"{NAME}-2", "-n", running.namespace, "--grace-period=1")
 
@@ -84,6 +86,6 @@ def test_an_image_that_does_not_exist_ends_the_wait(cluster: Cluster) -> None:
 )
 def test_robustmqs_own_generations_are_deployed_and_read(cluster: Cluster, profile: str, image: str) -> None:
     run = cluster.play("deploy", pc_profile=profile, pc_image=image)
-    assert run.code == 0, run.screen
-    found = run.last("pc_health")
+    assert run.exit_code == 0, run.output
+    found = run.last_result("pc_health")
     assert found["healthy"] and len(found["groups"]) == (1 if profile == "v0_1" else 3)

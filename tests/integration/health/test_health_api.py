@@ -17,17 +17,23 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.access.api_proxy import api_server, through
+from tests.integration.support.access.api_proxy import build_connection_options, faulty_api_proxy
 from tests.integration.support.cluster import Cluster, Object, kubectl
-from tests.integration.support.members.faults import faulty
-from tests.integration.support.playbooks.call_health import again, codes, findings, job, look
-from tests.integration.support.playbooks.health_rows import whole
+from tests.integration.support.members.faults import inject_fault
+from tests.integration.support.playbooks.call_health import (
+    build_health_context,
+    probe_health,
+    reason_codes,
+    reason_codes_with_members,
+    run_health_check,
+)
+from tests.integration.support.playbooks.health_cases import poll_until_healthy
 
 MOODS: tuple[Object, ...] = (
-    {"delay": 2.0},
-    {"failing": 0.3},
-    {"cutting": 0.3},
-    {"failing": 0.15, "cutting": 0.15, "delay": 0.1},
+    {"delay_seconds": 2.0},
+    {"failure_rate": 0.3},
+    {"disconnect_rate": 0.3},
+    {"failure_rate": 0.15, "disconnect_rate": 0.15, "delay_seconds": 0.1},
 )
 TIMES = 10
 
@@ -35,24 +41,27 @@ TIMES = 10
 def test_an_api_server_that_is_slow_or_fails_changes_no_verdict(running: Cluster) -> None:
     """The whole cluster reads healthy through it, and a sick one never does."""
     for mood in MOODS:
-        with api_server(**mood) as (options, done):
-            for _turn in range(3 if "failing" not in mood and "cutting" not in mood else TIMES):
-                found = look(running.namespace, **options)
+        with faulty_api_proxy(**mood) as (options, done):
+            for _turn in range(3 if "failure_rate" not in mood and "disconnect_rate" not in mood else TIMES):
+                found = probe_health(running.namespace, **options)
                 assert found["healthy"], (mood, found.get("msg") or found["summary"])
             print(
                 mood,
-                f"{done.hurt} of {done.requests} requests hurt, the last look took {found['seconds']:.1f} s",
+                f"{done.disrupted_requests} of {done.requests} requests disrupted;"
+                f" the last check took {found['seconds']:.1f} s",
             )
-    with faulty(running, 2, "never_ready"):
+    with inject_fault(running, 2, "never_ready"):
         for mood in MOODS:
-            with api_server(**mood) as (options, done):
-                for _turn in range(2 if "failing" not in mood and "cutting" not in mood else TIMES):
-                    found = look(running.namespace, **options)
-                    assert not found["healthy"] and codes(found) & {"raft_not_ready", "unreachable"}, (
+            with faulty_api_proxy(**mood) as (options, done):
+                for _turn in range(
+                    2 if "failure_rate" not in mood and "disconnect_rate" not in mood else TIMES
+                ):
+                    found = probe_health(running.namespace, **options)
+                    assert not found["healthy"] and reason_codes(found) & {"raft_not_ready", "unreachable"}, (
                         mood,
                         found,
                     )
-    whole(running)
+    poll_until_healthy(running)
     a_node_in_need(running)
     credentials(running)
 
@@ -82,9 +91,12 @@ def a_node_in_need(cluster: Cluster) -> None:
         (condition("DiskPressure", "True"), "node_pressure"),
         (measured_nothing, "free_space_unknown"),
     ):
-        with api_server(edit=edit) as (options, _done):
-            found = look(cluster.namespace, **options)
-        assert findings(found) == {(code, m) for m in members}, (code, findings(found))
+        with faulty_api_proxy(edit=edit) as (options, _done):
+            found = probe_health(cluster.namespace, **options)
+        assert reason_codes_with_members(found) == {(code, m) for m in members}, (
+            code,
+            reason_codes_with_members(found),
+        )
 
 
 def credentials(cluster: Cluster) -> None:
@@ -92,7 +104,7 @@ def credentials(cluster: Cluster) -> None:
     address = json.loads(kubectl("config", "view", "-o", "json"))["clusters"][0]["cluster"]["server"]
     kubectl("create", "serviceaccount", "watcher", "-n", cluster.namespace)
     token = kubectl("create", "token", "watcher", "-n", cluster.namespace).strip()
-    found = look(cluster.namespace, **through(address, token=token))
+    found = probe_health(cluster.namespace, **build_connection_options(address, token=token))
     assert found["reason"] == "forbidden" and not found["healthy"], found
     kubectl("delete", "serviceaccount", "watcher", "-n", cluster.namespace)
     time.sleep(11)  # the API server remembers a token that was good for ten seconds
@@ -101,7 +113,7 @@ def credentials(cluster: Cluster) -> None:
         (expired(token), "the token has expired"),
         (token, "credentials"),
     ):
-        found = look(cluster.namespace, **through(address, token=bad))
+        found = probe_health(cluster.namespace, **build_connection_options(address, token=bad))
         assert found["reason"] == "unauthorized" and word in found["msg"] and not found["healthy"], found
 
 
@@ -167,12 +179,16 @@ class Churn(threading.Thread):
 @pytest.mark.long
 def test_healthy_reads_healthy_500_times(cluster: Cluster) -> None:
     run = cluster.play("deploy")
-    assert run.code == 0
-    whole(cluster)
-    churn = Churn(cluster, run.last("pc_health")["rollout"]["image"])
+    assert run.exit_code == 0
+    poll_until_healthy(cluster)
+    churn = Churn(cluster, run.last_result("pc_health")["rollout"]["image"])
     churn.start()
     # New connections for every tenth: what a module does, at half its cost.
-    seen = [again(given) for given in (job(cluster.namespace) for _job in range(50)) for _call in range(10)]
+    seen = [
+        run_health_check(given)
+        for given in (build_health_context(cluster.namespace) for _job in range(50))
+        for _call in range(10)
+    ]
     churn.ended.set()
     churn.join()
     untrue = [found.get("msg") or found["summary"] for found in seen if not found["healthy"]]

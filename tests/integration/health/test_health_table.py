@@ -11,13 +11,28 @@ import typing as t
 
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults, member_processes
-from tests.integration.support.members.faults import cut_off, faulty, filled, frozen, refusing, stopped
-from tests.integration.support.members.member_processes import node_address
-from tests.integration.support.members.raw_grpc import put
-from tests.integration.support.playbooks.call_health import codes, look
-from tests.integration.support.playbooks.health_rows import ELECTION, PATIENT, Roles, Row, host, table, whole
+from tests.integration.support.members.faults import (
+    fill_volume,
+    freeze_volume,
+    inject_fault,
+    isolate_members,
+    reject_node_connections,
+    suspend_members,
+)
+from tests.integration.support.members.member_processes import read_node_ip
+from tests.integration.support.members.raw_grpc import put_key
+from tests.integration.support.playbooks.call_health import probe_health, reason_codes
+from tests.integration.support.playbooks.health_cases import (
+    ELECTION_CODES,
+    TOLERANT_PROBES,
+    HealthCase,
+    Roles,
+    assert_health_cases,
+    poll_until_healthy,
+    read_member_ip,
+)
 
 Says = t.Callable[[Roles], set[tuple[str, int | None]]]
 
@@ -45,10 +60,10 @@ def anybody(r: Roles) -> set[int]:
 @contextlib.contextmanager
 def far_behind(cluster: Cluster, r: Roles) -> t.Iterator[None]:
     """A follower that takes an entry a second, under two hundred writes."""
-    with faulty(cluster, r.follower, "slow_catch_up", "--value", "1000"):
-        leader = host(cluster, r.leader)
+    with inject_fault(cluster, r.follower, "slow_catch_up", "--value", "1000"):
+        leader = read_member_ip(cluster, r.leader)
         for number in range(200):
-            put(leader, f"k{number}", "v")
+            put_key(leader, f"k{number}", "v")
         yield
 
 
@@ -83,7 +98,7 @@ def shared(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
     container = {
         "name": "it",
         "image": image,
-        "command": [faults.PROGRAM, "--conf", "/none"],
+        "command": [faults.MEMBER_BINARY, "--conf", "/none"],
         "volumeMounts": [mount],
     }
     volume = {"name": "it", "persistentVolumeClaim": {"claimName": f"data-{NAME}-{ordinal}"}}
@@ -103,133 +118,160 @@ def shared(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
 SHORT = {"request_timeout": 2}
 SERVING = (
     # The five cases of a running process that is not a working service.
-    Row(
+    HealthCase(
         "port not listening",
-        lambda c, r: refusing(c, r.follower, 1227, 1228),
+        lambda c, r: reject_node_connections(c, r.follower, 1227, 1228),
         one("port_closed"),
         frozenset({"connection_cut"}),
     ),
-    Row(
-        "deadlock", lambda c, r: faulty(c, r.follower, "deadlock"), one("no_answer"), ELECTION, options=SHORT
+    HealthCase(
+        "deadlock",
+        lambda c, r: inject_fault(c, r.follower, "deadlock"),
+        one("no_answer"),
+        ELECTION_CODES,
+        options=SHORT,
     ),
-    Row(
-        "peers lost", lambda c, r: faulty(c, r.follower, "peers_lost"), one("cluster_disconnected"), ELECTION
+    HealthCase(
+        "peers lost",
+        lambda c, r: inject_fault(c, r.follower, "peers_lost"),
+        one("cluster_disconnected"),
+        ELECTION_CODES,
     ),
-    Row("disk full by its own word", lambda c, r: faulty(c, r.follower, "disk_full"), one("storage_error")),
+    HealthCase(
+        "disk full by its own word",
+        lambda c, r: inject_fault(c, r.follower, "disk_full"),
+        one("storage_error"),
+    ),
     # "starting" is a row of test_identities_and_data.
-    Row(
+    HealthCase(
         "only the raft port not listening",
-        lambda c, r: refusing(c, r.follower, 1228),
+        lambda c, r: reject_node_connections(c, r.follower, 1228),
         one("port_closed"),
         frozenset({"connection_cut"}),
     ),
-    Row(
+    HealthCase(
         "connections cut",
-        lambda c, r: refusing(c, r.follower, 1227, state="established"),
+        lambda c, r: reject_node_connections(c, r.follower, 1227, state="established"),
         one("connection_cut"),
     ),
-    Row("SIGSTOP", lambda c, r: stopped(c, r.follower), one("no_answer"), options=SHORT),
-    Row(
+    HealthCase("SIGSTOP", lambda c, r: suspend_members(c, r.follower), one("no_answer"), options=SHORT),
+    HealthCase(
         "SIGSTOP of the leader",
-        lambda c, r: stopped(c, r.leader),
+        lambda c, r: suspend_members(c, r.leader),
         lambda r: {("no_answer", r.leader)},
-        ELECTION,
+        ELECTION_CODES,
         lambda r: {r.leader},
         options=SHORT,
     ),
-    Row(
-        "SIGSTOP of all", lambda c, r: stopped(c, *r), every("no_answer"), frozenset(), nobody, options=SHORT
+    HealthCase(
+        "SIGSTOP of all",
+        lambda c, r: suspend_members(c, *r),
+        every("no_answer"),
+        frozenset(),
+        nobody,
+        options=SHORT,
     ),
-    Row("read-only", lambda c, r: faulty(c, r.follower, "read_only"), one("storage_error")),
-    Row("never ready", lambda c, r: faulty(c, r.follower, "never_ready"), one("raft_not_ready")),
-    Row(
+    HealthCase("read-only", lambda c, r: inject_fault(c, r.follower, "read_only"), one("storage_error")),
+    HealthCase("never ready", lambda c, r: inject_fault(c, r.follower, "never_ready"), one("raft_not_ready")),
+    HealthCase(
         "raft finds no leader",
-        lambda c, r: faulty(c, r.follower, "no_leader"),
+        lambda c, r: inject_fault(c, r.follower, "no_leader"),
         one("raft_not_ready", "leaders_differ"),
-        ELECTION,
+        ELECTION_CODES,
     ),
-    Row("main loop stands", lambda c, r: faulty(c, r.follower, "unresponsive"), one("process_unresponsive")),
-    Row("threads dead", lambda c, r: faulty(c, r.follower, "threads_dead"), one("critical_threads_dead")),
-    Row("far behind", far_behind, one("lagging")),
-    Row(
+    HealthCase(
+        "main loop stands",
+        lambda c, r: inject_fault(c, r.follower, "unresponsive"),
+        one("process_unresponsive"),
+    ),
+    HealthCase(
+        "threads dead", lambda c, r: inject_fault(c, r.follower, "threads_dead"), one("critical_threads_dead")
+    ),
+    HealthCase("far behind", far_behind, one("lagging")),
+    HealthCase(
         "the service leaves members out",
         lambda c, r: unserved(c, NAME),
         lambda r: {("not_in_service", 1), ("not_in_service", 2)},
-        safe=anybody,
+        restart_safe=anybody,
     ),
-    Row("a foreign pod on a claim", lambda c, r: shared(c, r.follower), one("claim_shared"), safe=anybody),
+    HealthCase(
+        "a foreign pod on a claim",
+        lambda c, r: shared(c, r.follower),
+        one("claim_shared"),
+        restart_safe=anybody,
+    ),
     # The kubelet measures every ten seconds.
-    Row(
+    HealthCase(
         "volume full",
-        lambda c, r: filled(member_processes.data(c, r.follower)),
+        lambda c, r: fill_volume(member_processes.find_data_dir(c, r.follower)),
         one("volume_full"),
         frozenset({"storage_error"}),
-        within=30,
+        detection_seconds=30,
         options={"min_free_percent": 10},
     ),
     # A member trusts a write that hangs for ten seconds.
-    Row(
+    HealthCase(
         "volume hangs",
-        lambda c, r: frozen(c, r.follower),
+        lambda c, r: freeze_volume(c, r.follower),
         one("storage_error"),
         frozenset({"process_unresponsive"}),
-        within=20,
+        detection_seconds=20,
     ),
 )
 
 
 def test_a_process_that_runs_and_does_not_serve(cluster: Cluster) -> None:
-    assert cluster.play("deploy", pc_probes=PATIENT).code == 0
-    table(cluster, SERVING)
+    assert cluster.play("deploy", pc_probes=TOLERANT_PROBES).exit_code == 0
+    assert_health_cases(cluster, SERVING)
 
 
 CUT = (
-    Row(
+    HealthCase(
         "all packets dropped",
-        lambda c, r: cut_off(c, r.follower),
+        lambda c, r: isolate_members(c, r.follower),
         one("no_answer"),
         options=SHORT,
-        writes=True,
+        writes_possible=True,
     ),
-    Row(
+    HealthCase(
         "a minority cut off from its peers",
-        lambda c, r: cut_off(c, r.follower, keep=(node_address(),)),
+        lambda c, r: isolate_members(c, r.follower, keep=(read_node_ip(),)),
         one("cluster_disconnected"),
-        ELECTION,
-        writes=True,
+        ELECTION_CODES,
+        writes_possible=True,
     ),
-    Row(
+    HealthCase(
         "a majority cut off from its peers",
-        lambda c, r: cut_off(c, r.follower, r.other, keep=(node_address(),)),
+        lambda c, r: isolate_members(c, r.follower, r.other, keep=(read_node_ip(),)),
         lambda r: {*every("cluster_disconnected")(r), ("quorum_stale", None)},
-        ELECTION,
+        ELECTION_CODES,
         nobody,
-        writes=False,
+        writes_possible=False,
     ),
-    Row(
+    HealthCase(
         "the leader cut off from its peers",
-        lambda c, r: cut_off(c, r.leader, keep=(node_address(),)),
+        lambda c, r: isolate_members(c, r.leader, keep=(read_node_ip(),)),
         lambda r: {("cluster_disconnected", r.leader), ("leader_deposed", r.leader)},
-        ELECTION | {"split_brain"},
+        ELECTION_CODES | {"split_brain"},
         lambda r: {r.leader},
     ),
 )
 
 
 def test_members_that_do_not_reach_each_other(cluster: Cluster) -> None:
-    assert cluster.play("deploy", pc_probes=PATIENT).code == 0
-    table(cluster, CUT)
+    assert cluster.play("deploy", pc_probes=TOLERANT_PROBES).exit_code == 0
+    assert_health_cases(cluster, CUT)
     one_deadline_however_many_hang(cluster)
     killed_leader(cluster)
 
 
 def one_deadline_however_many_hang(cluster: Cluster) -> None:
     """One silent member costs one deadline, and so do three."""
-    whole(cluster)
+    poll_until_healthy(cluster)
     for ordinals in ((2,), (0, 1, 2)):
-        with stopped(cluster, *ordinals):
-            found = look(cluster.namespace, request_timeout=3)
-        assert not found["healthy"] and "no_answer" in codes(found)
+        with suspend_members(cluster, *ordinals):
+            found = probe_health(cluster.namespace, request_timeout=3)
+        assert not found["healthy"] and "no_answer" in reason_codes(found)
         assert found["seconds"] < 2 * 3, "the members were not asked at the same time"
 
 
@@ -242,23 +284,25 @@ class Looks(Background):
         self.seen: list[tuple[float, float, bool]] = []
 
     def run(self) -> None:
-        while not self.ended.is_set():
+        while not self.stop_event.is_set():
             begin = time.monotonic()
-            found = look(self.namespace)
+            found = probe_health(self.namespace)
             self.seen.append((begin, time.monotonic(), found["healthy"]))
 
 
 def killed_leader(cluster: Cluster) -> None:
     """While there is no process of the leader, no look may say healthy; looks before and after do."""
     for _kill in range(3):
-        victim = whole(cluster)["groups"][0]["leader"]
+        victim = poll_until_healthy(cluster)["groups"][0]["leader"]
         with Looks(cluster) as looks:
-            until(lambda looks=looks: any(healthy for _begin, _end, healthy in looks.seen))
-            gone = faults.kill(cluster, victim)
+            wait_until(lambda looks=looks: any(healthy for _begin, _end, healthy in looks.seen))
+            gone = faults.kill_member(cluster, victim)
             killed = time.monotonic()
-            back = member_processes.born(member_processes.served_by(cluster, victim, other_than=gone))
-            whole(cluster)
-            until(lambda looks=looks, back=back: looks.seen[-1][0] > back and looks.seen[-1][2])
+            back = member_processes.read_start_time(
+                member_processes.wait_for_server_pid(cluster, victim, other_than=gone)
+            )
+            poll_until_healthy(cluster)
+            wait_until(lambda looks=looks, back=back: looks.seen[-1][0] > back and looks.seen[-1][2])
         untrue = [
             (begin - killed, end - killed)
             for begin, end, healthy in looks.seen

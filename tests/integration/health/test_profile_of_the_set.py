@@ -23,12 +23,12 @@ def pods(cluster: Cluster) -> dict[str, str]:
 
 def looked(cluster: Cluster, **options: str) -> Object:
     """One look, which fails where the cluster is not healthy."""
-    return cluster.module("pc_health", must_pass=True, **options)
+    return cluster.run_module("pc_health", must_pass=True, **options)
 
 
 def test_it_is_named_once_and_read_from_the_cluster_afterwards(cluster: Cluster) -> None:
     run = cluster.play("deploy", pc_profile=PROFILE, pc_image=IMAGE)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     members = pods(cluster)
     found = looked(cluster)
     assert found["profile"] == PROFILE and found["healthy"], found
@@ -36,28 +36,28 @@ def test_it_is_named_once_and_read_from_the_cluster_afterwards(cluster: Cluster)
 
     refused = cluster.play("status", pc_profile="contract").failure()
     assert refused["reason"] == "profile_differs" and mentions(refused["msg"], PROFILE), refused
-    before = cluster.versions()
+    before = cluster.read_resource_versions()
     refused = cluster.play("deploy", pc_profile="v0_1", pc_image=IMAGE).failure()
-    assert refused["reason"] == "profile_differs" and cluster.versions() == before, refused
+    assert refused["reason"] == "profile_differs" and cluster.read_resource_versions() == before, refused
 
     annotate(cluster, "=production")
     assert looked(cluster)["reason"] == "profile_unknown"
     annotate(cluster, "-")  # as a release before this one has left it
     assert looked(cluster)["profile"] == PROFILE, "its members' command says it too"
-    assert cluster.play("history").code == 0
+    assert cluster.play("history").exit_code == 0
 
     again = cluster.play("deploy", pc_image=IMAGE)
-    assert again.code == 0 and pods(cluster) == members, again.screen
+    assert again.exit_code == 0 and pods(cluster) == members, again.output
     assert cluster.get("statefulset", NAME)["metadata"]["annotations"][NOTE] == PROFILE
-    before = cluster.versions()
+    before = cluster.read_resource_versions()
     last = cluster.play("deploy", pc_image=IMAGE)
-    assert last.changed == 0 and cluster.versions() == before, last.screen
+    assert last.changed == 0 and cluster.read_resource_versions() == before, last.output
 
 
 def test_a_first_deployment_with_the_wrong_one_is_corrected_by_the_next(cluster: Cluster) -> None:
     """No server runs, because the pause image has none. `test_first_start.py` has the other case."""
     wrong = cluster.play("deploy", pc_profile="contract", pc_image=PAUSE_IMAGE, pc_wait_patience=5)
-    assert wrong.code, wrong.screen
+    assert wrong.exit_code, wrong.output
     run = cluster.play("deploy", pc_profile=PROFILE, pc_image=IMAGE)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     assert looked(cluster)["profile"] == PROFILE

@@ -11,10 +11,14 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import GENERATIONS, Cluster, Object
-from tests.integration.support.eventually import until
-from tests.integration.support.members.faults import cut_off, filled, stopped
-from tests.integration.support.members.member_processes import data, node_address
-from tests.integration.support.playbooks.call_health import codes, findings, look
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.faults import fill_volume, isolate_members, suspend_members
+from tests.integration.support.members.member_processes import find_data_dir, read_node_ip
+from tests.integration.support.playbooks.call_health import (
+    probe_health,
+    reason_codes,
+    reason_codes_with_members,
+)
 
 
 @pytest.mark.parametrize(
@@ -25,15 +29,15 @@ def test_the_same_faults_have_the_same_codes_in_every_generation(
     cluster: Cluster, profile: str, image: str, groups: int
 ) -> None:
     run = cluster.play("deploy", pc_profile=profile, pc_image=image)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
     def ask(**options: t.Any) -> Object:
-        return look(cluster.namespace, profile=profile, request_timeout=2, **options)
+        return probe_health(cluster.namespace, profile=profile, request_timeout=2, **options)
 
     def whole(found: Object) -> bool:
         return bool(found["healthy"])
 
-    first = until(ask, whole)
+    first = wait_until(ask, whole)
     assert len(first["groups"]) == groups and len(first["restart_safe"]) == 3
     assert (
         ask(checks=[{"that": "length(groups) == `9`", "says": "nine groups"}])["reasons"][0]["code"]
@@ -42,31 +46,35 @@ def test_the_same_faults_have_the_same_codes_in_every_generation(
     lead = first["groups"][0]["leader"]
     one, other = sorted(set(first["restart_safe"]) - {lead})
 
-    with stopped(cluster, one):
+    with suspend_members(cluster, one):
         hung = ask()
-        assert ("no_answer", one) in findings(hung) and hung["writes_possible"] and hung["seconds"] < 3
+        assert (
+            ("no_answer", one) in reason_codes_with_members(hung)
+            and hung["writes_possible"]
+            and hung["seconds"] < 3
+        )
         assert not {lead, other} & set(hung["restart_safe"]), (
             "without it they are all that is left of the majority"
         )
-    until(ask, whole)
+    wait_until(ask, whole)
 
-    with cut_off(cluster, one, keep=(node_address(),)):
-        alone = until(ask, lambda found: ("leaders_differ", one) in findings(found))
+    with isolate_members(cluster, one, keep=(read_node_ip(),)):
+        alone = wait_until(ask, lambda found: ("leaders_differ", one) in reason_codes_with_members(found))
         assert alone["writes_possible"] and lead not in alone["restart_safe"]
-    until(ask, whole)
+    wait_until(ask, whole)
 
-    with filled(data(cluster, one)):
-        until(ask, lambda found: ("volume_full", one) in findings(found))
-    until(ask, whole)
+    with fill_volume(find_data_dir(cluster, one)):
+        wait_until(ask, lambda found: ("volume_full", one) in reason_codes_with_members(found))
+    wait_until(ask, whole)
 
     lead = ask()["groups"][0]["leader"]
-    with stopped(cluster, lead):
+    with suspend_members(cluster, lead):
         dead = ask()
         assert (
-            {"no_answer", "no_leader"} <= codes(dead)
+            {"no_answer", "no_leader"} <= reason_codes(dead)
             and dead["restart_safe"] == []
             and not dead["writes_possible"]
         )
-        followed = until(ask, lambda found: bool(found["writes_possible"]))
+        followed = wait_until(ask, lambda found: bool(found["writes_possible"]))
         assert not followed["healthy"] and followed["groups"][0]["leader"] != lead
-    until(ask, whole)
+    wait_until(ask, whole)

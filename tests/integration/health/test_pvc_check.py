@@ -18,9 +18,9 @@ from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
-from tests.integration.support.members.faults import filled
-from tests.integration.support.members.member_processes import data
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.faults import fill_volume
+from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.call_health import DEFAULTS
 from tests.messages import mentions
 
@@ -48,7 +48,7 @@ def soon(
     """The first answer that is as it should be: the kubelet measures every ten seconds, controllers take
     their time.
     """
-    return until(lambda: check(cluster, **options), good, seconds, pause=0.5)
+    return wait_until(lambda: check(cluster, **options), good, seconds, pause=0.5)
 
 
 def claim(
@@ -76,9 +76,9 @@ def message(found: Object, code: str) -> str:
 
 
 def test_nothing_there_is_not_ok(cluster: Cluster) -> None:
-    found = cluster.module("pc_pvc_check")
+    found = cluster.run_module("pc_pvc_check")
     assert not found["ok"] and not found["changed"] and codes(found["reasons"]) == {("set_missing", None)}
-    found = cluster.module("pc_pvc_check", must_pass=True)
+    found = cluster.run_module("pc_pvc_check", must_pass=True)
     assert found["failed"] and found["reason"] == "set_missing" and found["claims"] == []
 
 
@@ -93,7 +93,7 @@ def test_claims_of_a_running_cluster(cluster: Cluster) -> None:
     """Whole, growing, beside claims that are not its own, full, asked to grow, and deleted: one cluster's
     life.
     """
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     whole = soon(cluster, lambda found: found["ok"])
     assert [row["claim"] for row in whole["claims"]] == CLAIMS and whole["requests"] <= 12
     for row in whole["claims"]:
@@ -110,7 +110,7 @@ def test_claims_of_a_running_cluster(cluster: Cluster) -> None:
         assert row["volume"] == cluster.get("pvc", row["claim"])["spec"]["volumeName"]
     assert codes(whole["concerns"]) <= {("no_snapshot_class", None)}
 
-    with (data(cluster, 1) / "grown").open("wb") as file:
+    with (find_data_dir(cluster, 1) / "grown").open("wb") as file:
         file.write(bytes(64 << 20))
     grown = soon(
         cluster, lambda found: (found["claims"][1]["bytes_per_hour"] or 0) > 64 << 20, previous=whole
@@ -122,7 +122,7 @@ def test_claims_of_a_running_cluster(cluster: Cluster) -> None:
     assert beside["ok"] and ("orphan", 3) in codes(beside["concerns"]) and beside["foreign"] == []
     assert [o["claim"] for o in beside["orphans"]] == [f"data-{NAME}-3"]
 
-    with filled(data(cluster, 2)):
+    with fill_volume(find_data_dir(cluster, 2)):
         full = soon(cluster, lambda found: not found["ok"])
         assert codes(full["reasons"]) == {("volume_full", 2)} and full["claims"][2]["free_percent"] < 10
         assert check(cluster, must_pass=True)["reason"] == "volume_full"
@@ -155,7 +155,7 @@ def few(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[Operator]:
 
 def test_what_may_not_be_read_is_named_and_never_passes(cluster: Cluster, few: Operator) -> None:
     """Without node statistics; then without what is read at the cluster scope."""
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     found = check(cluster, kubeconfig=few.kubeconfig)
     assert found["ok"] and codes(found["concerns"]) >= {("space_unread", i) for i in range(3)}
     found = check(cluster, kubeconfig=few.kubeconfig, min_free_percent=10)

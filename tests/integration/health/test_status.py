@@ -7,13 +7,13 @@ from __future__ import annotations
 import json
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.members.faults import stopped
+from tests.integration.support.members.faults import suspend_members
 
 
 def test_screen_layout_of_status_says_how_a_cluster_is_and_what_to_do(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     whole = cluster.play("status")  # at once: what no kubelet has measured yet is waited for
-    lines = whole.screen.splitlines()
+    lines = whole.output.splitlines()
     at = next(
         i
         for i, line in enumerate(lines)
@@ -34,25 +34,25 @@ def test_screen_layout_of_status_says_how_a_cluster_is_and_what_to_do(cluster: C
     assert [line.split()[0] for line in lines[at + 2 : at + 5]] == [f"{NAME}-{o}" for o in range(3)]
     assert lines[at + 2].split()[1:5:2] == ["yes", "0.3.0"] and "% free" in lines[at + 2]
     kubectl("delete", "pdb", NAME, "-n", cluster.namespace)
-    with stopped(cluster, 2):  # a pod that is deleted may be back before anybody looks
+    with suspend_members(cluster, 2):  # a pod that is deleted may be back before anybody looks
         hurt = cluster.play("status", pc_must_pass=True)
-    assert hurt.code != 0 and "not healthy: " in hurt.screen and "    next: " in hurt.screen
-    assert "budget_missing: no disruption budget covers the members" in hurt.screen
+    assert hurt.exit_code != 0 and "not healthy: " in hurt.output and "    next: " in hurt.output
+    assert "budget_missing: no disruption budget covers the members" in hurt.output
 
 
 def test_the_facts_are_left_to_programs_even_when_the_play_fails(cluster: Cluster) -> None:
     cluster.env["ANSIBLE_SHOW_CUSTOM_STATS"] = "1"
     run = cluster.play("status", pc_must_pass=True, pc_status_format="json")
-    assert run.code != 0
-    artifact = run.screen.split("CUSTOM STATS:")[1].split("RUN:")[1].strip().splitlines()[0]
+    assert run.exit_code != 0
+    artifact = run.output.split("CUSTOM STATS:")[1].split("RUN:")[1].strip().splitlines()[0]
     told = json.loads(artifact)["placement_center_status"]
-    facts = run.last("pc_health")
+    facts = run.last_result("pc_health")
     assert (
         told["reason"] == facts["reason"] == "set_missing"
         and told["healthy"] is False
         and told["state"] == "failed"
     )
     assert facts["reasons"][0]["next"]
-    assert '"status_health": {' in run.screen and not any(
-        line.startswith("NAME") for line in run.screen.splitlines()
+    assert '"status_health": {' in run.output and not any(
+        line.startswith("NAME") for line in run.output.splitlines()
     )

@@ -7,12 +7,14 @@ from __future__ import annotations
 import pytest
 
 from tests.integration.support.cluster import GENERATIONS, Cluster
-from tests.real.support.members import Real
+from tests.real.support.members import RealCluster
 
-from .support import REAL, deployed
+from .support import REAL_SERVER, deploy_generation
 
 
-@pytest.fixture(params=[REAL.profile] if REAL else [profile for profile, _image, _groups in GENERATIONS])
-def three(request: pytest.FixtureRequest, cluster: Cluster) -> Real:
+@pytest.fixture(
+    params=[REAL_SERVER.profile] if REAL_SERVER else [profile for profile, _image, _groups in GENERATIONS]
+)
+def three(request: pytest.FixtureRequest, cluster: Cluster) -> RealCluster:
     """They serve."""
-    return deployed(cluster, request.param)
+    return deploy_generation(cluster, request.param)

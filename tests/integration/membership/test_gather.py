@@ -9,103 +9,105 @@ import functools
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.elections import split_leaders
-from tests.integration.support.playbooks.call_health import codes, findings
-from tests.integration.support.playbooks.killed_runs import to_the_end
+from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.phrases import Phrase
-from tests.real.support.hollow import followers
-from tests.real.support.members import Real
+from tests.real.support.members import RealCluster
+from tests.real.support.missing_records import list_followers
 
 from .support import (
-    KILLED,
-    REAL,
-    deployed,
-    nothing_lost,
-    passes,
-    refused,
-    sized,
+    KILLED_RUN_OPTIONS,
+    REAL_SERVER,
+    assert_member_count,
+    deploy_generation,
+    expect_no_lost_writes,
+    run_expecting_refusal,
+    run_successfully,
 )
 
 
 @pytest.fixture
-def three(cluster: Cluster) -> Real:
+def three(cluster: Cluster) -> RealCluster:
     """Three groups; of the reference member with elections of seconds."""
-    if REAL:
-        return deployed(cluster, "v0_4")
-    return deployed(cluster, "contract", pc_env={"REFERENCE_GROUPS": "3"})
+    if REAL_SERVER:
+        return deploy_generation(cluster, "v0_4")
+    return deploy_generation(cluster, "contract", pc_env={"REFERENCE_GROUPS": "3"})
 
 
-def split_remaining_leaders(cluster: Real, lost: int) -> None:
+def split_remaining_leaders(cluster: RealCluster, lost: int) -> None:
     """Force elections between the two remaining members until each of them leads a raft group.
 
     The follower cannot win while the leader is frozen. Its candidacy raises the term, so the leader steps
     down in that group when it continues, and either member can win the next election.
     """
     for _attempt in range(20):
-        leaders = set(cluster.leaders().values())
+        leaders = set(cluster.wait_for_leaders().values())
         if len(leaders) > 1:
             return
         (follower,) = set(cluster.ordinals) - leaders - {lost}
-        with faults.stopped(cluster, *leaders):
-            until(
-                functools.partial(cluster.raft, follower),
+        with faults.suspend_members(cluster, *leaders):
+            wait_until(
+                functools.partial(cluster.read_raft_metrics, follower),
                 lambda groups: any(group["state"] == "Candidate" for group in groups.values()),
                 90,
             )
-        until(functools.partial(has_settled_leaders, cluster, lost), seconds=90)
+        wait_until(functools.partial(has_settled_leaders, cluster, lost), seconds=90)
     raise AssertionError("one member still leads every raft group after twenty elections")
 
 
-def has_settled_leaders(cluster: Real, lost: int) -> bool:
+def has_settled_leaders(cluster: RealCluster, lost: int) -> bool:
     """Return whether every raft group has one leader and one follower among the remaining members."""
-    first, second = (cluster.raft(ordinal) for ordinal in cluster.ordinals if ordinal != lost)
+    first, second = (cluster.read_raft_metrics(ordinal) for ordinal in cluster.ordinals if ordinal != lost)
     return all({first[name]["state"], second[name]["state"]} == {"Leader", "Follower"} for name in first)
 
 
 @pytest.mark.core
-def test_leaders_are_gathered_while_all_serve(three: Real) -> None:
+def test_leaders_are_gathered_while_all_serve(three: RealCluster) -> None:
     split_leaders(three)
-    assert refused(three, "scale", pc_replicas=5) == "join_blocked"
-    with nothing_lost(three, pause=0.2):
-        print(passes(three, "gather").screen)
-    assert len(set(three.leaders().values())) == 1 and passes(three, "gather").changed == 0
+    assert run_expecting_refusal(three, "scale", pc_replicas=5) == "join_blocked"
+    with expect_no_lost_writes(three, pause=0.2):
+        print(run_successfully(three, "gather").output)
+    assert len(set(three.wait_for_leaders().values())) == 1 and run_successfully(three, "gather").changed == 0
 
 
-def test_a_volume_is_lost_while_leaders_are_apart_and_is_replaced_after_gathering(three: Real) -> None:
+def test_a_volume_is_lost_while_leaders_are_apart_and_is_replaced_after_gathering(three: RealCluster) -> None:
     split_leaders(three)
-    lost = (followers(three) or three.ordinals)[0]
+    lost = (list_followers(three) or three.ordinals)[0]
     asked = {"pc_ordinal": lost, "pc_fill": "join", "pc_discard": f"{NAME}-{lost}"}
     asked["pc_stable_seconds"] = 10  # v0.4.11 may exit once, five seconds after it has joined empty
     asked["pc_discard_messages"] = f"{NAME}-{lost}"  # a member that is down cannot report empty shards
-    faults.restart_with(three, lost, faults.scribble)
-    until(
-        three.look,
-        lambda said: ("pod_not_ready", lost) in findings(said) or "pod_crashing" in codes(said),
+    faults.restart_with_changed_data(three, lost, faults.corrupt_files)
+    wait_until(
+        three.probe_health,
+        lambda said: (
+            ("pod_not_ready", lost) in reason_codes_with_members(said) or "pod_crashing" in reason_codes(said)
+        ),
         90,
     )
     split_remaining_leaders(three, lost)
 
-    assert refused(three, "replace_member", **asked, pc_gather=True) == "writes_would_stop"
-    with nothing_lost(three, pause=1.0):
-        print(passes(three, "replace_member", **asked, pc_gather=True, pc_confirm=NAME).screen)
-    sized(three, 3)
+    assert run_expecting_refusal(three, "replace_member", **asked, pc_gather=True) == "writes_would_stop"
+    with expect_no_lost_writes(three, pause=1.0):
+        print(run_successfully(three, "replace_member", **asked, pc_gather=True, pc_confirm=NAME).output)
+    assert_member_count(three, 3)
 
 
 @pytest.mark.long
-def test_leaders_are_gathered_killed_at_every_action(three: Real) -> None:
+def test_leaders_are_gathered_killed_at_every_action(three: RealCluster) -> None:
     split_leaders(three)
-    with nothing_lost(three):
-        assert len(to_the_end(three, "pc_gather", **KILLED)) >= 3
-        three.whole()
-    assert len(set(three.leaders().values())) == 1 and len(three.get("pods")["items"]) == 3
+    with expect_no_lost_writes(three):
+        assert len(rerun_until_complete(three, "pc_gather", **KILLED_RUN_OPTIONS)) >= 3
+        three.wait_until_healthy()
+    assert len(set(three.wait_for_leaders().values())) == 1 and len(three.get("pods")["items"]) == 3
 
 
 @pytest.mark.long
 def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster) -> None:
-    three = deployed(cluster, "v0_4")
+    three = deploy_generation(cluster, "v0_4")
     split_leaders(three)
-    with nothing_lost(three, pause=0.03):
-        assert Phrase.GATHER_USES_COPY in passes(three, "gather").screen
-    assert len(set(three.leaders().values())) == 1
+    with expect_no_lost_writes(three, pause=0.03):
+        assert Phrase.GATHER_USES_COPY in run_successfully(three, "gather").output
+    assert len(set(three.wait_for_leaders().values())) == 1

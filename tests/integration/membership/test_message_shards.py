@@ -9,51 +9,70 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.members.messages import RETAINED, Messages
-from tests.integration.support.playbooks.killed_runs import once, to_the_end
-from tests.real.support.members import STEPS, Real
+from tests.integration.support.members.messages import RETAINED_TOPIC, Messages
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
+from tests.real.support.members import STEP_TIMEOUTS, RealCluster
 
-from .support import KILLED, REAL, aged, deployed, lose, passes, processes, refused, sized, stopped, volume
+from .support import (
+    KILLED_RUN_OPTIONS,
+    REAL_SERVER,
+    assert_member_count,
+    delete_member_volumes,
+    deploy_generation,
+    list_pod_restarts,
+    read_pv_name,
+    run_expecting_refusal,
+    run_successfully,
+    stop_all_members,
+    write_past_log_retention,
+)
 
-pytestmark = pytest.mark.skipif(bool(REAL), reason="these messages use the reference member's own protocol")
+pytestmark = pytest.mark.skipif(
+    bool(REAL_SERVER), reason="these messages use the reference member's own protocol"
+)
 
 
-def deploy(cluster: Cluster, **variables: t.Any) -> tuple[Real, Messages]:
+def deploy(cluster: Cluster, **variables: t.Any) -> tuple[RealCluster, Messages]:
     """Deploy members whose system topics have one copy, as in a cluster with the server's defaults."""
     config = {
         "runtime": {"default_topic_replica_num": 1, "default_topic_partition_num": 1},
         "meta_runtime": {"heartbeat_timeout_ms": 30000},
     }
-    members = deployed(cluster, "v0_4", pc_config=config, **variables)
+    members = deploy_generation(cluster, "v0_4", pc_config=config, **variables)
     return members, Messages(members)
 
 
 def topics_only_on(messages: Messages, *nodes: int) -> set[str]:
     """Return the topics with messages whose replicas are all on these nodes."""
     written = {topic for topic, _shard in messages.acknowledged}
-    return {shard.topic for shard in messages.shards() if set(shard.replicas) <= set(nodes)} & written
+    return {shard.topic for shard in messages.list_shards() if set(shard.replicas) <= set(nodes)} & written
 
 
-def assert_refused(members: Real, topics: set[str], playbook: str, *flags: str, **variables: t.Any) -> None:
-    before = processes(members), members.get("statefulset", NAME)["metadata"]["annotations"]
-    failure = members.play(playbook, *flags, quick=False, **{**STEPS, **variables}).failure()
+def assert_refused(
+    members: RealCluster, topics: set[str], playbook: str, *flags: str, **variables: t.Any
+) -> None:
+    before = list_pod_restarts(members), members.get("statefulset", NAME)["metadata"]["annotations"]
+    failure = members.play(playbook, *flags, quick=False, **{**STEP_TIMEOUTS, **variables}).failure()
     assert (failure["reason"], failure["changed"]) == ("messages_at_risk", False), failure
     assert topics and all(topic in failure["msg"] for topic in topics), failure
-    assert (processes(members), members.get("statefulset", NAME)["metadata"]["annotations"]) == before
+    assert (list_pod_restarts(members), members.get("statefulset", NAME)["metadata"]["annotations"]) == before
 
 
 @pytest.mark.core
 def test_a_replacement_loses_only_the_topics_that_it_named(cluster: Cluster) -> None:
     members, messages = deploy(cluster)
-    assert members.look()["single_copy_topics"] == [], "the system shards are empty"
+    assert members.probe_health()["single_copy_topics"] == [], "the system shards are empty"
     messages.publish(topics=2, replicas=1)
     messages.publish(topics=4, replicas=2)
     doomed = topics_only_on(messages, 2)
-    assert any(shard.leader == 2 and len(shard.in_sync) == 2 for shard in messages.shards())
+    assert any(shard.leader == 2 and len(shard.in_sync) == 2 for shard in messages.list_shards())
 
-    health = members.whole()
+    health = members.wait_until_healthy()
     at_risk = {row["member"]: set(row["topics"]) for row in health["single_copy_topics"]}
-    assert at_risk == {node: topics_only_on(messages, node) for node in (1, 2, 3)} and RETAINED in at_risk[1]
+    assert (
+        at_risk == {node: topics_only_on(messages, node) for node in (1, 2, 3)}
+        and RETAINED_TOPIC in at_risk[1]
+    )
     assert {each["member"] for each in health["concerns"] if each["code"] == "single_copy_topics"} == {
         1,
         2,
@@ -62,10 +81,10 @@ def test_a_replacement_loses_only_the_topics_that_it_named(cluster: Cluster) -> 
 
     asked = {"pc_ordinal": 2, "pc_discard": f"{NAME}-2"}
     assert_refused(members, doomed, "replace_member", **asked, pc_discard_messages=f"{NAME}-3")
-    run = passes(members, "replace_member", **asked, pc_discard_messages=f"{NAME}-2")
-    step = run.last("pc_replace_member")["plan"][0]
+    run = run_successfully(members, "replace_member", **asked, pc_discard_messages=f"{NAME}-2")
+    step = run.last_result("pc_replace_member")["plan"][0]
     assert (step["step"], set(step["topics"])) == ("discard_messages", doomed)
-    assert set(messages.missing()) == doomed, "followers did not truncate the replicated shards"
+    assert set(messages.count_lost()) == doomed, "followers did not truncate the replicated shards"
 
 
 def test_a_seeded_replacement_resumes_without_a_new_confirmation(cluster: Cluster) -> None:
@@ -75,36 +94,43 @@ def test_a_seeded_replacement_resumes_without_a_new_confirmation(cluster: Cluste
     doomed, pod = topics_only_on(messages, 2), f"{NAME}-2"
     asked = {"pc_ordinal": 2, "pc_discard": pod, "pc_fill": "seed"}
     assert_refused(members, doomed, "replace_member", "--check", **asked)
-    assert refused(members, "replace_member", **asked, pc_discard_messages="true") == "not_confirmed"
-    planned = passes(members, "replace_member", "--check", **asked, pc_discard_messages=pod)
-    assert set(planned.last("pc_replace_member")["plan"][0]["topics"]) == doomed
+    assert (
+        run_expecting_refusal(members, "replace_member", **asked, pc_discard_messages="true")
+        == "not_confirmed"
+    )
+    planned = run_successfully(members, "replace_member", "--check", **asked, pc_discard_messages=pod)
+    assert set(planned.last_result("pc_replace_member")["plan"][0]["topics"]) == doomed
 
-    options = {"ordinal": 2, "discard": pod, "fill": "seed", **KILLED}
-    died = [once(members, "pc_replace_member", [], discard_messages=[pod], **options)]
+    options = {"ordinal": 2, "discard": pod, "fill": "seed", **KILLED_RUN_OPTIONS}
+    died = [run_until_killed(members, "pc_replace_member", [], discard_messages=[pod], **options)]
     while not died[-1].startswith("Stop"):
-        died.append(once(members, "pc_replace_member", died, **options))
-    passes(members, "replace_member", **asked)
-    assert set(messages.missing()) == doomed
+        died.append(run_until_killed(members, "pc_replace_member", died, **options))
+    run_successfully(members, "replace_member", **asked)
+    assert set(messages.count_lost()) == doomed
 
 
 def test_scaling_in_moves_replicated_shards_and_names_the_others(cluster: Cluster) -> None:
     members, messages = deploy(cluster, pc_replicas=5)
     messages.publish(topics=4, replicas=2)
     assert topics_only_on(messages, 4, 5), "a shard has both copies on the members that leave"
-    to_the_end(members, "pc_scale", replicas=3, gather=True, **KILLED)
-    sized(members, 3)
-    assert messages.missing() == {}
-    assert not [shard for shard in messages.shards() if {4, 5} & set(shard.replicas)]
-    assert messages.registered_hosts().keys() == {1, 2, 3}
+    rerun_until_complete(members, "pc_scale", replicas=3, gather=True, **KILLED_RUN_OPTIONS)
+    assert_member_count(members, 3)
+    assert messages.count_lost() == {}
+    assert not [shard for shard in messages.list_shards() if {4, 5} & set(shard.replicas)]
+    assert messages.read_registered_hosts().keys() == {1, 2, 3}
 
-    passes(members, "scale", pc_replicas=5, pc_gather=True)
+    run_successfully(members, "scale", pc_replicas=5, pc_gather=True)
     messages.publish(topics=2, replicas=1)
     doomed, both = topics_only_on(messages, 4, 5), f"{NAME}-4,{NAME}-5"
     assert_refused(members, doomed, "scale", pc_replicas=3, pc_discard_messages=f"{NAME}-5")
-    plan = passes(members, "scale", pc_replicas=3, pc_discard_messages=both).last("pc_scale")["plan"]
+    plan = run_successfully(members, "scale", pc_replicas=3, pc_discard_messages=both).last_result(
+        "pc_scale"
+    )["plan"]
     assert all(topic in plan[-1] for topic in doomed)
-    assert set(messages.missing()) == doomed
-    assert messages.registered_hosts().keys() == {1, 2, 3}, "new topics would go to a member that is gone"
+    assert set(messages.count_lost()) == doomed
+    assert messages.read_registered_hosts().keys() == {1, 2, 3}, (
+        "new topics would go to a member that is gone"
+    )
     assert_refused(members, doomed, "scale", pc_replicas=5)
 
 
@@ -113,28 +139,28 @@ def test_a_fence_keeps_the_shards_unless_the_member_needs_a_copy(cluster: Cluste
     messages.publish(topics=2, replicas=1)
     doomed, confirmed = topics_only_on(messages, 3), {"pc_discard_messages": f"{NAME}-3"}
     assert_refused(members, doomed, "fence", pc_ordinal=3)
-    passes(members, "fence", pc_ordinal=3, **confirmed)
-    passes(members, "fence", pc_ordinal=3, pc_fence=False)
-    assert messages.missing() == {}
+    run_successfully(members, "fence", pc_ordinal=3, **confirmed)
+    run_successfully(members, "fence", pc_ordinal=3, pc_fence=False)
+    assert messages.count_lost() == {}
 
-    passes(members, "fence", pc_ordinal=3, **confirmed)
-    aged(members)
-    assert refused(members, "fence", pc_ordinal=3, pc_fence=False) == "messages_at_risk"
-    passes(members, "fence", pc_ordinal=3, pc_fence=False, **confirmed)
-    assert set(messages.missing()) == doomed
+    run_successfully(members, "fence", pc_ordinal=3, **confirmed)
+    write_past_log_retention(members)
+    assert run_expecting_refusal(members, "fence", pc_ordinal=3, pc_fence=False) == "messages_at_risk"
+    run_successfully(members, "fence", pc_ordinal=3, pc_fence=False, **confirmed)
+    assert set(messages.count_lost()) == doomed
 
 
 def test_a_dead_cluster_is_recovered_and_the_survivors_keep_their_shards(cluster: Cluster) -> None:
     members, messages = deploy(cluster)
     messages.publish(topics=2, replicas=1)
     messages.publish(topics=4, replicas=2)
-    doomed, own = topics_only_on(messages, 3), [volume(members, ordinal) for ordinal in (1, 2)]
-    stopped(members)
-    lose(members, 3)
+    doomed, own = topics_only_on(messages, 3), [read_pv_name(members, ordinal) for ordinal in (1, 2)]
+    stop_all_members(members)
+    delete_member_volumes(members, 3)
 
-    plan = passes(members, "recover").last("pc_recover")["plan"]
+    plan = run_successfully(members, "recover").last_result("pc_recover")["plan"]
     assert "unknown" in plan[-1] and f"{NAME}-3" in plan[-1]
-    result = passes(members, "recover", pc_confirm=NAME).last("pc_recover")
+    result = run_successfully(members, "recover", pc_confirm=NAME).last_result("pc_recover")
     assert doomed and all(topic in " ".join(result["concerns"]) for topic in doomed)
-    assert [volume(members, ordinal) for ordinal in (1, 2)] == own
-    assert set(messages.missing()) == doomed
+    assert [read_pv_name(members, ordinal) for ordinal in (1, 2)] == own
+    assert set(messages.count_lost()) == doomed

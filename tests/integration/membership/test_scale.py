@@ -9,29 +9,29 @@ import json
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.eventually import until
-from tests.integration.support.playbooks.killed_runs import once, to_the_end
-from tests.integration.support.playbooks.upgrade_runs import partition
-from tests.real.support.hollow import lacks
-from tests.real.support.members import Real
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
+from tests.integration.support.playbooks.upgrade_runs import read_partition
+from tests.real.support.members import RealCluster
+from tests.real.support.missing_records import count_missing_values
 
 from .support import (
-    KILLED,
-    aged,
-    deployed,
-    nothing_lost,
-    passes,
-    processes,
-    refused,
-    sized,
-    volume,
+    KILLED_RUN_OPTIONS,
+    assert_member_count,
+    deploy_generation,
+    expect_no_lost_writes,
+    list_pod_restarts,
+    read_pv_name,
+    run_expecting_refusal,
+    run_successfully,
+    write_past_log_retention,
 )
 
 
 def test_one_that_has_left_never_votes_from_its_volume(cluster: Cluster) -> None:
-    five = deployed(cluster, "contract", pc_replicas=5)
-    old = volume(five, 3)
-    kept = passes(five, "scale", pc_replicas=3, pc_gather=True).last("pc_scale")["kept"]
+    five = deploy_generation(cluster, "contract", pc_replicas=5)
+    old = read_pv_name(five, 3)
+    kept = run_successfully(five, "scale", pc_replicas=3, pc_gather=True).last_result("pc_scale")["kept"]
     assert old in [each["volume"] for each in kept] and not five.find("pvc", f"data-{NAME}-3")
 
     # Somebody gives it its claim back.
@@ -39,58 +39,58 @@ def test_one_that_has_left_never_votes_from_its_volume(cluster: Cluster) -> None
     claim = five.get("pvc", f"data-{NAME}-0")
     claim |= {"metadata": {"name": f"data-{NAME}-3"}, "spec": {**claim["spec"], "volumeName": old}}
     kubectl("create", "-n", five.namespace, "-f", "-", text=json.dumps(claim))
-    assert refused(five, "scale", pc_replicas=5) == "volume_left"
-    assert refused(five, "deploy", pc_replicas=5) == "replicas_changed"
+    assert run_expecting_refusal(five, "scale", pc_replicas=5) == "volume_left"
+    assert run_expecting_refusal(five, "deploy", pc_replicas=5) == "replicas_changed"
 
     # Or has the volume wait for the next one.
     kubectl("delete", "pvc", f"data-{NAME}-3", "-n", five.namespace)
-    until(lambda: five.get("pv", old)["status"]["phase"] == "Released")
+    wait_until(lambda: five.get("pv", old)["status"]["phase"] == "Released")
     kubectl("patch", "pv", old, "-p", '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}')
-    passes(five, "scale", pc_replicas=5)
-    sized(five, 5)
-    assert volume(five, 3) != old and five.get("pv", old)["status"]["phase"] == "Released"
+    run_successfully(five, "scale", pc_replicas=5)
+    assert_member_count(five, 5)
+    assert read_pv_name(five, 3) != old and five.get("pv", old)["status"]["phase"] == "Released"
 
 
-def test_three_become_five_and_three_and_nobody_restarts(three: Real) -> None:
-    old, before = aged(three), processes(three)
-    with nothing_lost(three):
-        plan = passes(three, "scale", "--check", pc_replicas=5).last("pc_scale")["plan"]
-        run = passes(three, "scale", pc_replicas=5, pc_gather=True)
-        print(run.screen)
-        assert run.last("pc_scale")["plan"] == plan
-        sized(three, 5)
-    assert lacks(three, old) == {} and processes(three)[:3] == before
-    assert three.passes("deploy").changed == 0, "it is what a deployment of five makes, unasked"
+def test_three_become_five_and_three_and_nobody_restarts(three: RealCluster) -> None:
+    old, before = write_past_log_retention(three), list_pod_restarts(three)
+    with expect_no_lost_writes(three):
+        plan = run_successfully(three, "scale", "--check", pc_replicas=5).last_result("pc_scale")["plan"]
+        run = run_successfully(three, "scale", pc_replicas=5, pc_gather=True)
+        print(run.output)
+        assert run.last_result("pc_scale")["plan"] == plan
+        assert_member_count(three, 5)
+    assert count_missing_values(three, old) == {} and list_pod_restarts(three)[:3] == before
+    assert three.play_successfully("deploy").changed == 0, "it is what a deployment of five makes, unasked"
 
-    with nothing_lost(three):
-        print(passes(three, "scale", pc_replicas=3, pc_gather=True).screen)
-        sized(three, 3)
-    assert passes(three, "scale", pc_replicas=3).changed == 0 and partition(three) == 0
+    with expect_no_lost_writes(three):
+        print(run_successfully(three, "scale", pc_replicas=3, pc_gather=True).output)
+        assert_member_count(three, 3)
+    assert run_successfully(three, "scale", pc_replicas=3).changed == 0 and read_partition(three) == 0
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("profile", ["contract", "v0_4"])
 def test_one_becomes_five_and_three_killed_at_every_action(cluster: Cluster, profile: str) -> None:
-    one = deployed(cluster, profile, pc_replicas=1, pc_guard_claims=True)
-    with nothing_lost(one):
-        died = to_the_end(one, "pc_scale", replicas=5, gather=True, **KILLED)
-        sized(one, 5)
-        died += to_the_end(one, "pc_scale", replicas=3, gather=True, **KILLED)
-        sized(one, 3)
+    one = deploy_generation(cluster, profile, pc_replicas=1, pc_guard_claims=True)
+    with expect_no_lost_writes(one):
+        died = rerun_until_complete(one, "pc_scale", replicas=5, gather=True, **KILLED_RUN_OPTIONS)
+        assert_member_count(one, 5)
+        died += rerun_until_complete(one, "pc_scale", replicas=3, gather=True, **KILLED_RUN_OPTIONS)
+        assert_member_count(one, 3)
     print(f"killed {len(died)} times")
     assert len(died) > 15 and len(one.get("pvc")["items"]) == 3
 
 
 def test_what_is_half_done_holds_others_up_and_is_undone_by_the_number_of_before(cluster: Cluster) -> None:
-    three = deployed(cluster, "contract")
-    assert refused(three, "scale", pc_replicas=4) == "replicas_even"
-    assert refused(three, "scale", pc_replicas=1) == "replicas_too_few"
+    three = deploy_generation(cluster, "contract")
+    assert run_expecting_refusal(three, "scale", pc_replicas=4) == "replicas_even"
+    assert run_expecting_refusal(three, "scale", pc_replicas=1) == "replicas_too_few"
 
     died: list[str] = []
     while not died or not died[-1].endswith("starts"):
-        died.append(once(three, "pc_scale", died, replicas=5, **KILLED))
-    assert refused(three, "deploy") == "scale_unfinished"
+        died.append(run_until_killed(three, "pc_scale", died, replicas=5, **KILLED_RUN_OPTIONS))
+    assert run_expecting_refusal(three, "deploy") == "scale_unfinished"
 
-    passes(three, "scale", pc_replicas=3)
-    sized(three, 3)
-    assert refused(three, "rollback") == "replicas_changed"
+    run_successfully(three, "scale", pc_replicas=3)
+    assert_member_count(three, 3)
+    assert run_expecting_refusal(three, "rollback") == "replicas_changed"

@@ -10,53 +10,62 @@ import pytest
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.playbooks.call_health import codes
-from tests.integration.support.playbooks.killed_runs import to_the_end
-from tests.real.support.hollow import followers, lacks
-from tests.real.support.members import Real
+from tests.integration.support.playbooks.call_health import reason_codes
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete
+from tests.real.support.members import RealCluster
+from tests.real.support.missing_records import count_missing_values, list_followers
 
 from .support import (
-    KILLED,
-    aged,
-    deployed,
-    lose,
-    nothing_lost,
-    passes,
-    refused,
-    sized,
-    volume,
+    KILLED_RUN_OPTIONS,
+    assert_member_count,
+    delete_member_volumes,
+    deploy_generation,
+    expect_no_lost_writes,
+    read_pv_name,
+    run_expecting_refusal,
+    run_successfully,
+    write_past_log_retention,
 )
 
 
-def test_a_cluster_hibernates_and_wakes_under_a_writer(three: Real) -> None:
+def test_a_cluster_hibernates_and_wakes_under_a_writer(three: RealCluster) -> None:
     policy = three.get("networkpolicy", NAME)["spec"]
-    with nothing_lost(three):
-        run = passes(three, "hibernate")
-        assert run.last("pc_backup")["id"] and not three.get("pods")["items"]
-        assert codes(three.look()) == {"asleep"} and passes(three, "hibernate").changed == 0
-        assert refused(three, "deploy") == "asleep"
-        print(run.screen, passes(three, "wake").screen)
-    assert three.get("networkpolicy", NAME)["spec"] == policy and three.passes("deploy").changed == 0
+    with expect_no_lost_writes(three):
+        run = run_successfully(three, "hibernate")
+        assert run.last_result("pc_backup")["id"] and not three.get("pods")["items"]
+        assert (
+            reason_codes(three.probe_health()) == {"asleep"}
+            and run_successfully(three, "hibernate").changed == 0
+        )
+        assert run_expecting_refusal(three, "deploy") == "asleep"
+        print(run.output, run_successfully(three, "wake").output)
+    assert (
+        three.get("networkpolicy", NAME)["spec"] == policy and three.play_successfully("deploy").changed == 0
+    )
 
 
-def test_a_fenced_members_disk_is_read_and_it_comes_back_whole(three: Real) -> None:
-    ordinal = followers(three)[-1]
-    own = volume(three, ordinal)
-    print(passes(three, "fence", pc_ordinal=ordinal).screen)
+def test_a_fenced_members_disk_is_read_and_it_comes_back_whole(three: RealCluster) -> None:
+    ordinal = list_followers(three)[-1]
+    own = read_pv_name(three, ordinal)
+    print(run_successfully(three, "fence", pc_ordinal=ordinal).output)
     reader = ("exec", f"{NAME}-fence", "-n", three.namespace, "--", "/bin/sh", "-c")
     assert "/source/*" not in kubectl(*reader, "echo /source/*")
     assert "not written" in kubectl(*reader, "(echo > /source/mine) || echo not written")
-    assert "member_fenced" in codes(three.look())
-    assert passes(three, "fence", pc_ordinal=ordinal).changed == 0
+    assert "member_fenced" in reason_codes(three.probe_health())
+    assert run_successfully(three, "fence", pc_ordinal=ordinal).changed == 0
     assert (
-        refused(three, "fence", pc_ordinal=three.ordinals[0] if ordinal != three.ordinals[0] else 2)
+        run_expecting_refusal(
+            three, "fence", pc_ordinal=three.ordinals[0] if ordinal != three.ordinals[0] else 2
+        )
         == "member_fenced"
     )
 
-    missed = aged(three)
-    print(passes(three, "fence", pc_ordinal=ordinal, pc_fence=False).screen)
-    assert lacks(three, missed) == {} and not three.find("pod", f"{NAME}-fence")
-    assert (volume(three, ordinal) != own) == (three.profile == "v0_4"), "a copy where the log has passed"
+    missed = write_past_log_retention(three)
+    print(run_successfully(three, "fence", pc_ordinal=ordinal, pc_fence=False).output)
+    assert count_missing_values(three, missed) == {} and not three.find("pod", f"{NAME}-fence")
+    assert (read_pv_name(three, ordinal) != own) == (three.profile == "v0_4"), (
+        "a copy where the log has passed"
+    )
 
 
 @pytest.mark.core
@@ -64,29 +73,29 @@ def test_the_documented_rights_do_for_all_that_comes_and_goes(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "replace_member", "membership")
-    one = deployed(cluster, "contract", pc_replicas=1)
+    one = deploy_generation(cluster, "contract", pc_replicas=1)
     login = {"pc_kubeconfig": str(account.kubeconfig), "pc_stable_seconds": 0, "pc_wait_patience": 15}
-    with nothing_lost(one, pause=0.5):
-        passes(one, "scale", pc_replicas=3, **login)
-        passes(one, "fence", pc_ordinal=2, **login)
-        passes(one, "fence", pc_ordinal=2, pc_fence=False, **login)
-        passes(one, "hibernate", pc_backup_first=False, **login)
-        lose(one, 0)
-        assert refused(one, "wake", **login) == "volume_changed"
-        passes(one, "recover", pc_confirm=NAME, **login)
-    sized(one, 3)
+    with expect_no_lost_writes(one, pause=0.5):
+        run_successfully(one, "scale", pc_replicas=3, **login)
+        run_successfully(one, "fence", pc_ordinal=2, **login)
+        run_successfully(one, "fence", pc_ordinal=2, pc_fence=False, **login)
+        run_successfully(one, "hibernate", pc_backup_first=False, **login)
+        delete_member_volumes(one, 0)
+        assert run_expecting_refusal(one, "wake", **login) == "volume_changed"
+        run_successfully(one, "recover", pc_confirm=NAME, **login)
+    assert_member_count(one, 3)
 
 
 @pytest.mark.long
 def test_each_is_killed_at_every_action(cluster: Cluster) -> None:
     """The leader is fenced first, so that another than the lowest ordinal stops last."""
-    three = deployed(cluster, "contract")
-    with nothing_lost(three):
-        died = to_the_end(three, "pc_fence", ordinal=0, **KILLED)
-        died += to_the_end(three, "pc_fence", ordinal=0, fenced=False, **KILLED)
-        three.whole()
-        died += to_the_end(three, "pc_hibernate", **KILLED)
+    three = deploy_generation(cluster, "contract")
+    with expect_no_lost_writes(three):
+        died = rerun_until_complete(three, "pc_fence", ordinal=0, **KILLED_RUN_OPTIONS)
+        died += rerun_until_complete(three, "pc_fence", ordinal=0, fenced=False, **KILLED_RUN_OPTIONS)
+        three.wait_until_healthy()
+        died += rerun_until_complete(three, "pc_hibernate", **KILLED_RUN_OPTIONS)
         assert not three.get("pods")["items"]
-        died += to_the_end(three, "pc_hibernate", state="awake", **KILLED)
+        died += rerun_until_complete(three, "pc_hibernate", state="awake", **KILLED_RUN_OPTIONS)
     print(f"killed {len(died)} times")
-    assert len(died) > 10 and three.passes("deploy").changed == 0
+    assert len(died) > 10 and three.play_successfully("deploy").changed == 0

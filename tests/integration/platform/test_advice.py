@@ -10,9 +10,9 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
-from tests.integration.support.playbooks.call_health import look
-from tests.integration.support.playbooks.typed_advice import follow
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.call_health import probe_health
+from tests.integration.support.playbooks.hint_follower import follow_hint
 
 IMAGE = "robustmq/placement-center:"
 
@@ -33,20 +33,20 @@ def nothing(_cluster: Cluster) -> None:
 
 def members_without_a_set(cluster: Cluster) -> None:
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace, "--cascade=orphan")
-    until(lambda: not cluster.get("statefulset")["items"])
+    wait_until(lambda: not cluster.get("statefulset")["items"])
 
 
 def scaled_to_zero(cluster: Cluster) -> None:
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=0")
-    until(lambda: not cluster.get("pods")["items"])
+    wait_until(lambda: not cluster.get("pods")["items"])
 
 
 def destroyed(cluster: Cluster) -> None:
-    assert cluster.play("destroy", pc_confirm=NAME).code == 0
+    assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
 
 
 def asleep(cluster: Cluster) -> None:
-    assert cluster.play("hibernate", pc_backup_first=False).code == 0
+    assert cluster.play("hibernate", pc_backup_first=False).exit_code == 0
 
 
 def budget_of_another(cluster: Cluster) -> None:
@@ -88,10 +88,10 @@ def test_what_a_refusal_says_is_typed_and_ends_it(cluster: Cluster) -> None:
         refused = cluster.play(case.playbook, *case.flags, **case.given).failure()
         assert refused["reason"] == case.reason, refused
 
-        done = follow(cluster, refused, case.playbook, *case.flags, **case.given)
-        assert done.code == 0, f"{case.reason}: {refused['hint']}\n{done.screen}"
+        done = follow_hint(cluster, refused, case.playbook, *case.flags, **case.given)
+        assert done.exit_code == 0, f"{case.reason}: {refused['hint']}\n{done.output}"
         if not case.flags:
-            assert look(cluster.namespace, wait_timeout=60, stable_seconds=1)["healthy"], case.reason
+            assert probe_health(cluster.namespace, wait_timeout=60, stable_seconds=1)["healthy"], case.reason
 
 
 def test_a_slip_in_the_context_is_put_right_by_what_is_said(cluster: Cluster) -> None:
@@ -99,5 +99,5 @@ def test_a_slip_in_the_context_is_put_right_by_what_is_said(cluster: Cluster) ->
     refused = cluster.play("status", pc_context=context[:-1]).failure()
     assert refused["reason"] == "unreachable", refused
 
-    reached = follow(cluster, refused, "status", pc_must_pass=True).failure()
+    reached = follow_hint(cluster, refused, "status", pc_must_pass=True).failure()
     assert reached["reason"] == "set_missing", reached

@@ -13,7 +13,7 @@ import typing as t
 
 import pytest
 
-from tests.documented import PAGES, commands
+from tests.documented import PAGES, find_playbook_commands
 from tests.integration.support.cluster import XFS, Cluster, kubectl
 
 IMAGE = "pc_image=robustmq/placement-center"
@@ -106,7 +106,7 @@ ORDER: list[tuple[str, str]] = [
 
 @pytest.mark.core
 def test_every_command_of_the_documentation_is_in_the_order() -> None:
-    told = {" ".join(words[1:]) for page in PAGES for words in commands(page.read_text())}
+    told = {" ".join(words[1:]) for page in PAGES for words in find_playbook_commands(page.read_text())}
     assert {f"robustmq.placement_center.{line}" for line, _code in ORDER} == told
 
 
@@ -147,7 +147,7 @@ def test_every_command_of_the_documentation_does_what_its_page_says(
             word.replace("/var/tmp", str(tmp_path)).replace("robustmq-drill", prepared) for word in typed
         ]
         run = (published if PUBLISHED in line else cluster).play(playbook, *typed, **{**XFS, **size})
-        print(f"{line}: {run.code}")
-        assert (run.failure()["reason"] if run.code else "") == code, f"{line}\n{run.screen}"
+        print(f"{line}: {run.exit_code}")
+        assert (run.failure()["reason"] if run.exit_code else "") == code, f"{line}\n{run.output}"
         if playbook == "expand" and "--check" not in words:
             size = {"pc_storage_size": "40Gi"}

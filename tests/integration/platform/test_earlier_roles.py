@@ -11,7 +11,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, XFS, wait_healthy
 from tests.integration.support.playbooks import backup_runs, replace_runs, restore_runs, upgrade_runs
-from tests.integration.support.playbooks.expand_runs import expand
+from tests.integration.support.playbooks.expand_runs import run_expand
 from tools.interface import RELEASES
 
 pytestmark = pytest.mark.long
@@ -51,7 +51,7 @@ def use_only(cluster, operator):
 
     def replace_roles(*files):
         account.remove()
-        account.made.clear()
+        account.created_objects.clear()
         for file in ("observe", *files):
             for role in build_roles(file):
                 account.grant(role)
@@ -60,7 +60,7 @@ def use_only(cluster, operator):
 
 
 def succeeded(run):
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     return run
 
 
@@ -69,16 +69,16 @@ def test_replace_member_and_destroy(cluster, use_only):
     succeeded(cluster.play("deploy"))
 
     use_only("replace_member")
-    old_volume = restore_runs.bound(cluster)[2]
-    run = succeeded(replace_runs.replace(cluster, 2, pc_discard=f"{NAME}-2"))
-    assert restore_runs.bound(cluster)[2] != old_volume
-    assert run.last("set_fact")["ansible_facts"]["replace_member_replaced"]["state"] == "done"
+    old_volume = restore_runs.read_bound_pv_names(cluster)[2]
+    run = succeeded(replace_runs.run_replace(cluster, 2, pc_discard=f"{NAME}-2"))
+    assert restore_runs.read_bound_pv_names(cluster)[2] != old_volume
+    assert run.last_result("set_fact")["ansible_facts"]["replace_member_replaced"]["state"] == "done"
     wait_healthy(cluster)
 
     use_only("deploy")
     run = succeeded(cluster.play("destroy", pc_confirm=NAME))
     assert cluster.find("statefulset", NAME) == {}
-    assert "docs/permissions/deploy.yml" in run.screen
+    assert "docs/permissions/deploy.yml" in run.output
 
 
 def test_backup_drill_and_restore(cluster, use_only):
@@ -86,16 +86,16 @@ def test_backup_drill_and_restore(cluster, use_only):
     succeeded(cluster.play("deploy"))
 
     use_only("backup")
-    backup_id = backup_runs.made(cluster)["id"]
+    backup_id = backup_runs.create_backup(cluster)["id"]
 
     use_only("backup", "drill")
     succeeded(cluster.play("drill", pc_backup_id=backup_id))
-    assert restore_runs.left_by_drills(cluster) == []
+    assert restore_runs.list_drill_leftovers(cluster) == []
 
     use_only("restore")
-    run = succeeded(restore_runs.restore(cluster, backup_id))
-    assert restore_runs.journal(cluster)["ended"] == "done"
-    assert run.last("set_fact")["ansible_facts"]["restore_restored"]["state"] == "done"
+    run = succeeded(restore_runs.run_restore(cluster, backup_id))
+    assert restore_runs.read_journal(cluster)["ended"] == "done"
+    assert run.last_result("set_fact")["ansible_facts"]["restore_restored"]["state"] == "done"
 
 
 def test_upgrade_and_expand(cluster, use_only):
@@ -103,9 +103,9 @@ def test_upgrade_and_expand(cluster, use_only):
     succeeded(cluster.play("deploy", **XFS))
 
     use_only("upgrade")
-    succeeded(upgrade_runs.upgrade(cluster, "0.4.0"))
-    assert upgrade_runs.images(cluster) == ["0.4.0"] * 3
+    succeeded(upgrade_runs.run_upgrade(cluster, "0.4.0"))
+    assert upgrade_runs.read_member_versions(cluster) == ["0.4.0"] * 3
 
     use_only("expand", "node-statistics")
-    succeeded(expand(cluster, "2Gi"))
+    succeeded(run_expand(cluster, "2Gi"))
     assert {pvc["status"]["capacity"]["storage"] for pvc in cluster.get("pvc")["items"]} == {"2Gi"}

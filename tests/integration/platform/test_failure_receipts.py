@@ -8,7 +8,7 @@ import re
 
 import pytest
 
-from tests.integration.support.access.api_proxy import api_server
+from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import NAME, XFS
 
 NEW_IMAGE = "robustmq/placement-center:0.4.0"
@@ -28,7 +28,7 @@ class RejectAfterFirstWrite:
 
 
 def prepare_upgrade(cluster):
-    assert cluster.module("pc_stage", image=NEW_IMAGE, bring_image=False)["changed"]
+    assert cluster.run_module("pc_stage", image=NEW_IMAGE, bring_image=False)["changed"]
     return {"to": "all"}
 
 
@@ -38,12 +38,12 @@ def prepare_rollback(cluster):
 
 
 def prepare_wake(cluster):
-    assert cluster.module("pc_hibernate", stable_seconds=1)["changed"]
+    assert cluster.run_module("pc_hibernate", stable_seconds=1)["changed"]
     return {"state": "awake"}
 
 
 def prepare_restore(cluster):
-    backup_id = cluster.module("pc_backup")["id"]
+    backup_id = cluster.run_module("pc_backup")["id"]
     return {"backup_id": backup_id, "confirm_name": NAME, "confirm_id": backup_id}
 
 
@@ -68,12 +68,12 @@ OPERATIONS = {
 )
 def test_a_failure_after_the_first_write_leaves_a_receipt(cluster, operation, tmp_path):
     deployed = cluster.play("deploy", **XFS)
-    assert deployed.code == 0, deployed.screen
+    assert deployed.exit_code == 0, deployed.output
     module, prepare = OPERATIONS[operation]
     options = {**prepare(cluster), "stable_seconds": 1, "step_timeout": 90, "receipt_dest": str(tmp_path)}
 
-    with api_server(rejects=RejectAfterFirstWrite()) as (connection, _behaviour):
-        result = cluster.module(module, **connection, **options)
+    with faulty_api_proxy(rejects=RejectAfterFirstWrite()) as (connection, _behaviour):
+        result = cluster.run_module(module, **connection, **options)
 
     assert result["failed"] and result["changed"], result
     path = pathlib.Path(result["receipt_path"])

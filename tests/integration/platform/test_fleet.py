@@ -14,8 +14,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.fleet import NOT_REACHED
 
 from tests.integration.support.cluster import Object
-from tests.integration.support.playbooks.fleet_runs import TINY, Fleet
-from tests.integration.support.playbooks.upgrade_runs import IMAGE
+from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet
+from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX
 
 COUNT = 6  # waves of one, three and two
 
@@ -29,7 +29,7 @@ def fleet(tmp_path: pathlib.Path) -> t.Iterator[Fleet]:
 
 @pytest.mark.long
 def test_a_fleet_is_updated_in_waves_and_no_wave_begins_after_a_cluster_that_holds(fleet: Fleet) -> None:
-    for playbook, variables in (("deploy", TINY), ("status", {})):
+    for playbook, variables in (("deploy", TINY_CLUSTER_VARIABLES), ("status", {})):
         code, lines, _seconds = fleet.play(playbook, **variables)
         assert code == 0 and lines[0].startswith(f"{COUNT} of {COUNT}"), lines
     ill, wave = "c03", {"c01", "c02", "c03", "c04"}
@@ -39,9 +39,9 @@ def test_a_fleet_is_updated_in_waves_and_no_wave_begins_after_a_cluster_that_hol
         "pc_step_timeout": 120,
         "pc_serial": [1, 3, "100%"],
     }
-    fleet.facts(
+    fleet.write_inventory(
         {
-            name: {"pc_image": IMAGE + ("0.4.2-exit-at-start" if name == ill else "0.4.0")}
+            name: {"pc_image": IMAGE_PREFIX + ("0.4.2-exit-at-start" if name == ill else "0.4.0")}
             for name in fleet.clusters
         }
     )
@@ -50,13 +50,13 @@ def test_a_fleet_is_updated_in_waves_and_no_wave_begins_after_a_cluster_that_hol
     assert [line.split()[0] for line in lines if NOT_REACHED in line] == sorted(
         fleet.clusters.keys() - wave
     ), lines
-    versions = fleet.images()
+    versions = fleet.read_versions()
     assert all(versions[name] == {"0.4.0"} for name in wave - {ill}) and versions[ill] == {
         "0.3.0",
         "0.4.2-exit-at-start",
     }, versions
     assert all(versions[name] == {"0.3.0"} for name in fleet.clusters.keys() - wave), versions
     assert fleet.play("rollback", ill, pc_stable_seconds=1, pc_wait_patience=5)[0] == 0
-    fleet.facts({name: {"pc_image": IMAGE + "0.4.0"} for name in fleet.clusters})
+    fleet.write_inventory({name: {"pc_image": IMAGE_PREFIX + "0.4.0"} for name in fleet.clusters})
     code, lines, _seconds = fleet.play("upgrade", **{**given, "pc_serial": "50%"})
-    assert code == 0 and set().union(*fleet.images().values()) == {"0.4.0"}, lines
+    assert code == 0 and set().union(*fleet.read_versions().values()) == {"0.4.0"}, lines

@@ -19,9 +19,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 
-from tests.integration.support.access.api_proxy import api_server
+from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import NAME, Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.messages import mentions
 
 HOLDER = """
@@ -97,16 +97,16 @@ def test_a_lease_that_another_took_is_lost_at_the_next_renewal(space: str) -> No
             "-p",
             '{"spec":{"holderIdentity":"thief steal"}}',
         )
-        until(lambda: not mine.is_held, seconds=8)
+        wait_until(lambda: not mine.is_held, seconds=8)
         assert mentions(mine.lost_to, "steal", "thief")
     assert spec_of(space)["holderIdentity"] == "thief steal", "what is not ours is not released"
 
 
 def test_without_an_api_server_it_is_not_held_and_afterwards_it_is_ours_again(space: str) -> None:
-    with api_server() as api, Lease(Kube(api[0], 2), space, NAME, "upgrade") as mine:
+    with faulty_api_proxy() as api, Lease(Kube(api[0], 2), space, NAME, "upgrade") as mine:
         mood = api[1]
-        mood.failing = 1.0
-        until(lambda: not mine.is_held, seconds=14)
+        mood.failure_rate = 1.0
+        wait_until(lambda: not mine.is_held, seconds=14)
         assert not mine.lost_to
-        mood.failing = 0.0
-        until(lambda: mine.is_held, seconds=6)
+        mood.failure_rate = 0.0
+        wait_until(lambda: mine.is_held, seconds=6)

@@ -9,52 +9,58 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.access.short_logins import ShortLogins, short_logins
+from tests.integration.support.access.expiring_credentials import ExpiringTokens, expiring_tokens
 from tests.integration.support.cluster import NAME, Cluster, Object, wait_healthy
 from tests.integration.support.playbooks import restore_runs, upgrade_runs
-from tests.integration.support.playbooks.backup_runs import LATE, RESTIC, bulk, manifest, repository
-from tests.integration.support.playbooks.upgrade_runs import Running
+from tests.integration.support.playbooks.backup_runs import (
+    RESTIC,
+    SLOW_MOVER,
+    add_random_data,
+    create_repository,
+    read_verified_manifest,
+)
+from tests.integration.support.playbooks.upgrade_runs import PlaybookProcess
 
 ENDS = 3
 MIB = 48  # in each volume, so that a copy outlives three logins
 
 
 @pytest.fixture
-def logins(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[ShortLogins]:
-    upgrade_runs.deployed(cluster)
-    with short_logins(cluster, tmp_path) as made:
+def logins(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[ExpiringTokens]:
+    upgrade_runs.deploy_cluster(cluster)
+    with expiring_tokens(cluster, tmp_path) as made:
         yield made
 
 
-def goes_on(logins: ShortLogins, way: str, begin: t.Callable[[], Running]) -> None:
+def goes_on(logins: ExpiringTokens, way: str, begin: t.Callable[[], PlaybookProcess]) -> None:
     """An operation ends well though its login ends three times."""
     cluster = logins.cluster
-    cluster.env["K8S_AUTH_KUBECONFIG"] = logins.kubeconfig(way)
+    cluster.env["K8S_AUTH_KUBECONFIG"] = logins.write_kubeconfig(way)
     try:
         run = begin()
-        run.until(lambda: "TASK [" in run.screen, "the playbook begins")
-        logins.end_during(run, ENDS)
-        assert run.ends(400) == 0, run.screen
+        run.wait_until(lambda: "TASK [" in run.output, "the playbook begins")
+        logins.expire_tokens_during(run, ENDS)
+        assert run.wait_for_exit(400) == 0, run.output
     finally:
         del cluster.env["K8S_AUTH_KUBECONFIG"]
 
 
 @pytest.mark.long
-def test_an_update_a_backup_and_a_restore_outlive_three_logins_each(logins: ShortLogins) -> None:
+def test_an_update_a_backup_and_a_restore_outlive_three_logins_each(logins: ExpiringTokens) -> None:
     cluster = logins.cluster
-    goes_on(logins, "exec", lambda: upgrade_runs.start(cluster, "0.4.0", pc_stable_seconds=12))
-    assert upgrade_runs.images(cluster) == ["0.4.0"] * 3
+    goes_on(logins, "exec", lambda: upgrade_runs.start_upgrade(cluster, "0.4.0", pc_stable_seconds=12))
+    assert upgrade_runs.read_member_versions(cluster) == ["0.4.0"] * 3
 
-    repository(cluster)
-    bulk(cluster, MIB)
-    slow: Object = {**RESTIC, **LATE}
-    goes_on(logins, "tokenFile", lambda: upgrade_runs.start(cluster, playbook="backup", **slow))
+    create_repository(cluster)
+    add_random_data(cluster, MIB)
+    slow: Object = {**RESTIC, **SLOW_MOVER}
+    goes_on(logins, "tokenFile", lambda: upgrade_runs.start_upgrade(cluster, playbook="backup", **slow))
     (backup,) = backups(cluster)
-    assert manifest(cluster, backup)["id"] == backup
+    assert read_verified_manifest(cluster, backup)["id"] == backup
 
-    before = restore_runs.bound(cluster)
-    goes_on(logins, "exec", lambda: restore_runs.start(cluster, backup, **LATE))
-    assert not set(before.values()) & set(restore_runs.bound(cluster).values())
+    before = restore_runs.read_bound_pv_names(cluster)
+    goes_on(logins, "exec", lambda: restore_runs.start_restore(cluster, backup, **SLOW_MOVER))
+    assert not set(before.values()) & set(restore_runs.read_bound_pv_names(cluster).values())
     assert len(wait_healthy(cluster)["members"]) == 3
 
 

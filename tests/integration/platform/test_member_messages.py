@@ -7,7 +7,7 @@ from __future__ import annotations
 import shutil
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.members.member_processes import data
+from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.members.messages import Messages
 
 
@@ -15,7 +15,7 @@ def test_messages_survive_a_restart_but_not_the_loss_of_their_leaders_copy(clust
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     messages = Messages(cluster)
     messages.publish(topics=2)
     messages.publish(topics=2, replicas=2)
@@ -25,10 +25,10 @@ def test_messages_survive_a_restart_but_not_the_loss_of_their_leaders_copy(clust
         wait_healthy(cluster)
 
     restart(2)
-    assert messages.missing() == {}
+    assert messages.count_lost() == {}
 
-    led = {shard.topic: 3 for shard in messages.shards() if shard.leader == 3}
+    led = {shard.topic: 3 for shard in messages.list_shards() if shard.leader == 3}
     assert {"topic-1-1", "topic-2-1"} == led.keys()
-    shutil.rmtree(data(cluster, 3) / "_rocksdb/storage/messages")
+    shutil.rmtree(find_data_dir(cluster, 3) / "_rocksdb/storage/messages")
     restart(3)
-    assert messages.missing() == led
+    assert messages.count_lost() == led

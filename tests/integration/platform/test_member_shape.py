@@ -23,8 +23,8 @@ import urllib.request
 import pytest
 
 from testbed import artifacts
-from tests.integration.support.eventually import until
-from tests.integration.support.members.raw_grpc import get, metrics, put
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.raw_grpc import get_key, put_key, read_metrics
 
 ROOT = pathlib.Path(__file__).parents[3]
 RECORDED = ROOT / "tests/unit/plugins/module_utils/recorded"
@@ -104,7 +104,7 @@ class Three:
 
     def said(self, member: int) -> Metrics | None:
         try:
-            return metrics("127.0.0.1", self.port(member))
+            return read_metrics("127.0.0.1", self.port(member))
         except OSError:
             return None
 
@@ -112,7 +112,7 @@ class Three:
         self, true: t.Callable[[dict[int, Metrics | None]], bool], seconds: float = 30
     ) -> dict[int, Metrics | None]:
         """All three answers, once they satisfy."""
-        return until(lambda: {i: self.said(i) for i in (1, 2, 3)}, true, seconds)
+        return wait_until(lambda: {i: self.said(i) for i in (1, 2, 3)}, true, seconds)
 
     def whole(self) -> dict[int, Metrics | None]:
         """Three voters in every group, and one word about who leads it: a member that returns may still take
@@ -307,9 +307,12 @@ def test_an_empty_volume_beside_dead_peers_splits_the_brain(three: Three) -> Non
     three.start(2)
     three.start(3)
     said = three.until(lambda said: all(said.values()) and voters((said[1] or {})["metadata_0"]) == [1])
-    put("127.0.0.1", "lost", "acknowledged", three.port(1))
-    assert get("127.0.0.1", "lost", three.port(1)) == "acknowledged"
-    assert get("127.0.0.1", "lost", three.port(2)) == "" and get("127.0.0.1", "lost", three.port(3)) == ""
+    put_key("127.0.0.1", "lost", "acknowledged", three.port(1))
+    assert get_key("127.0.0.1", "lost", three.port(1)) == "acknowledged"
+    assert (
+        get_key("127.0.0.1", "lost", three.port(2)) == ""
+        and get_key("127.0.0.1", "lost", three.port(3)) == ""
+    )
     compare(said, "split-brain-empty-volume")
 
 
@@ -321,4 +324,4 @@ def test_a_follower_refuses_a_write_in_the_headers(three: Three) -> None:
             r"grpc-status 13, has to forward request to: Some\(1\), Some\(Node \{ node_id: 1, rpc_addr: \"127"
         ),
     ):
-        put("127.0.0.1", "a", "b", three.port(2))
+        put_key("127.0.0.1", "a", "b", three.port(2))

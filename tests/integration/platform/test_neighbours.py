@@ -14,9 +14,9 @@ import pytest
 
 from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.eventually import until
-from tests.integration.support.playbooks.backup_runs import made
-from tests.integration.support.playbooks.upgrade_runs import identity, images, upgrade
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.upgrade_runs import read_member_versions, read_pod_uid, run_upgrade
 
 SIDECAR = (
     "Object{spec: Object.spec{containers: [Object.spec.containers{"
@@ -53,7 +53,7 @@ def sidecars(namespace: str) -> t.Iterator[None]:
     )
     probe = ("run", "probe", "--image=x", "--restart=Never", "--dry-run=server", "-o", "yaml")
     try:
-        until(lambda: "mesh-proxy" in kubectl(*probe, "-n", namespace), seconds=30)
+        wait_until(lambda: "mesh-proxy" in kubectl(*probe, "-n", namespace), seconds=30)
         yield
     finally:
         for kind in reversed(kinds):
@@ -61,15 +61,15 @@ def sidecars(namespace: str) -> t.Iterator[None]:
 
 
 def test_a_sidecar_in_every_pod_hides_neither_the_end_of_a_copy_nor_a_missing_image(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     with sidecars(cluster.namespace):
-        assert made(cluster)["level"] == 2
-        before = [identity(cluster, o) for o in range(3)]
-        refused = upgrade(cluster, "0.4.9").failure()
+        assert create_backup(cluster)["level"] == 2
+        before = [read_pod_uid(cluster, o) for o in range(3)]
+        refused = run_upgrade(cluster, "0.4.9").failure()
         assert refused["reason"] == "image_unavailable", refused
-        assert [identity(cluster, o) for o in range(3)] == before
-        run = upgrade(cluster, "0.4.0")
-        assert run.code == 0 and images(cluster) == ["0.4.0"] * 3, run.screen
+        assert [read_pod_uid(cluster, o) for o in range(3)] == before
+        run = run_upgrade(cluster, "0.4.0")
+        assert run.exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
 
 
 def test_a_quota_for_other_pods_refuses_nobody(cluster: Cluster, space: str) -> None:
@@ -82,28 +82,28 @@ def test_a_quota_for_other_pods_refuses_nobody(cluster: Cluster, space: str) -> 
         meta = {"name": name, "namespace": space}
         spec = {"hard": {"pods": "0"}, **scope}
         apply({"apiVersion": "v1", "kind": "ResourceQuota", "metadata": meta, "spec": spec})
-    until(
+    wait_until(
         lambda: all(q.get("status", {}).get("hard") for q in cluster.get("resourcequota")["items"]),
         seconds=30,
     )
     run = cluster.play("deploy")
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
 
 def test_what_runs_beside_the_members_fits_the_limits_that_they_fit(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     template = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
     own = template["containers"][0]["resources"]
     item = {"type": "Container", "min": own["requests"], "max": own["limits"]}
     meta = {"name": "team", "namespace": cluster.namespace}
     apply({"apiVersion": "v1", "kind": "LimitRange", "metadata": meta, "spec": {"limits": [item]}})
-    assert made(cluster)["level"] == 2
-    run = upgrade(cluster, "0.4.0")
-    assert run.code == 0 and images(cluster) == ["0.4.0"] * 3, run.screen
+    assert create_backup(cluster)["level"] == 2
+    run = run_upgrade(cluster, "0.4.0")
+    assert run.exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
 
 
 def test_a_pod_that_reads_a_volume_and_a_service_for_some_members_harm_nobody(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     wait_healthy(cluster)
     mount = {"name": "v", "mountPath": "/v", "readOnly": True}
     container = {
@@ -120,7 +120,7 @@ def test_a_pod_that_reads_a_volume_and_a_service_for_some_members_harm_nobody(cl
         apply({"apiVersion": "v1", "kind": kind, "metadata": meta, "spec": spec})
     kubectl("label", "pod", f"{NAME}-0", f"{NAME}-1", "zone=a", "-n", cluster.namespace)
     kubectl("wait", "--for=condition=Ready", "pod/others", "-n", cluster.namespace, "--timeout=60s")
-    found = cluster.module("pc_health", min_free_percent=0, stable_seconds=5, wait_timeout=30)
+    found = cluster.run_module("pc_health", min_free_percent=0, stable_seconds=5, wait_timeout=30)
     assert found["healthy"], found["reasons"]
 
 
@@ -158,9 +158,9 @@ def test_members_on_folders_of_their_node_are_healthy_and_nobody_waits(
     cluster: Cluster, folders: str
 ) -> None:
     run = cluster.play("deploy", pc_storage_class=folders, pc_storage_class_managed=False)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     wait_healthy(cluster)
     run = cluster.play("status", quick=False, pc_must_pass=True)
-    found = run.last("pc_health")
-    assert run.code == 0 and found["waited_seconds"] < 10, run.screen
+    found = run.last_result("pc_health")
+    assert run.exit_code == 0 and found["waited_seconds"] < 10, run.output
     assert [c["code"] for c in found["concerns"]].count("space_unmeasurable") == 3

@@ -24,10 +24,10 @@ def read_summary(screen: str) -> str:
 @pytest.mark.core
 def test_a_failure_is_shown_once_with_its_code_and_a_command_that_works(running: Cluster) -> None:
     run = running.play("restart", quick=False, pc_ordinal=9)
-    failure, summary = run.failure(), read_summary(run.screen)
-    assert run.code == 2 and failure["reason"] == "ordinal_unknown" and failure["hint"] in failure["msg"]
-    assert run.screen.count(failure["msg"].removesuffix(failure["hint"]).strip()) == 1, run.screen
-    assert "ordinal_unknown" in summary and "FAILED! =>" not in run.screen and "``" not in run.screen
+    failure, summary = run.failure(), read_summary(run.output)
+    assert run.exit_code == 2 and failure["reason"] == "ordinal_unknown" and failure["hint"] in failure["msg"]
+    assert run.output.count(failure["msg"].removesuffix(failure["hint"]).strip()) == 1, run.output
+    assert "ordinal_unknown" in summary and "FAILED! =>" not in run.output and "``" not in run.output
 
     command = next(line for line in summary.splitlines() if f"{COLLECTION}.status" in line)
     status = playbook_runs.run(shlex.split(command), {})
@@ -48,9 +48,9 @@ def test_ordinary_runs_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp
         ("destroy", [], {"pc_confirm": NAME}),
     ):
         run = cluster.play(playbook, *flags, **variables)
-        assert run.code == 0 and "``" not in run.screen, run.screen
-        assert flags or "skipping:" not in run.screen, run.screen
-        summaries[playbook] = read_summary(run.screen)
+        assert run.exit_code == 0 and "``" not in run.output, run.output
+        assert flags or "skipping:" not in run.output, run.output
+        summaries[playbook] = read_summary(run.output)
         assert "Next:" in summaries[playbook]
     assert run_summary.WARNING_BY_BACKUP_LEVEL[1] in summaries["backup"]
     assert "Duration:" in summaries["upgrade"] and "Kept:" in summaries["destroy"]
@@ -76,7 +76,7 @@ def test_a_rescue_around_a_role_gets_the_full_result(cluster: Cluster) -> None:
 def test_each_host_of_a_fleet_has_its_summary(cluster: Cluster) -> None:
     run = cluster.play("status", "-i", "one,two", pc_hosts="all", pc_must_pass=True)
     for host in ("one", "two"):
-        assert run.screen.count(f"(host {host})") == run.screen.count(f"-e pc_hosts={host} ") == 1, run.screen
+        assert run.output.count(f"(host {host})") == run.output.count(f"-e pc_hosts={host} ") == 1, run.output
 
 
 def test_the_json_callback_gets_only_json_on_stdout(cluster: Cluster) -> None:

@@ -13,12 +13,23 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
     Permission,
 )
 
-from tests.integration.support.access.operator_account import Operator, less
+from tests.integration.support.access.operator_account import Operator, remove_permission
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl, wait_healthy
-from tests.integration.support.playbooks.backup_runs import RESTIC, made, repository, tools
-from tests.integration.support.playbooks.call_health import codes, look
-from tests.integration.support.playbooks.expand_runs import expand
-from tests.integration.support.playbooks.restore_runs import journal, leftovers, restore, start, undo
+from tests.integration.support.playbooks.backup_runs import (
+    RESTIC,
+    create_backup,
+    create_repository,
+    list_backup_leftovers,
+)
+from tests.integration.support.playbooks.call_health import probe_health, reason_codes
+from tests.integration.support.playbooks.expand_runs import run_expand
+from tests.integration.support.playbooks.restore_runs import (
+    list_restore_leftovers,
+    read_journal,
+    roll_back_restore,
+    run_restore,
+    start_restore,
+)
 from tests.phrases import Phrase
 
 SPACE_OFF = {"min_free_percent": 0}
@@ -32,9 +43,9 @@ def test_the_documented_roles_are_enough_for_every_playbook(
         "observe", "deploy", "api-server", "node-statistics"
     ).kubeconfig
     run = cluster.play("deploy")
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     again = cluster.play("deploy")
-    assert again.code == 0 and again.changed == 0, again.screen
+    assert again.exit_code == 0 and again.changed == 0, again.output
     kubectl(
         "wait",
         "--for=condition=Ready",
@@ -47,26 +58,26 @@ def test_the_documented_roles_are_enough_for_every_playbook(
     )
     wait_healthy(cluster)
     status = cluster.play("status", pc_must_pass=True)
-    assert status.code == 0, status.screen
-    claims = cluster.module("pc_pvc_check")
+    assert status.exit_code == 0, status.output
+    claims = cluster.run_module("pc_pvc_check")
     assert claims["ok"], claims
     gone = cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    assert gone.code == 0, gone.screen
+    assert gone.exit_code == 0, gone.output
 
 
 def test_without_node_statistics_free_space_is_a_concern_unless_it_is_demanded(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe").kubeconfig
-    assert cluster.play("deploy").code == 0
-    found = look(cluster.namespace, kubeconfig=kubeconfig)
+    assert cluster.play("deploy").exit_code == 0
+    found = probe_health(cluster.namespace, kubeconfig=kubeconfig)
     assert found["healthy"], found["reasons"]
     assert [c["code"] for c in found["concerns"]].count("space_unread") == 3
-    found = look(cluster.namespace, kubeconfig=kubeconfig, min_free_percent=10)
-    assert codes(found) == {"free_space_unknown"} and all(
+    found = probe_health(cluster.namespace, kubeconfig=kubeconfig, min_free_percent=10)
+    assert reason_codes(found) == {"free_space_unknown"} and all(
         "nodes/proxy" in r["message"] for r in found["reasons"]
     )
-    assert look(cluster.namespace, kubeconfig=kubeconfig, **SPACE_OFF)["healthy"]
+    assert probe_health(cluster.namespace, kubeconfig=kubeconfig, **SPACE_OFF)["healthy"]
     for right in HEALTH_PERMISSIONS:
         admin_takes_away_and_gives_back(cluster, kubeconfig, right)
 
@@ -75,9 +86,9 @@ def admin_takes_away_and_gives_back(cluster: Cluster, kubeconfig: str, right: Pe
     kind = "ClusterRole" if right.is_cluster_scoped else "Role"
     name = f"placement-center-observe-{cluster.namespace}"
     role = json.loads(kubectl("get", kind, name, "-n", cluster.namespace, "-o", "json"))
-    poorer = {**role, "metadata": {"name": name}, "rules": less(role["rules"], right)}
+    poorer = {**role, "metadata": {"name": name}, "rules": remove_permission(role["rules"], right)}
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(poorer))
-    found = look(
+    found = probe_health(
         cluster.namespace, kubeconfig=kubeconfig, **SPACE_OFF, wait_timeout=1 if right.verb == "watch" else 0
     )
     kubectl(
@@ -85,7 +96,7 @@ def admin_takes_away_and_gives_back(cluster: Cluster, kubeconfig: str, right: Pe
     )
     if right.verb == "watch" or right.resource == "configmaps":  # one shortens a wait, one serves a concern
         return
-    assert not found["healthy"] and "forbidden" in codes(found), (right, found)
+    assert not found["healthy"] and "forbidden" in reason_codes(found), (right, found)
     said = found.get("msg", "") + " ".join(r["message"] for r in found["reasons"] if r["code"] == "forbidden")
     assert right.verb in said and right.resource.split("/")[0] in said, (right, said)
 
@@ -107,10 +118,10 @@ def test_the_documented_roles_are_enough_for_a_growth(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe", "expand", "node-statistics").kubeconfig
-    assert cluster.play("deploy", **XFS).code == 0
+    assert cluster.play("deploy", **XFS).exit_code == 0
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-    run = expand(cluster, "2Gi")
-    assert run.code == 0 and run.changed, run.screen
+    run = run_expand(cluster, "2Gi")
+    assert run.exit_code == 0 and run.changed, run.output
     assert [e for e in cluster.get("events")["items"] if e["reason"] == "Expand"], "the Event was written"
 
 
@@ -119,19 +130,19 @@ def test_the_documented_roles_are_enough_for_a_backup_of_every_kind(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe", "backup").kubeconfig
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     wait_healthy(cluster)
-    repository(cluster)
+    create_repository(cluster)
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-    first = made(cluster)
-    second = made(cluster, pc_keep_last=1)
+    first = create_backup(cluster)
+    second = create_backup(cluster, pc_keep_last=1)
     assert second["removed"] == [first["id"]] and second["level"] == 2
-    warm = made(cluster, **RESTIC)
-    cold = made(cluster, **RESTIC, pc_backup_source="cold", pc_keep_last=1)
+    warm = create_backup(cluster, **RESTIC)
+    cold = create_backup(cluster, **RESTIC, pc_backup_source="cold", pc_keep_last=1)
     assert cold["removed"] == [warm["id"]] and cold["level"] == 2
     assert [done["concerns"] for done in (first, second, warm, cold)] == [[], [], [], []]
-    assert tools(cluster) == [], "what was made for a moment could be removed"
-    known = cluster.module("pc_backup_info", repository=RESTIC["pc_backup_repository"])
+    assert list_backup_leftovers(cluster) == [], "what was made for a moment could be removed"
+    known = cluster.run_module("pc_backup_info", repository=RESTIC["pc_backup_repository"])
     assert [(b["id"], b["counts"]) for b in known["backups"]] == [
         (cold["id"], True),
         (second["id"], True),
@@ -143,38 +154,40 @@ def test_the_documented_roles_are_enough_for_a_restore_and_the_way_back(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe", "restore", "api-server").kubeconfig
-    assert cluster.play("deploy", pc_network_policy=False).code == 0
+    assert cluster.play("deploy", pc_network_policy=False).exit_code == 0
     wait_healthy(cluster)
-    repository(cluster)
-    first, second = made(cluster)["id"], made(cluster, **RESTIC)["id"]
+    create_repository(cluster)
+    first, second = create_backup(cluster)["id"], create_backup(cluster, **RESTIC)["id"]
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-    run = restore(cluster, first)
-    assert run.code == 0 and run.last("pc_restore")["concerns"] == [], run.screen
+    run = run_restore(cluster, first)
+    assert run.exit_code == 0 and run.last_result("pc_restore")["concerns"] == [], run.output
     assert [e for e in cluster.get("events")["items"] if e["reason"] == "Restore"], "the Event was written"
-    begun = start(cluster, second)
-    begun.until(
-        lambda: journal(cluster).get("stopped") and journal(cluster)["backup"] == second,
+    begun = start_restore(cluster, second)
+    begun.wait_until(
+        lambda: read_journal(cluster).get("stopped") and read_journal(cluster)["backup"] == second,
         "the members stopped",
         240,
     )
     begun.kill()
-    back = undo(cluster, second)
-    assert back.code == 0 and back.last("pc_restore")["state"] == "rolled_back", back.screen
-    assert cluster.module("pc_health", wait_timeout=90, min_free_percent=0)["healthy"]
-    assert leftovers(cluster) == [f"configmap/{NAME}-restore"]
+    back = roll_back_restore(cluster, second)
+    assert back.exit_code == 0 and back.last_result("pc_restore")["state"] == "rolled_back", back.output
+    assert cluster.run_module("pc_health", wait_timeout=90, min_free_percent=0)["healthy"]
+    assert list_restore_leftovers(cluster) == [f"configmap/{NAME}-restore"]
 
 
 def test_the_documented_roles_are_enough_for_an_update_and_the_way_back(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe", "upgrade").kubeconfig
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     given: dict[str, t.Any] = {"pc_stable_seconds": 0, "quick": False}
     run = cluster.play("upgrade", pc_image="robustmq/placement-center:0.4.0", **given)
-    assert run.code == 0 and run.last("pc_partition_step")["receipt"]["concerns"] == [], run.screen
+    assert run.exit_code == 0 and run.last_result("pc_partition_step")["receipt"]["concerns"] == [], (
+        run.output
+    )
     back = cluster.play("rollback", **given)
-    assert back.code == 0 and back.last("pc_rollback")["receipt"]["concerns"] == [], back.screen
+    assert back.exit_code == 0 and back.last_result("pc_rollback")["receipt"]["concerns"] == [], back.output
     again = cluster.play("restart", pc_ordinal=1, **given)
-    assert again.code == 0 and again.last("pc_restart")["receipt"]["concerns"] == [], again.screen
-    assert Phrase.EVICTIONS_NOT_BLOCKED not in again.screen, "the budget could be closed"
+    assert again.exit_code == 0 and again.last_result("pc_restart")["receipt"]["concerns"] == [], again.output
+    assert Phrase.EVICTIONS_NOT_BLOCKED not in again.output, "the budget could be closed"

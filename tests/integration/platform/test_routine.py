@@ -10,7 +10,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, XFS
 from tests.integration.support.members.messages import Messages
-from tests.integration.support.playbooks.upgrade_runs import STEPS, images
+from tests.integration.support.playbooks.upgrade_runs import STEP_TIMEOUTS, read_member_versions
 
 OLD, NEW = "ghcr.io/robustmq/robustmq:v0.4.11", "ghcr.io/robustmq/robustmq:v0.4.12"
 
@@ -18,8 +18,8 @@ OLD, NEW = "ghcr.io/robustmq/robustmq:v0.4.11", "ghcr.io/robustmq/robustmq:v0.4.
 @pytest.mark.core
 def test_routine_operations_keep_every_message(cluster):
     def play(playbook, **variables):
-        run = cluster.play(playbook, quick=playbook == "deploy", **STEPS | variables)
-        assert run.code == 0, run.screen
+        run = cluster.play(playbook, quick=playbook == "deploy", **STEP_TIMEOUTS | variables)
+        assert run.exit_code == 0, run.output
         return run
 
     def list_pod_uids():
@@ -31,13 +31,13 @@ def test_routine_operations_keep_every_message(cluster):
     messages.publish(topics=3)
     deployed = list_pod_uids()
 
-    assert play("pause").last("pc_pause")["paused"]
-    assert play("upgrade", pc_image=NEW).last("pc_partition_step")["state"] == "paused"
+    assert play("pause").last_result("pc_pause")["paused"]
+    assert play("upgrade", pc_image=NEW).last_result("pc_partition_step")["state"] == "paused"
     assert list_pod_uids() == deployed
-    assert not play("pause", pc_paused=False).last("pc_pause")["paused"]
+    assert not play("pause", pc_paused=False).last_result("pc_pause")["paused"]
     play("upgrade", pc_image=NEW)
-    assert images(cluster) == [NEW] * 3
-    revisions = play("history").last("pc_history")["revisions"]
+    assert read_member_versions(cluster) == [NEW] * 3
+    revisions = play("history").last_result("pc_history")["revisions"]
     assert [(each["image"], each["members"]) for each in revisions[:2]] == [(NEW, [1, 2, 3]), (OLD, [])]
 
     upgraded = list_pod_uids()
@@ -47,14 +47,14 @@ def test_routine_operations_keep_every_message(cluster):
     play("expand", pc_storage_size="2Gi")
     assert {pvc["status"]["capacity"]["storage"] for pvc in cluster.get("pvc")["items"]} == {"2Gi"}
 
-    backup_id = play("backup").last("pc_backup")["id"]
-    assert play("drill").last("pc_drill")["id"] == backup_id
-    assert cluster.module("pc_backup_info")["newest"]["level"] == 3
+    backup_id = play("backup").last_result("pc_backup")["id"]
+    assert play("drill").last_result("pc_drill")["id"] == backup_id
+    assert cluster.run_module("pc_backup_info")["newest"]["level"] == 3
 
     play("hibernate", pc_backup_first=False)
     assert not cluster.find("pod", f"{NAME}-1")
     play("wake")
 
-    report = play("report").last("pc_report")
+    report = play("report").last_result("pc_report")
     assert "expand" in report["operations"] and backup_id in pathlib.Path(report["path"]).read_text()
-    assert messages.missing() == {}
+    assert messages.count_lost() == {}

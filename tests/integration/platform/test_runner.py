@@ -16,25 +16,25 @@ from tests.integration.support.cluster import Cluster, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.awx_jobs import Awx
 from tests.integration.support.playbooks.upgrade_runs import (
-    IMAGE,
-    deployed,
-    down,
-    identity,
-    images,
-    note,
-    partition,
-    until,
+    IMAGE_PREFIX,
+    deploy_cluster,
+    list_unready_members,
+    read_annotation,
+    read_member_versions,
+    read_partition,
+    read_pod_uid,
+    wait_for_condition,
 )
 
 RIGHTS = ("observe", "node-statistics", "upgrade", "backup", "drill-anywhere", "evidence")
-NEW, BROKEN, SKIPPING = (IMAGE + version for version in ("0.4.0", "0.4.2-exit-at-start", "9.9.9"))
+NEW, BROKEN, SKIPPING = (IMAGE_PREFIX + version for version in ("0.4.0", "0.4.2-exit-at-start", "9.9.9"))
 
 
 @pytest.fixture
 def awx(cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path) -> Awx:
     """AWX with the account of the guide, and a healthy cluster of three."""
     made = Awx(cluster, tmp_path, operator(*RIGHTS).kubeconfig)
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     return made
 
@@ -42,37 +42,39 @@ def awx(cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib
 @pytest.mark.long
 def test_the_workflow_goes_through(awx: Awx, cluster: Cluster) -> None:
     with Writer(cluster) as writer:
-        looked = awx.runs("status")
+        looked = awx.run_job("status")
         assert (looked["state"], looked["healthy"], looked["changed"]) == ("done", True, False)
-        saved = awx.runs("backup")
+        saved = awx.run_job("backup")
         assert saved["state"] == "done" and saved["id"]
-        canary = awx.runs("canary", pc_image=NEW)
-        assert (canary["state"], canary["healthy"]) == ("canary", True) and images(cluster) == [
+        canary = awx.run_job("canary", pc_image=NEW)
+        assert (canary["state"], canary["healthy"]) == ("canary", True) and read_member_versions(cluster) == [
             "0.3.0",
             "0.3.0",
             "0.4.0",
         ]
-        rest = awx.runs("upgrade", pc_image=NEW)
-        assert (rest["state"], rest["healthy"], rest["changed"]) == ("done", True, True) and images(
-            cluster
-        ) == ["0.4.0"] * 3
+        rest = awx.run_job("upgrade", pc_image=NEW)
+        assert (rest["state"], rest["healthy"], rest["changed"]) == (
+            "done",
+            True,
+            True,
+        ) and read_member_versions(cluster) == ["0.4.0"] * 3
         assert rest["receipt"] in cluster.get("configmap", "placement-center-receipts")["data"]
-        proven = awx.runs("drill")
+        proven = awx.run_job("drill")
         assert (proven["state"], proven["id"]) == ("done", saved["id"])
-        assert awx.runs("canary", "failed", pc_image=SKIPPING)["reason"] == "version_skew"
-        left = awx.runs("rollback")
+        assert awx.run_job("canary", "failed", pc_image=SKIPPING)["reason"] == "version_skew"
+        left = awx.run_job("rollback")
         assert (left["reason"], left["changed"], left["healthy"]) == ("nothing_unfinished", False, True)
-        assert images(cluster) == ["0.4.0"] * 3, "the last good update stays"
+        assert read_member_versions(cluster) == ["0.4.0"] * 3, "the last good update stays"
     assert set(awx.artifacts) == {
         f"placement_center_{name}" for name in ("status", "backup", "upgrade", "drill", "rollback")
     }
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 @pytest.mark.core
 def test_a_canary_that_breaks_is_explained_and_taken_back(awx: Awx, cluster: Cluster) -> None:
     with Writer(cluster) as writer:
-        held = awx.runs("canary", "failed", pc_image=BROKEN)
+        held = awx.run_job("canary", "failed", pc_image=BROKEN)
         assert (held["state"], held["reason"], held["changed"], held["healthy"]) == (
             "held",
             "pod_crashing",
@@ -82,40 +84,46 @@ def test_a_canary_that_breaks_is_explained_and_taken_back(awx: Awx, cluster: Clu
         assert (
             pathlib.Path(held["file"]).is_file()
             and held["receipt"]
-            and images(cluster)[:2] == ["0.3.0", "0.3.0"]
+            and read_member_versions(cluster)[:2] == ["0.3.0", "0.3.0"]
         )
-        explained = awx.runs("evidence")
+        explained = awx.run_job("evidence")
         assert pathlib.Path(explained["file"]).is_file() and explained["file"] != held["file"]
-        back = awx.runs("rollback")
+        back = awx.run_job("rollback")
         assert (back["state"], back["reason"], back["changed"], back["healthy"]) == ("done", "", True, True)
-        assert images(cluster) == ["0.3.0"] * 3 and note(cluster, "state") == "done"
+        assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "done"
         wait_healthy(cluster)
-        before = cluster.versions()
-        refused = awx.runs("canary", "failed", pc_image=SKIPPING)
+        before = cluster.read_resource_versions()
+        refused = awx.run_job("canary", "failed", pc_image=SKIPPING)
         assert (refused["state"], refused["reason"], refused["changed"]) == ("failed", "version_skew", False)
-        left = awx.runs("rollback")
+        left = awx.run_job("rollback")
         assert (left["reason"], left["changed"], left["healthy"]) == ("nothing_unfinished", False, True)
-        assert cluster.versions() == before
-    assert writer.missing() == []
+        assert cluster.read_resource_versions() == before
+    assert writer.find_lost_writes() == []
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("way", ["by_the_button", "with_its_container"])
 def test_a_cancelled_job_is_launched_again_and_goes_on(awx: Awx, cluster: Cluster, way: str) -> None:
     with Writer(cluster) as writer:
-        before = identity(cluster, 2)
+        before = read_pod_uid(cluster, 2)
         job = awx.launch("upgrade", pc_image=NEW, pc_order="ordinal")
-        job.until(lambda: identity(cluster, 2) != before, "member 2 let go")
+        job.wait_until(lambda: read_pod_uid(cluster, 2) != before, "member 2 let go")
         if way == "by_the_button":
-            assert job.cancel() == "canceled", job.screen
+            assert job.cancel() == "canceled", job.output
         else:
             job.kill()
-        until(lambda: not job.lives_on, "the end of what was left of it", 30)
-        assert job.artifacts == {} and len(down(cluster)) <= 1 and images(cluster)[:2] == ["0.3.0", "0.3.0"]
-        again = awx.runs("upgrade", pc_image=NEW)
+        wait_for_condition(lambda: not job.has_live_processes, "the end of what was left of it", 30)
+        assert (
+            job.artifacts == {}
+            and len(list_unready_members(cluster)) <= 1
+            and read_member_versions(cluster)[:2] == ["0.3.0", "0.3.0"]
+        )
+        again = awx.run_job("upgrade", pc_image=NEW)
         assert (again["state"], again["reason"], again["healthy"]) == ("done", "", True)
         assert (
-            images(cluster) == ["0.4.0"] * 3 and partition(cluster) == 0 and note(cluster, "state") == "done"
+            read_member_versions(cluster) == ["0.4.0"] * 3
+            and read_partition(cluster) == 0
+            and read_annotation(cluster, "state") == "done"
         )
         wait_healthy(cluster)
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []

@@ -17,7 +17,7 @@ import typing as t
 import pytest
 
 from testbed import paths
-from tests.documented import ROOT, blocks
+from tests.documented import ROOT, read_console_blocks
 from tests.integration.support.cluster import Cluster
 
 OURS = ("ANSIBLE_", "K8S_", "KUBE", "PYTHON", "VIRTUAL_ENV", "XDG_")  # what our own environment has set
@@ -57,7 +57,7 @@ def typed(lines: list[str], folder: pathlib.Path, home: pathlib.Path) -> str:
 
 @pytest.mark.long
 def test_the_first_page_leads_from_an_empty_folder_to_a_healthy_cluster(home: pathlib.Path) -> None:
-    lines = blocks("start")[0]
+    lines = read_console_blocks("start")[0]
     assert lines[-1].endswith("status"), "the block ends with a look at the cluster"
     folder = home / "empty"
     folder.mkdir()

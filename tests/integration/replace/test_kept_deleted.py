@@ -12,14 +12,14 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import GENERATIONS, Cluster, Object
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.elections import make_leader
-from tests.integration.support.members.faults import stopped
-from tests.integration.support.members.raw_grpc import OLD_KV, Line, delete, get
-from tests.integration.support.playbooks.backup_runs import UNFROZEN
-from tests.integration.support.playbooks.call_health import findings, look
-from tests.integration.support.playbooks.health_rows import host, roles, whole
-from tests.integration.support.playbooks.replace_runs import replace
+from tests.integration.support.members.faults import suspend_members
+from tests.integration.support.members.raw_grpc import V0_1_KV_SERVICE, MemberConnection, delete_key, get_key
+from tests.integration.support.playbooks.backup_runs import UNFROZEN_SNAPSHOTS
+from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.health_cases import find_roles, poll_until_healthy, read_member_ip
+from tests.integration.support.playbooks.replace_runs import run_replace
 
 SOON: Object = {"REFERENCE_SNAPSHOT_EVERY": "50", "REFERENCE_LOG_KEPT": "50"}
 MANY = 100  # values; whoever is more than 50 entries behind is filled by a snapshot
@@ -27,7 +27,7 @@ MANY = 100  # values; whoever is more than 50 entries behind is filled by a snap
 
 def write(address: str, word: str) -> None:
     """So many values, each acknowledged by the leader."""
-    line = Line(address, service=OLD_KV)
+    line = MemberConnection(address, service=V0_1_KV_SERVICE)
     for number in range(MANY):
         line.put(f"{word}/{number}", f"{word} {number}")
     line.close()
@@ -35,36 +35,39 @@ def write(address: str, word: str) -> None:
 
 def held(cluster: Cluster, word: str) -> list[str]:
     """What each member itself has as the last of these values."""
-    return [get(host(cluster, o), f"{word}/{MANY - 1}", service=OLD_KV) for o in cluster.ordinals]
+    return [
+        get_key(read_member_ip(cluster, o), f"{word}/{MANY - 1}", service=V0_1_KV_SERVICE)
+        for o in cluster.ordinals
+    ]
 
 
 @pytest.mark.long
 def test_what_a_leader_alone_holds_was_deleted_and_a_copy_of_another_heals_it(cluster: Cluster) -> None:
     cluster.profile, image, _groups = GENERATIONS[1]
-    cluster.ordinals, cluster.service = (1, 2, 3), OLD_KV
+    cluster.ordinals, cluster.service = (1, 2, 3), V0_1_KV_SERVICE
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image, pc_env=SOON)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
     def ask(**options: t.Any) -> Object:
-        return look(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
+        return probe_health(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
-    first = roles(whole(cluster, request_timeout=5))
-    odd, address = first.follower, host(cluster, first.leader)
+    first = find_roles(poll_until_healthy(cluster, request_timeout=5))
+    odd, address = first.follower, read_member_ip(cluster, first.leader)
     write(address, "gone")
-    until(lambda: held(cluster, "gone"), lambda found: "" not in found)
-    with stopped(cluster, odd):
+    wait_until(lambda: held(cluster, "gone"), lambda found: "" not in found)
+    with suspend_members(cluster, odd):
         for number in range(MANY):
-            delete(address, f"gone/{number}", service=OLD_KV)
+            delete_key(address, f"gone/{number}", service=V0_1_KV_SERVICE)
         write(address, "new")
-    until(ask, lambda found: ("content_surplus", odd) in findings(found))
+    wait_until(ask, lambda found: ("content_surplus", odd) in reason_codes_with_members(found))
 
     make_leader(cluster, odd)
-    told = until(ask, lambda found: findings(found) == {("content_surplus", odd)})
+    told = wait_until(ask, lambda found: reason_codes_with_members(found) == {("content_surplus", odd)})
     assert [m["content"]["missing"] for m in told["members"]] == [0, 0, 0], "nobody lacks what was deleted"
 
-    healed = replace(cluster, odd, pc_fill="seed", **UNFROZEN)
-    assert healed.code == 0, healed.screen
-    assert "copy" in {step["step"] for step in healed.last("pc_replace_member")["plan"]}
-    same = until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
+    healed = run_replace(cluster, odd, pc_fill="seed", **UNFROZEN_SNAPSHOTS)
+    assert healed.exit_code == 0, healed.output
+    assert "copy" in {step["step"] for step in healed.last_result("pc_replace_member")["plan"]}
+    same = wait_until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
     assert [m["content"]["surplus"] for m in same["members"]] == [0, 0, 0]
     assert (held(cluster, "gone"), held(cluster, "new")) == ([""] * 3, [f"new {MANY - 1}"] * 3)

@@ -11,22 +11,22 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.members.faults import cut_off
-from tests.integration.support.playbooks.backup_runs import UNFROZEN
-from tests.integration.support.playbooks.call_health import look
-from tests.integration.support.playbooks.health_rows import roles, whole
-from tests.integration.support.playbooks.killed_runs import begin
-from tests.integration.support.playbooks.replace_runs import claim, phase, replace
-from tests.integration.support.playbooks.upgrade_runs import down, identity
+from tests.integration.support.members.faults import isolate_members
+from tests.integration.support.playbooks.backup_runs import UNFROZEN_SNAPSHOTS
+from tests.integration.support.playbooks.call_health import probe_health
+from tests.integration.support.playbooks.health_cases import find_roles, poll_until_healthy
+from tests.integration.support.playbooks.killed_runs import run_replace_until_killed
+from tests.integration.support.playbooks.replace_runs import find_member_pvc, read_replace_phase, run_replace
+from tests.integration.support.playbooks.upgrade_runs import list_unready_members, read_pod_uid
 from tests.phrases import Phrase
 
 HOLD = "placement-center.robustmq.io/replacing"
 LABEL = f"placement-center.robustmq.io/seed={NAME}"
 COPY: Object = {
     "fill": "seed",
-    "snapshot_class": UNFROZEN["pc_snapshot_class"],
+    "snapshot_class": UNFROZEN_SNAPSHOTS["pc_snapshot_class"],
     "stable_seconds": 1,
     "step_timeout": 120,
 }
@@ -39,7 +39,7 @@ PAUSE = 0.1  # seconds between two writes: a copy may be so old that more would 
 
 def meta(cluster: Cluster, ordinal: int) -> Object:
     """Of a member's claim; empty where it has none."""
-    return t.cast(Object, claim(cluster, ordinal).get("metadata", {}))
+    return t.cast(Object, find_member_pvc(cluster, ordinal).get("metadata", {}))
 
 
 @pytest.mark.long
@@ -50,36 +50,36 @@ def test_killed_after_every_write_the_next_run_goes_on_and_nothing_is_missing(cl
     cluster.profile, image, _groups = GENERATIONS[-1]  # whose snapshots bring nothing
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
-    member = roles(whole(cluster, request_timeout=5)).leader
+    member = find_roles(poll_until_healthy(cluster, request_timeout=5)).leader
     name, old = f"{NAME}-{member}", meta(cluster, member)["uid"]
-    others = [identity(cluster, o) for o in cluster.ordinals if o != member]
+    others = [read_pod_uid(cluster, o) for o in cluster.ordinals if o != member]
     died: list[str] = []
     with Writer(cluster, PAUSE) as writer:
         while True:
             given_up = meta(cluster, member).get("uid") not in (None, old)
-            write = begin(cluster, member, died, discard="" if given_up else name, **COPY)
+            write = run_replace_until_killed(cluster, member, died, discard="" if given_up else name, **COPY)
             if not write:
                 break
             print(f"killed after {write}", flush=True)
             died.append(write)
-            assert set(down(cluster)) <= {name}, "the others serve"
+            assert set(list_unready_members(cluster)) <= {name}, "the others serve"
     assert {write.partition(":")[0] for write in died} >= ACTIONS
 
     wanted = {"profile": cluster.profile, "request_timeout": 5, "content": "full"}
-    found = until(lambda: look(cluster.namespace, **wanted), lambda said: bool(said["healthy"]))
+    found = wait_until(lambda: probe_health(cluster.namespace, **wanted), lambda said: bool(said["healthy"]))
     assert [m["content"]["missing"] for m in found["members"]] == [0, 0, 0], found["members"]
-    assert roles(found).leader != member
-    assert [identity(cluster, o) for o in cluster.ordinals if o != member] == others, (
+    assert find_roles(found).leader != member
+    assert [read_pod_uid(cluster, o) for o in cluster.ordinals if o != member] == others, (
         "nobody else was touched"
     )
 
     mine = meta(cluster, member)
     assert mine["uid"] != old and "deletionTimestamp" not in mine and HOLD not in mine.get("finalizers", [])
     left = kubectl("get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", LABEL, "-o", "name")
-    assert (phase(cluster), left) == ("done", ""), "nothing is left of the copy's making"
-    assert writer.acknowledged and writer.missing() == []
+    assert (read_replace_phase(cluster), left) == ("done", ""), "nothing is left of the copy's making"
+    assert writer.acknowledged and writer.find_lost_writes() == []
 
 
 @pytest.mark.long
@@ -88,10 +88,10 @@ def test_one_that_was_only_cut_off_is_stopped_before_its_copy_is_made(cluster: C
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
-    with Writer(cluster, PAUSE) as writer, cut_off(cluster, 3):
-        run = replace(cluster, 3, pc_fill="seed", pc_discard=f"{NAME}-3", **UNFROZEN)
-    assert run.code == 0, run.screen
-    assert run.screen.index(Phrase.POD_STOPPED) < run.screen.index(Phrase.GETS_COPY)
-    assert writer.acknowledged and writer.missing() == []
+    with Writer(cluster, PAUSE) as writer, isolate_members(cluster, 3):
+        run = run_replace(cluster, 3, pc_fill="seed", pc_discard=f"{NAME}-3", **UNFROZEN_SNAPSHOTS)
+    assert run.exit_code == 0, run.output
+    assert run.output.index(Phrase.POD_STOPPED) < run.output.index(Phrase.GETS_COPY)
+    assert writer.acknowledged and writer.find_lost_writes() == []

@@ -15,9 +15,14 @@ import pytest
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.playbooks.backup_runs import RESTIC, made, repository
-from tests.integration.support.playbooks.restore_runs import left_by_drills
-from tests.integration.support.playbooks.upgrade_runs import deployed, start, until, upgrade
+from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
+from tests.integration.support.playbooks.restore_runs import list_drill_leftovers
+from tests.integration.support.playbooks.upgrade_runs import (
+    deploy_cluster,
+    run_upgrade,
+    start_upgrade,
+    wait_for_condition,
+)
 from tests.phrases import Phrase
 
 KINDS = "statefulsets,configmaps,secrets,services,persistentvolumeclaims,networkpolicies"
@@ -31,7 +36,11 @@ def untouched(cluster: Cluster, but: str) -> Object:
         if p["metadata"]["labels"].get("component") == NAME
     }
     return {
-        **{name: version for name, version in cluster.versions().items() if name != f"ConfigMap/{but}"},
+        **{
+            name: version
+            for name, version in cluster.read_resource_versions().items()
+            if name != f"ConfigMap/{but}"
+        },
         **pods,
     }
 
@@ -40,78 +49,78 @@ def test_a_drill_proves_a_backup_and_touches_nothing(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe", "backup", "drill-anywhere").kubeconfig
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    backup = made(cluster)["id"]
-    refused = upgrade(cluster, "0.4.0", pc_proof_max_age=1).failure()
+    backup = create_backup(cluster)["id"]
+    refused = run_upgrade(cluster, "0.4.0", pc_proof_max_age=1).failure()
     assert refused["reason"] == "proof_too_old", refused
     before = untouched(cluster, f"{NAME}-b-{backup}")
     with Writer(cluster) as writer:
-        run = start(cluster, "", "drill", pc_step_timeout=120)
-        run.said(Phrase.DRILL_STARTS_MEMBERS)
+        run = start_upgrade(cluster, "", "drill", pc_step_timeout=120)
+        run.wait_for_output(Phrase.DRILL_STARTS_MEMBERS)
         run.kill()
-        assert any(each.startswith("Namespace/") for each in left_by_drills(cluster))
+        assert any(each.startswith("Namespace/") for each in list_drill_leftovers(cluster))
         cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
         again = cluster.play("drill")
-        assert again.code == 0, again.screen
-    result = again.last("pc_drill")
+        assert again.exit_code == 0, again.output
+    result = again.last_result("pc_drill")
     assert (
         result["id"] == backup
         and result["proven"]
         and any(each.startswith("Namespace/") for each in result["cleaned"])
     )
-    until(lambda: left_by_drills(cluster) == [], "all of it is gone")
+    wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "all of it is gone")
     assert untouched(cluster, f"{NAME}-b-{backup}") == before
-    (known,) = cluster.module("pc_backup_info")["backups"]
+    (known,) = cluster.run_module("pc_backup_info")["backups"]
     assert (known["level"], known["proven"]) == (3, result["proven"])
     del cluster.env["K8S_AUTH_KUBECONFIG"]
-    assert upgrade(cluster, "0.4.0", "--check", pc_proof_max_age=1, pc_backup_max_age=1).code == 0
-    assert writer.missing() == []
+    assert run_upgrade(cluster, "0.4.0", "--check", pc_proof_max_age=1, pc_backup_max_age=1).exit_code == 0
+    assert writer.find_lost_writes() == []
 
 
 def test_in_a_prepared_namespace_two_roles_and_a_fence_are_enough(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account, scratch = operator("observe", "backup"), f"{cluster.namespace}-drill"
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    backup = made(cluster)["id"]
+    backup = create_backup(cluster)["id"]
     for wrong in (scratch, cluster.namespace):  # one is not there yet, in the other the members live
-        told = cluster.module("pc_drill", "--check", scratch=wrong)
+        told = cluster.run_module("pc_drill", "--check", scratch=wrong)
         assert told["reason"] == "bad_input" and wrong in told["msg"], told
     kubectl("create", "namespace", scratch)
     try:
         for space in (cluster.namespace, scratch):
             kubectl("label", "namespace", space, "pod-security.kubernetes.io/enforce=restricted")
-        account.grant_in(scratch, "drill")
-        account.fence(cluster.namespace, scratch)
+        account.grant_in_namespace(scratch, "drill")
+        account.apply_admission_policy(cluster.namespace, scratch)
         kubectl("create", "configmap", "owners", "-n", scratch)
         there = kubectl("get", KINDS, "-n", scratch, "-o", "name")
         cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
-        begun = start(cluster, "", "drill", pc_step_timeout=120, pc_drill_namespace=scratch)
-        begun.said(Phrase.DRILL_STARTS_MEMBERS)
+        begun = start_upgrade(cluster, "", "drill", pc_step_timeout=120, pc_drill_namespace=scratch)
+        begun.wait_for_output(Phrase.DRILL_STARTS_MEMBERS)
         begun.kill()
 
         run = cluster.play("drill", pc_drill_namespace=scratch)
-        assert run.code == 0, run.screen
-        found = run.last("pc_drill")
+        assert run.exit_code == 0, run.output
+        found = run.last_result("pc_drill")
         assert (found["id"], found["scratch"]) == (backup, scratch)
         assert f"StatefulSet/{NAME}" in found["cleaned"]
         assert kubectl("get", KINDS, "-n", scratch, "-o", "name") == there
-        until(lambda: left_by_drills(cluster) == [], "all of it is gone")
+        wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "all of it is gone")
     finally:
         kubectl("delete", "namespace", scratch, "--wait=false")
 
 
 @pytest.mark.long
 def test_a_drill_of_a_repository_that_is_a_claim(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    repository(cluster)
-    backup = made(cluster, **RESTIC)["id"]
+    create_repository(cluster)
+    backup = create_backup(cluster, **RESTIC)["id"]
     run = cluster.play("drill", **RESTIC)
-    assert run.code == 0 and run.last("pc_drill")["id"] == backup, run.screen
-    until(lambda: left_by_drills(cluster) == [], "all of it is gone")
+    assert run.exit_code == 0 and run.last_result("pc_drill")["id"] == backup, run.output
+    wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "all of it is gone")
 
 
 def only_owned_namespaces(cluster: Cluster) -> list[Object]:
@@ -142,18 +151,18 @@ def only_owned_namespaces(cluster: Cluster) -> list[Object]:
 
 
 def test_a_policy_refuses_a_drill_before_anything_is_copied(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    made(cluster)
+    create_backup(cluster)
     policy = only_owned_namespaces(cluster)
     try:
         for each in policy:
             kubectl("apply", "-f", "-", text=json.dumps(each))
         time.sleep(5)  # until the API server goes by it
         run = cluster.play("drill")
-        assert "a label owner is missing" in run.failure()["msg"], run.screen
-        assert not any(Phrase.VOLUME_FILLED in line for line in run.screen.splitlines()), run.screen
-        assert left_by_drills(cluster) == []
+        assert "a label owner is missing" in run.failure()["msg"], run.output
+        assert not any(Phrase.VOLUME_FILLED in line for line in run.output.splitlines()), run.output
+        assert list_drill_leftovers(cluster) == []
     finally:
         for each in reversed(policy):
             kubectl("delete", each["kind"], each["metadata"]["name"], check=False)

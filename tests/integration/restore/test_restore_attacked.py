@@ -11,12 +11,12 @@ import json
 import pytest
 
 from tests.integration.support.access import another_team
-from tests.integration.support.access.attacks import ID, config_map, journal
+from tests.integration.support.access.attacks import FAKE_BACKUP_ID, build_config_map, build_forged_journal
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.playbooks.backup_runs import made
-from tests.integration.support.playbooks.expand_runs import expand
-from tests.integration.support.playbooks.restore_runs import undo
-from tests.integration.support.playbooks.upgrade_runs import deployed, until
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.expand_runs import run_expand
+from tests.integration.support.playbooks.restore_runs import roll_back_restore
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, wait_for_condition
 
 VOLUME = "pc-restore-volume-of-team-b"
 
@@ -28,43 +28,45 @@ def planted(cluster: Cluster, found: Object) -> None:
 
 @pytest.mark.long
 def test_a_planted_journal_gives_no_power_over_the_volumes_that_it_names(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     old = {"uid": "x", "labels": {}, "spec": {}}
-    with another_team.kept(VOLUME):
-        before = another_team.volume(VOLUME)
+    with another_team.temporary_released_pv(VOLUME):
+        before = another_team.read_pv_spec(VOLUME)
         for changes in ({"new": {"0": VOLUME}}, {"old": {"0": [old, VOLUME]}}):
-            planted(cluster, journal(cluster.namespace, **changes))
-            assert undo(cluster, ID).failure()["reason"] == "volume_foreign"
-        planted(cluster, journal("kube-system"))
-        assert undo(cluster, ID).failure()["reason"] == "journal_foreign"
-        assert another_team.volume(VOLUME) == before
+            planted(cluster, build_forged_journal(cluster.namespace, **changes))
+            assert roll_back_restore(cluster, FAKE_BACKUP_ID).failure()["reason"] == "volume_foreign"
+        planted(cluster, build_forged_journal("kube-system"))
+        assert roll_back_restore(cluster, FAKE_BACKUP_ID).failure()["reason"] == "journal_foreign"
+        assert another_team.read_pv_spec(VOLUME) == before
 
     kubectl("delete", "configmap", f"{NAME}-restore", "-n", cluster.namespace)
-    made(cluster)  # and with it a key
-    planted(cluster, journal(cluster.namespace))
-    assert undo(cluster, ID).failure()["reason"] == "journal_unproven"
+    create_backup(cluster)  # and with it a key
+    planted(cluster, build_forged_journal(cluster.namespace))
+    assert roll_back_restore(cluster, FAKE_BACKUP_ID).failure()["reason"] == "journal_unproven"
     kubectl("delete", "configmap", f"{NAME}-restore", "-n", cluster.namespace)
     wait_healthy(cluster)
 
 
 def test_a_planted_note_makes_no_other_set(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     live = cluster.get("statefulset", NAME)
     kept = {"apiVersion": "apps/v1", "kind": "StatefulSet", "spec": live["spec"]}
     kept["metadata"] = {key: live["metadata"][key] for key in ("name", "namespace", "labels", "annotations")}
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace, "--cascade=orphan")
-    until(lambda: not kubectl("get", "statefulset", "-n", cluster.namespace, "-o", "name"), "the set gone")
+    wait_for_condition(
+        lambda: not kubectl("get", "statefulset", "-n", cluster.namespace, "-o", "name"), "the set gone"
+    )
 
     evil = json.loads(json.dumps(kept))
     evil["spec"]["template"]["spec"]["hostNetwork"] = True
     note = {"uid": live["metadata"]["uid"], "managers": []}
-    planted(cluster, config_map(f"{NAME}-recreate", {**note, "set": evil}))
-    assert expand(cluster, "1Gi").failure()["reason"] == "recreate_pending"
+    planted(cluster, build_config_map(f"{NAME}-recreate", {**note, "set": evil}))
+    assert run_expand(cluster, "1Gi").failure()["reason"] == "recreate_pending"
     assert not kubectl("get", "statefulset", "-n", cluster.namespace, "-o", "name")
 
-    planted(cluster, config_map(f"{NAME}-recreate", {**note, "set": kept}))
-    run = expand(cluster, "1Gi")
-    assert run.code == 0 and run.last("pc_pvc_grow")["repaired"], run.screen
+    planted(cluster, build_config_map(f"{NAME}-recreate", {**note, "set": kept}))
+    run = run_expand(cluster, "1Gi")
+    assert run.exit_code == 0 and run.last_result("pc_pvc_grow")["repaired"], run.output
     wait_healthy(cluster)

@@ -20,16 +20,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.m
 )
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.playbooks.backup_runs import RESTIC, made, repository, secret
-from tests.integration.support.playbooks.restore_runs import (
-    bound,
-    journal,
-    leftovers,
-    ready,
-    restore,
-    volumes,
+from tests.integration.support.playbooks.backup_runs import (
+    RESTIC,
+    apply_restic_secret,
+    create_backup,
+    create_repository,
 )
-from tests.integration.support.playbooks.upgrade_runs import identity, until
+from tests.integration.support.playbooks.restore_runs import (
+    deploy_and_read_log_end,
+    list_restore_leftovers,
+    read_all_pvs,
+    read_bound_pv_names,
+    read_journal,
+    run_restore,
+)
+from tests.integration.support.playbooks.upgrade_runs import read_pod_uid, wait_for_condition
 
 STATE = pathlib.Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed")) / "csi"
 
@@ -38,8 +43,12 @@ class Before:
     """What a refusal must not have touched."""
 
     def __init__(self, cluster: Cluster) -> None:
-        self.cluster, self.bound, self.versions = cluster, bound(cluster), self._versions(cluster)
-        self.pods = {identity(cluster, ordinal) for ordinal in cluster.ordinals}
+        self.cluster, self.bound, self.versions = (
+            cluster,
+            read_bound_pv_names(cluster),
+            self._versions(cluster),
+        )
+        self.pods = {read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals}
 
     def _pods(self) -> set[str]:
         return {
@@ -52,18 +61,18 @@ class Before:
     def _versions(cluster: Cluster) -> dict[str, str]:
         # What a restore may write, and a claim in which Kubernetes notes when it is used.
         own = (f"ConfigMap/{NAME}-restore", f"ConfigMap/{NAME}-receipts", "PersistentVolumeClaim/repository")
-        return {k: v for k, v in cluster.versions().items() if k not in own}
+        return {k: v for k, v in cluster.read_resource_versions().items() if k not in own}
 
     def stands(self) -> None:
-        until(lambda: self._versions(self.cluster) == self.versions, "everything as it was")
-        assert bound(self.cluster) == self.bound
-        until(lambda: self._pods() == self.pods, "the same members, and no pod of a Job")
-        until(
+        wait_for_condition(lambda: self._versions(self.cluster) == self.versions, "everything as it was")
+        assert read_bound_pv_names(self.cluster) == self.bound
+        wait_for_condition(lambda: self._pods() == self.pods, "the same members, and no pod of a Job")
+        wait_for_condition(
             lambda: (
                 len(
                     [
                         v
-                        for v in volumes().values()
+                        for v in read_all_pvs().values()
                         if v["spec"]["claimRef"]["namespace"] == self.cluster.namespace
                     ]
                 )
@@ -78,7 +87,7 @@ class Before:
 
 
 def refused(cluster: Cluster, backup: str, reason: str, **variables: t.Any) -> None:
-    failure = restore(cluster, backup, **variables).failure()
+    failure = run_restore(cluster, backup, **variables).failure()
     assert failure["reason"] == reason, failure
 
 
@@ -92,9 +101,9 @@ def flipped(image: pathlib.Path, marker: bytes) -> None:
 @contextlib.contextmanager
 def opened(cluster: Cluster, claim: str) -> t.Iterator[pathlib.Path]:
     """The files of a claim that no pod mounts any more."""
-    found = volumes()[cluster.get("pvc", claim)["spec"]["volumeName"]]["spec"]["csi"]
+    found = read_all_pvs()[cluster.get("pvc", claim)["spec"]["volumeName"]]["spec"]["csi"]
     image = STATE / found["driver"] / "volumes" / f"{found['volumeHandle']}.img"
-    until(
+    wait_for_condition(
         lambda: not subprocess.run(["losetup", "-j", str(image)], capture_output=True, check=True).stdout,
         "nobody has it",
     )
@@ -115,8 +124,8 @@ def packs(folder: pathlib.Path) -> list[pathlib.Path]:
 def test_a_manifest_or_a_snapshot_that_was_changed_is_never_restored(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    ready(cluster)
-    backup = made(cluster)["id"]
+    deploy_and_read_log_end(cluster)
+    backup = create_backup(cluster)["id"]
     name = f"{NAME}-b-{backup}"
     stored = cluster.get("configmap", name)["data"]
     (tmp_path / "key").write_text("another key, and long enough")
@@ -152,7 +161,9 @@ def test_a_manifest_or_a_snapshot_that_was_changed_is_never_restored(
     before.stands()
     flipped(STATE / found["driver"] / "snapshots" / f"{found['handle']}.img", backup.encode())
     refused(cluster, backup, "data_damaged")
-    assert journal(cluster)["ended"] == "rolled_back" and leftovers(cluster) == [f"configmap/{NAME}-restore"]
+    assert read_journal(cluster)["ended"] == "rolled_back" and list_restore_leftovers(cluster) == [
+        f"configmap/{NAME}-restore"
+    ]
     before.stands()
     content = found["content"]
     kubectl("delete", "volumesnapshot", found["name"], "-n", cluster.namespace)
@@ -171,13 +182,13 @@ def test_a_manifest_or_a_snapshot_that_was_changed_is_never_restored(
 
 @pytest.mark.long
 def test_a_repository_that_was_damaged_is_never_restored_from(cluster: Cluster) -> None:
-    ready(cluster)
-    repository(cluster)
-    backup = made(cluster, **RESTIC)["id"]
+    deploy_and_read_log_end(cluster)
+    create_repository(cluster)
+    backup = create_backup(cluster, **RESTIC)["id"]
     before = Before(cluster)
-    secret(cluster, RESTIC_PASSWORD="wrong")
+    apply_restic_secret(cluster, RESTIC_PASSWORD="wrong")
     refused(cluster, backup, "repository_password")
-    secret(cluster, RESTIC_PASSWORD="correct horse battery staple")
+    apply_restic_secret(cluster, RESTIC_PASSWORD="correct horse battery staple")
     before.versions[f"Secret/{NAME}-backup"] = cluster.get("secret", f"{NAME}-backup")["metadata"][
         "resourceVersion"
     ]
@@ -193,5 +204,5 @@ def test_a_repository_that_was_damaged_is_never_restored_from(cluster: Cluster) 
         for pack in packs(folder):
             pack.unlink()
     refused(cluster, backup, "data_damaged")
-    assert leftovers(cluster) == [f"configmap/{NAME}-restore"]
+    assert list_restore_leftovers(cluster) == [f"configmap/{NAME}-restore"]
     before.stands()

@@ -15,44 +15,49 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, wait_healthy
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.playbooks.backup_runs import RESTIC, made, manifest, repository
+from tests.integration.support.playbooks.backup_runs import (
+    RESTIC,
+    create_backup,
+    create_repository,
+    read_verified_manifest,
+)
 from tests.integration.support.playbooks.restore_runs import (
     LogEnd,
-    accounted,
-    bound,
-    destroyed,
-    journal,
-    leftovers,
-    ready,
-    restore,
-    start,
+    assert_writes_match_log,
+    deploy_and_read_log_end,
+    destroy_members_and_data,
+    list_restore_leftovers,
+    read_bound_pv_names,
+    read_journal,
+    run_restore,
+    start_restore,
 )
 
 
 def ends_right(cluster: Cluster, writer: Writer, backup: str, began: LogEnd) -> None:
     """Restored, healthy, and every entry accounted for."""
-    last = restore(cluster, backup)
-    assert last.code == 0 and last.last("pc_restore")["state"] == "done", last.screen
+    last = run_restore(cluster, backup)
+    assert last.exit_code == 0 and last.last_result("pc_restore")["state"] == "done", last.output
     wait_healthy(cluster)
-    accounted(cluster, writer, manifest(cluster, backup), began)
-    assert leftovers(cluster) == [f"configmap/{NAME}-restore"]
+    assert_writes_match_log(cluster, writer, read_verified_manifest(cluster, backup), began)
+    assert list_restore_leftovers(cluster) == [f"configmap/{NAME}-restore"]
 
 
 def filling(cluster: Cluster) -> bool:
-    return bool(leftovers(cluster, "job"))
+    return bool(list_restore_leftovers(cluster, "job"))
 
 
 def compared(cluster: Cluster) -> bool:
-    return len(journal(cluster).get("new", {})) >= 1
+    return len(read_journal(cluster).get("new", {})) >= 1
 
 
 def stopped(cluster: Cluster) -> bool:
-    return bool(journal(cluster).get("stopped"))
+    return bool(read_journal(cluster).get("stopped"))
 
 
 def exchanged(cluster: Cluster) -> bool:
-    new = set(journal(cluster).get("new", {}).values())
-    return bool(new & set(bound(cluster).values()))
+    new = set(read_journal(cluster).get("new", {}).values())
+    return bool(new & set(read_bound_pv_names(cluster).values()))
 
 
 def starting(cluster: Cluster) -> bool:
@@ -64,24 +69,24 @@ PLACES: list[t.Callable[[Cluster], bool]] = [filling, compared, stopped, exchang
 
 @pytest.mark.long
 def test_killed_at_the_places_that_matter_it_goes_on(cluster: Cluster) -> None:
-    began = ready(cluster)
+    began = deploy_and_read_log_end(cluster)
     with Writer(cluster) as writer:
-        backup = made(cluster)["id"]
+        backup = create_backup(cluster)["id"]
     for place in PLACES:
-        run = start(cluster, backup)
-        run.until(lambda place=place: place(cluster), place.__name__, 240)
+        run = start_restore(cluster, backup)
+        run.wait_until(lambda place=place: place(cluster), place.__name__, 240)
         run.kill()
     ends_right(cluster, writer, backup, began)
 
 
 @pytest.mark.long
 def test_killed_at_any_moment_a_lost_cluster_comes_back_all_the_same(cluster: Cluster) -> None:
-    began = ready(cluster)
+    began = deploy_and_read_log_end(cluster)
     with Writer(cluster) as writer:
-        backup = made(cluster)["id"]
-        destroyed(cluster)
+        backup = create_backup(cluster)["id"]
+        destroy_members_and_data(cluster)
     for _kill in range(int(os.environ.get("KILLS", "4"))):
-        run = start(cluster, backup)
+        run = start_restore(cluster, backup)
         time.sleep(random.uniform(3, 25))
         run.kill()
     ends_right(cluster, writer, backup, began)
@@ -89,12 +94,12 @@ def test_killed_at_any_moment_a_lost_cluster_comes_back_all_the_same(cluster: Cl
 
 @pytest.mark.long
 def test_a_repository_is_read_again_where_it_was_left_off(cluster: Cluster) -> None:
-    began = ready(cluster)
-    repository(cluster)
+    began = deploy_and_read_log_end(cluster)
+    create_repository(cluster)
     with Writer(cluster) as writer:
-        backup = made(cluster, **RESTIC)["id"]
-        destroyed(cluster)
-    run = start(cluster, backup)
-    run.until(lambda: filling(cluster), "a volume being filled", 180)
+        backup = create_backup(cluster, **RESTIC)["id"]
+        destroy_members_and_data(cluster)
+    run = start_restore(cluster, backup)
+    run.wait_until(lambda: filling(cluster), "a volume being filled", 180)
     run.kill()
     ends_right(cluster, writer, backup, began)

@@ -15,13 +15,23 @@ import pytest
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members import faults, member_processes
-from tests.integration.support.members.raw_grpc import get
+from tests.integration.support.members.raw_grpc import get_key
 from tests.integration.support.playbooks import replace_runs
-from tests.integration.support.playbooks.backup_runs import made, manifest, seal
-from tests.integration.support.playbooks.call_health import codes, look
-from tests.integration.support.playbooks.health_rows import hosts, write
-from tests.integration.support.playbooks.restore_runs import bound, destroyed, ready, restore, start
-from tests.integration.support.playbooks.upgrade_runs import deployed
+from tests.integration.support.playbooks.backup_runs import (
+    compute_signature,
+    create_backup,
+    read_verified_manifest,
+)
+from tests.integration.support.playbooks.call_health import probe_health, reason_codes
+from tests.integration.support.playbooks.health_cases import read_member_ips, write_key
+from tests.integration.support.playbooks.restore_runs import (
+    deploy_and_read_log_end,
+    destroy_members_and_data,
+    read_bound_pv_names,
+    run_restore,
+    start_restore,
+)
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.integration.support.services.s3 import S3
 
 VALUE = "written before the backup"
@@ -34,18 +44,18 @@ def test_every_generation_comes_back_with_all_its_groups(
 ) -> None:
     profile, image, groups = generation
     given = {"pc_profile": profile}
-    deployed(cluster, pc_image=image, **given)
-    backup = made(cluster, **given)
-    opened = manifest(cluster, backup["id"])["opened"]
-    destroyed(cluster)
-    run = restore(cluster, backup["id"], **given)
-    assert run.code == 0, run.screen
-    assert len(run.last("pc_restore")["lost"]) == groups
-    found = cluster.module("pc_health", profile=profile, wait_timeout=60, must_pass=True)
+    deploy_cluster(cluster, pc_image=image, **given)
+    backup = create_backup(cluster, **given)
+    opened = read_verified_manifest(cluster, backup["id"])["opened"]
+    destroy_members_and_data(cluster)
+    run = run_restore(cluster, backup["id"], **given)
+    assert run.exit_code == 0, run.output
+    assert len(run.last_result("pc_restore")["lost"]) == groups
+    found = cluster.run_module("pc_health", profile=profile, wait_timeout=60, must_pass=True)
     assert (
         found["healthy"] and {g["name"] for g in found["groups"]} == opened.keys() and len(opened) == groups
     ), found
-    again = manifest(cluster, made(cluster, **given)["id"])
+    again = read_verified_manifest(cluster, create_backup(cluster, **given)["id"])
     assert all(again["opened"][g]["last_log"] >= opened[g]["last_log"] for g in opened), (
         opened,
         again["opened"],
@@ -54,20 +64,20 @@ def test_every_generation_comes_back_with_all_its_groups(
 
 @pytest.mark.long
 def test_a_repository_in_s3_is_all_that_is_needed(cluster: Cluster) -> None:
-    ready(cluster)
-    given = {**S3(cluster).variables, "pc_backup_after": True}
-    write(cluster, "it", VALUE)
-    backup = made(cluster, **given)["id"]
-    write(cluster, "it", "written after it")
-    destroyed(cluster)
+    deploy_and_read_log_end(cluster)
+    given = {**S3(cluster).backup_variables, "pc_backup_after": True}
+    write_key(cluster, "it", VALUE)
+    backup = create_backup(cluster, **given)["id"]
+    write_key(cluster, "it", "written after it")
+    destroy_members_and_data(cluster)
     kubectl("delete", "configmap", f"{NAME}-b-{backup}", "-n", cluster.namespace)
-    run = restore(cluster, "latest", typed=False, **given)
-    assert run.code == 0 and run.last("pc_restore")["backup"]["id"] == backup, run.screen
-    run = restore(cluster, backup, **given)
-    assert run.code == 0, run.screen
+    run = run_restore(cluster, "latest", confirm=False, **given)
+    assert run.exit_code == 0 and run.last_result("pc_restore")["backup"]["id"] == backup, run.output
+    run = run_restore(cluster, backup, **given)
+    assert run.exit_code == 0, run.output
     wait_healthy(cluster)
-    assert [get(each, "it") for each in hosts(cluster)] == [VALUE] * 3
-    fresh = run.last("pc_backup")
+    assert [get_key(each, "it") for each in read_member_ips(cluster)] == [VALUE] * 3
+    fresh = run.last_result("pc_backup")
     assert fresh["id"] != backup and fresh["level"] == 2, "pc_backup_after makes one of what was restored"
 
 
@@ -77,69 +87,78 @@ def moved_here(cluster: Cluster, backup: str) -> None:
     said: Object = json.loads(cluster.get("configmap", name)["data"]["manifest.json"])
     said["cluster"]["uid"] = "00000000-0000-0000-0000-000000000000"
     text = json.dumps(said, sort_keys=True, separators=(",", ":"))
-    patch = {"data": {"manifest.json": text, "seal.json": json.dumps(seal(cluster, text))}}
+    patch = {"data": {"manifest.json": text, "seal.json": json.dumps(compute_signature(cluster, text))}}
     kubectl("patch", "configmap", name, "-n", cluster.namespace, "-p", json.dumps(patch))
 
 
 @pytest.mark.long
 def test_another_clusters_backup_is_taken_only_where_that_is_said(cluster: Cluster) -> None:
-    ready(cluster)
-    write(cluster, "it", VALUE)
-    backup = made(cluster)["id"]
+    deploy_and_read_log_end(cluster)
+    write_key(cluster, "it", VALUE)
+    backup = create_backup(cluster)["id"]
     moved_here(cluster, backup)
-    before = bound(cluster)
-    assert restore(cluster, backup).failure()["reason"] == "other_cluster" and bound(cluster) == before
-    write(cluster, "it", "written after it")
-    run = restore(cluster, backup, pc_restore_clone=True)
-    assert run.code == 0, run.screen
+    before = read_bound_pv_names(cluster)
+    assert (
+        run_restore(cluster, backup).failure()["reason"] == "other_cluster"
+        and read_bound_pv_names(cluster) == before
+    )
+    write_key(cluster, "it", "written after it")
+    run = run_restore(cluster, backup, pc_restore_clone=True)
+    assert run.exit_code == 0, run.output
     wait_healthy(cluster)
-    assert [get(each, "it") for each in hosts(cluster)] == [VALUE] * 3
+    assert [get_key(each, "it") for each in read_member_ips(cluster)] == [VALUE] * 3
 
 
 @pytest.mark.long
 def test_what_does_not_get_healthy_goes_back_by_itself_where_that_was_asked(cluster: Cluster) -> None:
-    ready(cluster)
-    backup = made(cluster)["id"]
-    write(cluster, "it", "written after it")
-    before = bound(cluster)
-    old = {member_processes.served_by(cluster, o) for o in range(3)}
+    deploy_and_read_log_end(cluster)
+    backup = create_backup(cluster)["id"]
+    write_key(cluster, "it", "written after it")
+    before = read_bound_pv_names(cluster)
+    old = {member_processes.wait_for_server_pid(cluster, o) for o in range(3)}
     # The time is longer than the grace of a member that stands still.
-    run = start(cluster, backup, pc_on_failure="rollback", pc_step_timeout=90)
+    run = start_restore(cluster, backup, pc_on_failure="rollback", pc_step_timeout=90)
 
     def new() -> t.Any:
         found = (
-            member_processes.server(cluster, 1)
+            member_processes.find_server_pid(cluster, 1)
             if f"{NAME}-1" in kubectl("get", "pods", "-n", cluster.namespace, "-o", "name")
             else None
         )
         return found if found not in old else None
 
-    run.until(
+    run.wait_until(
         lambda: (
-            set(bound(cluster).values()).isdisjoint(before.values()) and len(bound(cluster)) == 3 and new()
+            set(read_bound_pv_names(cluster).values()).isdisjoint(before.values())
+            and len(read_bound_pv_names(cluster)) == 3
+            and new()
         ),
         "the second member runs on its copy",
         180,
     )
     os.kill(int(new()), signal.SIGSTOP)
-    assert run.ends() == 2, run.screen
-    assert "rolled_back" in run.screen or "rolled back" in run.screen, run.screen
-    assert cluster.module("pc_health")["healthy"], run.screen
+    assert run.wait_for_exit() == 2, run.output
+    assert "rolled_back" in run.output or "rolled back" in run.output, run.output
+    assert cluster.run_module("pc_health")["healthy"], run.output
     assert (
-        bound(cluster) == before and [get(each, "it") for each in hosts(cluster)] == ["written after it"] * 3
+        read_bound_pv_names(cluster) == before
+        and [get_key(each, "it") for each in read_member_ips(cluster)] == ["written after it"] * 3
     )
 
 
 @pytest.mark.long
 def test_a_replacement_that_was_given_up_is_over_with_a_restore(cluster: Cluster) -> None:
-    ready(cluster)
-    backup = made(cluster)["id"]
-    faults.destroy(cluster, 1)
-    run = replace_runs.start(cluster, 1)
-    run.until(lambda: replace_runs.phase(cluster) == "held", "its claim is held")
+    deploy_and_read_log_end(cluster)
+    backup = create_backup(cluster)["id"]
+    faults.corrupt_member(cluster, 1)
+    run = replace_runs.start_replace(cluster, 1)
+    run.wait_until(lambda: replace_runs.read_replace_phase(cluster) == "held", "its claim is held")
     run.kill()
-    assert "replacement_unfinished" in codes(look(cluster.namespace))
-    ended = restore(cluster, backup)
-    assert ended.code == 0, ended.screen
+    assert "replacement_unfinished" in reason_codes(probe_health(cluster.namespace))
+    ended = run_restore(cluster, backup)
+    assert ended.exit_code == 0, ended.output
     wait_healthy(cluster)
-    assert replace_runs.phase(cluster) == "" and codes(look(cluster.namespace)) == set()
+    assert (
+        replace_runs.read_replace_phase(cluster) == ""
+        and reason_codes(probe_health(cluster.namespace)) == set()
+    )

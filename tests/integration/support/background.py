@@ -15,18 +15,18 @@ class Background(threading.Thread):
 
     def __init__(self) -> None:
         super().__init__(daemon=True)
-        self.ended = threading.Event()
+        self.stop_event = threading.Event()
 
     def __enter__(self) -> t.Self:
         self.start()
         return self
 
     def __exit__(self, *_failure: object) -> None:
-        self.ended.set()
+        self.stop_event.set()
         self.join()
 
 
-class Peak(Background):
+class PeakMemory(Background):
     """The most memory that any process has had of whose command line one of ``words`` is a part, in MiB.
 
     ``field``: of the kernel's status of a process, such as VmHWM.
@@ -34,13 +34,13 @@ class Peak(Background):
 
     def __init__(self, *words: bytes, field: str) -> None:
         super().__init__()
-        self.words, self.field, self.mib = words, field, 0.0
+        self.command_fragments, self.field, self.mib = words, field, 0.0
 
     def run(self) -> None:
-        while not self.ended.wait(0.1):
+        while not self.stop_event.wait(0.1):
             for folder in pathlib.Path("/proc").glob("[0-9]*"):
                 with contextlib.suppress(OSError, StopIteration):
-                    if any(word in (folder / "cmdline").read_bytes() for word in self.words):
+                    if any(word in (folder / "cmdline").read_bytes() for word in self.command_fragments):
                         line = next(
                             x
                             for x in (folder / "status").read_text().splitlines()

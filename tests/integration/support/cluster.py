@@ -19,16 +19,16 @@ from datetime import datetime
 
 import urllib3
 
-from tests.integration.support.members.raw_grpc import SERVICE, metrics
+from tests.integration.support.members.raw_grpc import SERVICE, read_metrics
 from tests.integration.support.playbooks import playbook_runs
 
 Object = dict[str, t.Any]
 NAME = "placement-center"
 COLLECTION = "robustmq.placement_center"
-STATE = pathlib.Path(__file__).parents[3] / "tests/output/state"  # not the home of whoever runs the tests
+STATE_DIR = pathlib.Path(__file__).parents[3] / "tests/output/state"  # not the home of whoever runs the tests
 
 # Small and quick, so that tests run side by side on two cores.
-QUICK: Object = {
+QUICK_VARIABLES: Object = {
     "pc_probes": {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}},
     "pc_resources": {
         "requests": {"cpu": "20m", "memory": "32Mi"},
@@ -64,7 +64,7 @@ def kubectl(*words: str, check: bool = True, text: str | None = None) -> str:
 
 
 # The kinds that tests read without kubectl, because each start of it takes 0.15 s of processor time.
-POLLED = {
+API_PATHS = {
     "pod": "/api/v1/{}/pods",
     "pods": "/api/v1/{}/pods",
     "pvc": "/api/v1/{}/persistentvolumeclaims",
@@ -81,7 +81,7 @@ POLLED = {
 
 
 @functools.cache
-def _api_server() -> tuple[str, urllib3.PoolManager]:
+def _connect_to_api_server() -> tuple[str, urllib3.PoolManager]:
     """Its address, and connections with the certificate that kubectl has."""
     config = json.loads(kubectl("config", "view", "--raw", "--minify", "-o", "json"))
     server, user = config["clusters"][0]["cluster"], config["users"][0]["user"]
@@ -96,7 +96,7 @@ def _api_server() -> tuple[str, urllib3.PoolManager]:
 
 def _request(method: str, path: str, patch: Object | None = None) -> Object:
     """Return what kubectl would print; empty if the object does not exist."""
-    address, pool = _api_server()
+    address, pool = _connect_to_api_server()
     headers = {"Content-Type": "application/merge-patch+json"} if patch else {}
     reply = pool.request(method, address + path, body=patch and json.dumps(patch), headers=headers)
     assert reply.status in (200, 404), reply.data
@@ -111,11 +111,11 @@ def _request(method: str, path: str, patch: Object | None = None) -> Object:
 
 
 @dataclass(frozen=True)
-class Run:
+class PlaybookResult:
     """One ansible-playbook run: its exit code, what a person sees, and the results by task."""
 
-    code: int
-    screen: str
+    exit_code: int
+    output: str
     tasks: list[Object]
 
     @property
@@ -123,13 +123,13 @@ class Run:
         """Number of tasks that changed something."""
         return sum(bool(task.get("changed")) for task in self.tasks)
 
-    def last(self, action: str) -> Object:
+    def last_result(self, action: str) -> Object:
         """The newest result of a module."""
         return [task for task in self.tasks if task["action"].endswith(action)][-1]
 
     def failure(self) -> Object:
         """The result that ended the play."""
-        assert self.code, self.screen
+        assert self.exit_code, self.output
         return next(task for task in self.tasks if task.get("failed"))
 
 
@@ -143,17 +143,19 @@ class Cluster:
     ordinals: tuple[int, ...] = (0, 1, 2)
     service: str = SERVICE  # that keeps keys and values
 
-    def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> Run:
+    def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> PlaybookResult:
         """``ansible-playbook robustmq.placement_center.PLAYBOOK`` with these variables."""
-        given = {"pc_namespace": self.namespace, **(QUICK if quick else {}), **variables}
-        run = self._ansible(["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(given), *flags])
+        given = {"pc_namespace": self.namespace, **(QUICK_VARIABLES if quick else {}), **variables}
+        run = self._run_ansible(
+            ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(given), *flags]
+        )
         # `make test` reads this file to check that every playbook was tested.
-        if run.code == 0 and "--check" not in flags and (path := os.environ.get("PLAYBOOK_LOG")):
+        if run.exit_code == 0 and "--check" not in flags and (path := os.environ.get("PLAYBOOK_LOG")):
             with open(path, "a", encoding="utf-8") as log:
                 log.write(f"{playbook}\n")
         return run
 
-    def module(self, name: str, *flags: str, **options: t.Any) -> Object:
+    def run_module(self, name: str, *flags: str, **options: t.Any) -> Object:
         """One module's result, called by itself."""
         play = {
             "hosts": "localhost",
@@ -161,16 +163,18 @@ class Cluster:
             "gather_facts": False,
             "tasks": [{f"{COLLECTION}.{name}": {"namespace": self.namespace, **options}}],
         }
-        run = self._ansible(["ansible-playbook", *flags, "/dev/stdin"], text=json.dumps([play]))
-        assert run.tasks, run.screen
+        run = self._run_ansible(["ansible-playbook", *flags, "/dev/stdin"], text=json.dumps([play]))
+        assert run.tasks, run.output
         return run.tasks[-1]
 
-    def _ansible(self, words: list[str], text: str = "") -> Run:
-        done = playbook_runs.run(words, {"XDG_STATE_HOME": str(STATE), **self.env}, text)
+    def _run_ansible(self, words: list[str], text: str = "") -> PlaybookResult:
+        done = playbook_runs.run(words, {"XDG_STATE_HOME": str(STATE_DIR), **self.env}, text)
         lines = done.stdout.splitlines()
-        results = [json.loads(line.removeprefix(MARK)) for line in lines if line.startswith(MARK)]
-        screen = "\n".join(line for line in lines if not line.startswith(MARK)) + done.stderr
-        return Run(done.returncode, screen, results)
+        results = [
+            json.loads(line.removeprefix(RESULT_PREFIX)) for line in lines if line.startswith(RESULT_PREFIX)
+        ]
+        screen = "\n".join(line for line in lines if not line.startswith(RESULT_PREFIX)) + done.stderr
+        return PlaybookResult(done.returncode, screen, results)
 
     def get(self, kind: str, name: str = "") -> Object:
         """An object, or the list of its kind, as kubectl tells it."""
@@ -180,21 +184,21 @@ class Cluster:
 
     def find(self, kind: str, name: str = "") -> Object:
         """The same; empty where there is no such object."""
-        if kind in POLLED:
-            return _request("GET", self._path(kind, name))
+        if kind in API_PATHS:
+            return _request("GET", self._build_api_path(kind, name))
         named = [name, "--ignore-not-found"] if name else []
         return t.cast(
             Object, json.loads(kubectl("get", kind, *named, "-n", self.namespace, "-o", "json") or "{}")
         )
 
-    def _path(self, kind: str, name: str) -> str:
-        return POLLED[kind].format(f"namespaces/{self.namespace}") + (name and f"/{name}")
+    def _build_api_path(self, kind: str, name: str) -> str:
+        return API_PATHS[kind].format(f"namespaces/{self.namespace}") + (name and f"/{name}")
 
     def _patch(self, kind: str, found: Object, patch: Object) -> None:
         with contextlib.suppress(AssertionError):  # a controller may be deleting the object
-            _request("PATCH", self._path(kind, found["metadata"]["name"]), patch)
+            _request("PATCH", self._build_api_path(kind, found["metadata"]["name"]), patch)
 
-    def versions(self) -> dict[str, str]:
+    def read_resource_versions(self) -> dict[str, str]:
         """Every object of the cluster with its resourceVersion: what a write would move."""
         kinds = (
             "statefulset,service,configmap,persistentvolumeclaim,poddisruptionbudget,networkpolicy,"
@@ -203,11 +207,11 @@ class Cluster:
         items = self.get(kinds)["items"]
         return {f"{o['kind']}/{o['metadata']['name']}": o["metadata"]["resourceVersion"] for o in items}
 
-    def raft(self, ordinal: int) -> Object:
+    def read_raft_metrics(self, ordinal: int) -> Object:
         """A member's raft metrics, straight from its pod's address, decoded here without the collection's
         code.
         """
-        return metrics(self.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"])
+        return read_metrics(self.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"])
 
     def scale(self, replicas: int) -> None:
         """Change the number of pods with kubectl, without the collection."""
@@ -228,7 +232,7 @@ class Cluster:
             if volume["spec"].get("claimRef", {}).get("namespace") == self.namespace:
                 self._patch("pv", volume, {"spec": {"persistentVolumeReclaimPolicy": "Delete"}})
 
-    def leave_evidence(self, folder: pathlib.Path) -> None:
+    def save_diagnostics(self, folder: pathlib.Path) -> None:
         """Logs, events and health of every member."""
         folder.mkdir(parents=True, exist_ok=True)
         kinds = "all,pvc,configmap,networkpolicy,pdb"
@@ -244,15 +248,15 @@ class Cluster:
                 (folder / f"{pod}{suffix}.log").write_text(
                     kubectl("logs", pod, "-n", self.namespace, *more, check=False)
                 )
-        (folder / "health.json").write_text(json.dumps(self.module("pc_health"), indent=1))
+        (folder / "health.json").write_text(json.dumps(self.run_module("pc_health"), indent=1))
 
 
-MARK = "RESULT "
+RESULT_PREFIX = "RESULT "
 
 
 def wait_healthy(cluster: Cluster) -> Object:
     """What ``pc_health`` says once the cluster is healthy; a failure where it does not become so."""
-    found = cluster.module("pc_health", wait_timeout=90, stable_seconds=1, must_pass=True)
+    found = cluster.run_module("pc_health", wait_timeout=90, stable_seconds=1, must_pass=True)
     assert found.get("healthy"), found
     return found
 

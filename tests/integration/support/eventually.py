@@ -10,24 +10,24 @@ import time
 import typing as t
 
 T = t.TypeVar("T")
-LONGEST_PAUSE = 0.5  # seconds
+MAX_PAUSE_SECONDS = 0.5  # seconds
 
 
-def until(
-    ask: t.Callable[[], T],
-    true: t.Callable[[T], t.Any] = bool,
+def wait_until(
+    poll: t.Callable[[], T],
+    accept: t.Callable[[T], t.Any] = bool,
     seconds: float = 60,
     pause: float = 0.1,
-    what: str = "",
+    message: str = "",
 ) -> T:
     """Return the first answer that is ``true``. On a timeout, fail with ``what`` or with the last answer.
 
     An expensive question, such as a health check, is asked less often: it would slow down the cluster.
     """
     end, cpu = time.monotonic() + seconds, _read_cpu_seconds()
-    while not true(found := ask()):
-        assert time.monotonic() < end, what or pprint.pformat(found)[-3000:]
-        time.sleep(max(pause, min(6 * (_read_cpu_seconds() - cpu), LONGEST_PAUSE)))
+    while not accept(found := poll()):
+        assert time.monotonic() < end, message or pprint.pformat(found)[-3000:]
+        time.sleep(max(pause, min(6 * (_read_cpu_seconds() - cpu), MAX_PAUSE_SECONDS)))
         cpu = _read_cpu_seconds()
     return found
 

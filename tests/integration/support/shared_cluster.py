@@ -10,11 +10,11 @@ import typing as t
 import uuid
 
 from tests.integration.support.cluster import NAME, Cluster, Object
-from tests.integration.support.playbooks.health_rows import whole
+from tests.integration.support.playbooks.health_cases import poll_until_healthy
 from tools.environment import lock_folder
 
 # Contains the namespace while the cluster exists and is idle. All pytest workers use the same file.
-IDLE = pathlib.Path(__file__).parents[3] / "tests/output/shared-cluster"
+IDLE_CLUSTER_FILE = pathlib.Path(__file__).parents[3] / "tests/output/shared-cluster"
 
 
 @contextlib.contextmanager
@@ -24,33 +24,33 @@ def borrow(has_failed: t.Callable[[Cluster], bool]) -> t.Iterator[Cluster]:
     The next test gets a new cluster if this one failed or was killed. A test that changes the StatefulSet
     fails, because it needs a cluster of its own.
     """
-    with lock_folder(IDLE), contextlib.ExitStack() as cleanup:
+    with lock_folder(IDLE_CLUSTER_FILE), contextlib.ExitStack() as cleanup:
         cluster = _take_idle() or Cluster(f"shared-{uuid.uuid4().hex[:6]}")
         cleanup.callback(cluster.remove)
         if not cluster.find("statefulset", NAME):
             run = cluster.play("deploy")
-            assert run.code == 0, run.screen
-        whole(cluster)
+            assert run.exit_code == 0, run.output
+        poll_until_healthy(cluster)
         before = _read_statefulset(cluster)
         yield cluster
         if not has_failed(cluster):
             assert _read_statefulset(cluster) == before
-            IDLE.write_text(cluster.namespace)
+            IDLE_CLUSTER_FILE.write_text(cluster.namespace)
             cleanup.pop_all()
 
 
 def remove() -> None:
     """Delete the cluster if there is one."""
-    with lock_folder(IDLE):
+    with lock_folder(IDLE_CLUSTER_FILE):
         if cluster := _take_idle():
             cluster.remove()
 
 
 def _take_idle() -> Cluster | None:
-    if not IDLE.exists():
+    if not IDLE_CLUSTER_FILE.exists():
         return None
-    cluster = Cluster(IDLE.read_text())
-    IDLE.unlink()
+    cluster = Cluster(IDLE_CLUSTER_FILE.read_text())
+    IDLE_CLUSTER_FILE.unlink()
     return cluster
 
 

@@ -17,12 +17,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.integration.support.access.api_proxy import api_server
+from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, wait_healthy
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import raw_grpc
-from tests.integration.support.members.faults import kill, stopped
-from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.members.faults import kill_member, suspend_members
+from tests.integration.support.playbooks.call_health import probe_health
 from tests.messages import mentions
 
 CONTRACT = PROFILES["contract"]
@@ -35,7 +35,7 @@ def writing(cluster: Cluster, profile: str = "contract", kube: Kube | None = Non
     pods = [f"{NAME}-{shape.first_ordinal + at}" for at in range(3)]
     writer = WriteProbe(kube or Kube({}, 3), cluster.namespace, shape, pods, "test").start()
     try:
-        until(lambda: writer.acknowledged_count > 20, seconds=20)
+        wait_until(lambda: writer.acknowledged_count > 20, seconds=20)
         writer.start_measurement_window()
         yield writer
     finally:
@@ -45,7 +45,7 @@ def writing(cluster: Cluster, profile: str = "contract", kube: Kube | None = Non
 
 def lead(cluster: Cluster, profile: str = "contract") -> int:
     """The leader's ordinal, once the members name one."""
-    found = look(cluster.namespace, profile=profile)
+    found = probe_health(cluster.namespace, profile=profile)
     return int(next(g["leader"] for g in found["groups"] if g["name"] == PROFILES[profile].kv_raft_group))
 
 
@@ -57,7 +57,7 @@ def calm(writer: WriteProbe) -> None:
         time.sleep(2)
         return writer.longest_gap_ms
 
-    until(longest, lambda gap: gap < 500)
+    wait_until(longest, lambda gap: gap < 500)
 
 
 @contextlib.contextmanager
@@ -67,7 +67,7 @@ def outage(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None]:
     writer.start_measurement_window()
     yield
     before = writer.acknowledged_count
-    until(lambda: writer.acknowledged_count > before + 20, seconds=20)
+    wait_until(lambda: writer.acknowledged_count > before + 20, seconds=20)
     assert longer_than_ms < writer.longest_gap_ms < 1000 * (time.monotonic() - started_at), (
         writer.build_summary()
     )
@@ -79,11 +79,11 @@ def test_the_canary_measures_what_clients_see(running: Cluster) -> None:
     with writing(running) as writer:
         calm(writer)
         with outage(writer, longer_than_ms=100):
-            kill(running, lead(running))
+            kill_member(running, lead(running))
         calm(writer)
         wait_healthy(running)
         with contextlib.ExitStack() as frozen, outage(writer, longer_than_ms=500):
-            frozen.enter_context(stopped(running, lead(running)))
+            frozen.enter_context(suspend_members(running, lead(running)))
         calm(writer)
 
 
@@ -91,10 +91,10 @@ def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(running: Clus
     writer = WriteProbe(
         Kube({}, 3), running.namespace, CONTRACT, [f"{NAME}-{o}" for o in range(3)], "test"
     ).start()
-    until(lambda: writer.acknowledged_count > 5, seconds=20)
+    wait_until(lambda: writer.acknowledged_count > 5, seconds=20)
     writer.stop()
     host = running.get("pod", f"{NAME}-{lead(running)}")["status"]["podIP"]
-    raw_grpc.put(host, "placement-center-canary/test/0", "2")
+    raw_grpc.put_key(host, "placement-center-canary/test/0", "2")
     (lost,) = writer.verify_acknowledged_writes()
     assert (
         lost.code == "write_lost"
@@ -104,13 +104,13 @@ def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(running: Clus
 
 
 def test_silence_of_the_api_server_and_of_ourselves_is_no_gap(running: Cluster) -> None:
-    with api_server() as api, writing(running, kube=Kube(api[0], 3)) as writer:
+    with faulty_api_proxy() as api, writing(running, kube=Kube(api[0], 3)) as writer:
         mood = api[1]
-        mood.failing = 1.0
+        mood.failure_rate = 1.0
         time.sleep(8)
-        mood.failing = 0.0
+        mood.failure_rate = 0.0
         before = writer.acknowledged_count
-        until(lambda: writer.acknowledged_count > before + 10, seconds=20)
+        wait_until(lambda: writer.acknowledged_count > before + 10, seconds=20)
         assert writer.longest_gap_ms < 3000, writer.build_summary()
         writer.start_measurement_window()
         asleep(8)
@@ -129,9 +129,9 @@ def test_every_generation_takes_the_canarys_writes(
     cluster: Cluster, profile: str, image: str, groups: int
 ) -> None:
     run = cluster.play("deploy", pc_profile=profile, pc_image=image)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
     with writing(cluster, profile) as writer:
-        kill(cluster, lead(cluster, profile))
+        kill_member(cluster, lead(cluster, profile))
         before = writer.acknowledged_count
-        until(lambda: writer.acknowledged_count > before + 40, seconds=60)
+        wait_until(lambda: writer.acknowledged_count > before + 40, seconds=60)
         assert 100 < writer.longest_gap_ms < 45000, writer.build_summary()

@@ -10,7 +10,7 @@ import json
 import threading
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 
 STAGED = "robustmq/placement-center:0.4.0"
 
@@ -23,7 +23,7 @@ def stage(cluster: Cluster) -> None:
         kubectl(
             "patch", "statefulset", NAME, "-n", cluster.namespace, "--type", kind, "-p", json.dumps(patch)
         )
-    until(lambda: len(cluster.get("controllerrevision")["items"]) > 1)
+    wait_until(lambda: len(cluster.get("controllerrevision")["items"]) > 1)
 
 
 def pods(cluster: Cluster) -> list[tuple[str, str]]:
@@ -44,12 +44,12 @@ def annotations(cluster: Cluster) -> Object:
 
 
 def test_history_and_pause_of_a_staged_update(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy").exit_code == 0
     before = pods(cluster)
     stage(cluster)
     shown = cluster.play("history")
-    assert shown.code == 0 and shown.changed == 0, shown.screen
-    found = shown.last("pc_history")
+    assert shown.exit_code == 0 and shown.changed == 0, shown.output
+    found = shown.last_result("pc_history")
     new, old = found["revisions"]
     status = cluster.get("statefulset", NAME)["status"]
     assert (new["name"], old["name"]) == (status["updateRevision"], status["currentRevision"])
@@ -59,7 +59,7 @@ def test_history_and_pause_of_a_staged_update(cluster: Cluster) -> None:
     assert found["partition"] == 3 and found["previous"] == old["name"] and not found["paused"]
     assert {(m["version"], m["ready"], m["phase"]) for m in found["members"]} == {("0.3.0", True, "Running")}
     assert old["config_map"] in {c["metadata"]["name"] for c in cluster.get("configmap")["items"]}
-    lines = shown.screen.splitlines()
+    lines = shown.output.splitlines()
     assert any(line.split()[:4] == ["NAME", "READY", "AGE", "VERSION"] for line in lines)
     assert any("target+staged" in line and "0.4.0" in line for line in lines)
     pause_and_lift(cluster)
@@ -74,7 +74,9 @@ def pause_and_lift(cluster: Cluster) -> None:
         "state": "paused",
     }
     assert cluster.play("pause").changed == 0
-    assert cluster.module("pc_history")["paused"] and cluster.module("pc_history")["state"] == "paused"
+    assert (
+        cluster.run_module("pc_history")["paused"] and cluster.run_module("pc_history")["state"] == "paused"
+    )
     assert cluster.play("pause", pc_paused=False).changed == 1 and annotations(cluster) == {}
     assert cluster.play("pause", pc_paused=False).changed == 0
     with_somebody_writing(cluster)
@@ -101,7 +103,7 @@ def with_somebody_writing(cluster: Cluster) -> None:
     writer = threading.Thread(target=write)
     writer.start()
     try:
-        said = cluster.module("pc_pause")
+        said = cluster.run_module("pc_pause")
     finally:
         ended.set()
         writer.join()
@@ -113,5 +115,5 @@ def with_somebody_writing(cluster: Cluster) -> None:
 
 
 def test_without_a_set_both_say_so(cluster: Cluster) -> None:
-    assert cluster.module("pc_history")["reason"] == "set_missing"
-    assert cluster.module("pc_pause")["reason"] == "set_missing"
+    assert cluster.run_module("pc_history")["reason"] == "set_missing"
+    assert cluster.run_module("pc_pause")["reason"] == "set_missing"

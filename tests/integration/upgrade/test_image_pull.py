@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import pre_pull_image
 
 from tests.integration.support.cluster import Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.messages import mentions
 
 CONTRACT = PROFILES["contract"]
@@ -77,7 +77,7 @@ def test_a_node_that_does_not_answer_is_a_refusal_in_time(stateful_set: Object, 
 
 def test_a_quota_that_forbids_the_pod_is_named(stateful_set: Object, space: str) -> None:
     kubectl("create", "quota", "none", "--hard=pods=0", "-n", space)
-    until(
+    wait_until(
         lambda: (
             "pods"
             in json.loads(kubectl("get", "quota", "none", "-n", space, "-o", "json"))["status"].get(

@@ -14,18 +14,18 @@ from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healt
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import try_to_evict
 from tests.integration.support.playbooks.upgrade_runs import (
-    STEPS,
-    deployed,
-    down,
-    identity,
-    note,
-    start,
-    until,
+    STEP_TIMEOUTS,
+    deploy_cluster,
+    list_unready_members,
+    read_annotation,
+    read_pod_uid,
+    start_upgrade,
+    wait_for_condition,
 )
 
 
 def pods(cluster: Cluster) -> list[str]:
-    return [identity(cluster, ordinal) for ordinal in range(3)]
+    return [read_pod_uid(cluster, ordinal) for ordinal in range(3)]
 
 
 def allowed(cluster: Cluster) -> int:
@@ -36,35 +36,46 @@ def allowed(cluster: Cluster) -> int:
 
 @pytest.mark.core
 def test_every_member_restarts_once_also_where_the_first_run_is_killed(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    before, there = pods(cluster), cluster.versions()
-    plan = cluster.play("restart", "--check", quick=False, **STEPS)
-    assert plan.code == 0 and cluster.versions() == there and pods(cluster) == before, plan.screen
-    assert sorted(m["ordinal"] for m in plan.last("pc_restart")["plan"]["members"]) == [0, 1, 2]
+    before, there = pods(cluster), cluster.read_resource_versions()
+    plan = cluster.play("restart", "--check", quick=False, **STEP_TIMEOUTS)
+    assert plan.exit_code == 0 and cluster.read_resource_versions() == there and pods(cluster) == before, (
+        plan.output
+    )
+    assert sorted(m["ordinal"] for m in plan.last_result("pc_restart")["plan"]["members"]) == [0, 1, 2]
 
     with Writer(cluster) as writer:
-        run = start(cluster, playbook="restart")
-        run.until(lambda: identity(cluster, 1) not in ("", before[1]), "the second member is another")
+        run = start_upgrade(cluster, playbook="restart")
+        run.wait_until(
+            lambda: read_pod_uid(cluster, 1) not in ("", before[1]), "the second member is another"
+        )
         run.kill()
-        assert allowed(cluster) == 0 and len(down(cluster)) <= 1
-        concerns = {each["code"] for each in cluster.module("pc_health")["concerns"]}
+        assert allowed(cluster) == 0 and len(list_unready_members(cluster)) <= 1
+        concerns = {each["code"] for each in cluster.run_module("pc_health")["concerns"]}
         assert "budget_closed" in concerns, concerns
         halfway = pods(cluster)
 
-        ended = cluster.play("restart", quick=False, **STEPS)
+        ended = cluster.play("restart", quick=False, **STEP_TIMEOUTS)
         after = pods(cluster)
-        assert ended.code == 0, ended.screen
+        assert ended.exit_code == 0, ended.output
         assert not set(after) & set(before), "each is another one"
         assert {new for new in halfway if new and new not in before} <= set(after), "and nobody went twice"
-        assert (note(cluster, "state"), note(cluster, "restarting"), allowed(cluster)) == ("done", "", 1)
+        assert (
+            read_annotation(cluster, "state"),
+            read_annotation(cluster, "restarting"),
+            allowed(cluster),
+        ) == ("done", "", 1)
 
         plan, one = (
-            cluster.play("restart", *f, quick=False, pc_ordinal=1, **STEPS) for f in (["--check"], [])
+            cluster.play("restart", *f, quick=False, pc_ordinal=1, **STEP_TIMEOUTS) for f in (["--check"], [])
         )
-        assert one.code == 0 and one.last("pc_restart")["plan"] == plan.last("pc_restart")["plan"], one.screen
+        assert (
+            one.exit_code == 0
+            and one.last_result("pc_restart")["plan"] == plan.last_result("pc_restart")["plan"]
+        ), one.output
         assert [new != old for new, old in zip(pods(cluster), after, strict=True)] == [False, True, False]
-    assert writer.acknowledged and writer.missing() == []
+    assert writer.acknowledged and writer.find_lost_writes() == []
     revisions = {
         pod["metadata"]["labels"]["controller-revision-hash"] for pod in cluster.get("pods")["items"]
     }
@@ -81,7 +92,7 @@ def test_the_last_node_is_not_drained_and_not_cordoned(running: Cluster) -> None
         ({}, "bad_input"),
     ):
         for flags in ((), ("--check",)):
-            refused = running.play("drain", *flags, quick=False, **STEPS, **given).failure()
+            refused = running.play("drain", *flags, quick=False, **STEP_TIMEOUTS, **given).failure()
             assert refused["reason"] == code, refused
     assert pods(running) == before and allowed(running) == 1
     assert "unschedulable" not in json.loads(kubectl("get", "node", node, "-o", "json"))["spec"]
@@ -89,15 +100,23 @@ def test_the_last_node_is_not_drained_and_not_cordoned(running: Cluster) -> None
 
 def test_two_evictions_at_once_take_one_member(cluster: Cluster) -> None:
     """While a restart is under way they take nobody."""
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
-    run = start(cluster, playbook="restart")
-    run.until(lambda: allowed(cluster) == 0, "the budget is closed")
-    until(lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 0, "the controller has seen it")
-    refused = [evicted(cluster, ordinal) for ordinal in range(3) if f"{NAME}-{ordinal}" not in down(cluster)]
-    assert refused and not any(refused), run.screen
-    assert run.ends() == 0, run.screen
-    until(lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 1, "it is open again")
+    run = start_upgrade(cluster, playbook="restart")
+    run.wait_until(lambda: allowed(cluster) == 0, "the budget is closed")
+    wait_for_condition(
+        lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 0, "the controller has seen it"
+    )
+    refused = [
+        evicted(cluster, ordinal)
+        for ordinal in range(3)
+        if f"{NAME}-{ordinal}" not in list_unready_members(cluster)
+    ]
+    assert refused and not any(refused), run.output
+    assert run.wait_for_exit() == 0, run.output
+    wait_for_condition(
+        lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 1, "it is open again"
+    )
     assert evicted(cluster, 2) and not evicted(cluster, 1)
 
 

@@ -15,16 +15,16 @@ import pytest
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.members.faults import faulty, set_fault
+from tests.integration.support.members.faults import inject_fault, set_fault
 from tests.integration.support.playbooks.upgrade_runs import (
-    deployed,
-    images,
-    note,
-    rollback,
-    serves,
-    serving,
-    until,
-    upgrade,
+    deploy_cluster,
+    is_ready_on_version,
+    read_annotation,
+    read_member_versions,
+    run_rollback,
+    run_upgrade,
+    wait_for_condition,
+    wait_for_writes,
 )
 
 VERSION = "0.4.0"
@@ -94,8 +94,8 @@ class Breaker(Background):
         self.cluster, self.fault, self.broken = cluster, fault, 0
 
     def run(self) -> None:
-        while self.fault and not self.ended.wait(0.2):
-            if serves(self.cluster, 2, VERSION):
+        while self.fault and not self.stop_event.wait(0.2):
+            if is_ready_on_version(self.cluster, 2, VERSION):
                 with_luck(set_fault, self.cluster, 2, self.fault)
                 self.broken += 1
 
@@ -121,55 +121,69 @@ SHORT = ("fits_no_more",)
 def test_it_holds_at_the_first_member_with_its_own_reason_and_comes_back(
     cluster: Cluster, way: Broken
 ) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     with Writer(cluster) as writer:
         with Breaker(cluster, way.later) as breaker:
-            held = upgrade(
+            held = run_upgrade(
                 cluster, VERSION, pc_on_failure="rollback" if way.by_itself else "hold", **way.given()
             )
-        result = held.last("pc_partition_step")
-        assert held.code and result["reason"] == way.first, held.screen
+        result = held.last_result("pc_partition_step")
+        assert held.exit_code and result["reason"] == way.first, held.output
         assert {r["code"] for r in result["reasons"]} & set(way.causes), result["reasons"]
         assert bool(way.later) == bool(breaker.broken)
         assert [step["ordinal"] for step in result["receipt"]["steps"]] == [2], "nobody else was let go"
-        serving(writer)
+        wait_for_writes(writer)
         if not way.by_itself:
-            assert images(cluster) == ["0.3.0", "0.3.0", VERSION] and (
-                note(cluster, "state"),
-                note(cluster, "reason"),
+            assert read_member_versions(cluster) == ["0.3.0", "0.3.0", VERSION] and (
+                read_annotation(cluster, "state"),
+                read_annotation(cluster, "reason"),
             ) == ("held", way.first)
-            back = rollback(cluster)
-            assert back.code == 0, back.screen
-        assert images(cluster) == ["0.3.0"] * 3 and note(cluster, "state") == "done", held.screen
+            back = run_rollback(cluster)
+            assert back.exit_code == 0, back.output
+        assert (
+            read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "done"
+        ), held.output
         wait_healthy(cluster)
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 @pytest.mark.long
 def test_one_that_is_ill_is_cured_when_it_is_its_turn_and_never_passed_over(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     # All but the set, whose status tells of the illness.
-    before = {name: version for name, version in cluster.versions().items() if name != f"StatefulSet/{NAME}"}
+    before = {
+        name: version
+        for name, version in cluster.read_resource_versions().items()
+        if name != f"StatefulSet/{NAME}"
+    }
     with Writer(cluster) as writer:
-        with faulty(cluster, 1, "unresponsive"):
-            refused = upgrade(cluster, VERSION).failure()
+        with inject_fault(cluster, 1, "unresponsive"):
+            refused = run_upgrade(cluster, VERSION).failure()
             assert refused["reason"] == "process_unresponsive", refused
-        assert {name: version for name, version in cluster.versions().items() if name in before} == before
-        assert images(cluster) == ["0.3.0"] * 3 and note(cluster, "state") == "", "nothing was staged"
+        assert {
+            name: version for name, version in cluster.read_resource_versions().items() if name in before
+        } == before
+        assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "", (
+            "nothing was staged"
+        )
         wait_healthy(cluster)
         set_fault(cluster, 2, "deadlock")
-        until(lambda: not serves(cluster, 2, "0.3.0"), "member 2 is not Ready")
-        cured = upgrade(cluster, VERSION, pc_canary=True)
-        assert cured.code == 0 and images(cluster) == ["0.3.0", "0.3.0", VERSION], cured.screen
-        held = upgrade(cluster, pc_env={"REFERENCE_FAULT": "exit_at_start"})
-        assert held.last("pc_partition_step")["reason"] == "pod_crashing", held.screen
-        serving(writer)
-        cured = upgrade(cluster, pc_canary=True, pc_env={"REFERENCE_FAULT": ""})
-        assert cured.code == 0 and note(cluster, "state") == "canary", cured.screen
-        ended = upgrade(cluster)
-        assert ended.code == 0 and images(cluster) == [VERSION] * 3 and note(cluster, "state") == "done", (
-            ended.screen
+        wait_for_condition(lambda: not is_ready_on_version(cluster, 2, "0.3.0"), "member 2 is not Ready")
+        cured = run_upgrade(cluster, VERSION, pc_canary=True)
+        assert cured.exit_code == 0 and read_member_versions(cluster) == ["0.3.0", "0.3.0", VERSION], (
+            cured.output
         )
-    assert writer.missing() == []
+        held = run_upgrade(cluster, pc_env={"REFERENCE_FAULT": "exit_at_start"})
+        assert held.last_result("pc_partition_step")["reason"] == "pod_crashing", held.output
+        wait_for_writes(writer)
+        cured = run_upgrade(cluster, pc_canary=True, pc_env={"REFERENCE_FAULT": ""})
+        assert cured.exit_code == 0 and read_annotation(cluster, "state") == "canary", cured.output
+        ended = run_upgrade(cluster)
+        assert (
+            ended.exit_code == 0
+            and read_member_versions(cluster) == [VERSION] * 3
+            and read_annotation(cluster, "state") == "done"
+        ), ended.output
+    assert writer.find_lost_writes() == []

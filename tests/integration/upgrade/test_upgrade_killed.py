@@ -14,17 +14,17 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.upgrade_runs import (
-    Running,
-    deployed,
-    down,
-    identity,
-    images,
-    note,
-    partition,
-    rollback,
-    start,
-    until,
-    upgrade,
+    PlaybookProcess,
+    deploy_cluster,
+    list_unready_members,
+    read_annotation,
+    read_member_versions,
+    read_partition,
+    read_pod_uid,
+    run_rollback,
+    run_upgrade,
+    start_upgrade,
+    wait_for_condition,
 )
 from tests.phrases import Phrase
 
@@ -48,111 +48,129 @@ PHASES = (
 
 def killed(
     cluster: Cluster,
-    seen: t.Callable[[Running], t.Any],
+    seen: t.Callable[[PlaybookProcess], t.Any],
     what: str,
     playbook: str = "upgrade",
     version: str = "",
     **variables: t.Any,
 ) -> None:
     """Start it, and kill it when that is seen."""
-    run = start(cluster, version, playbook, **variables)
+    run = start_upgrade(cluster, version, playbook, **variables)
     try:
-        run.until(lambda: seen(run), what)
+        run.wait_until(lambda: seen(run), what)
     finally:
         said = run.kill()
     print(f"killed at {what}: {said}")
-    away = down(cluster)
+    away = list_unready_members(cluster)
     assert len(away) <= 1, f"{what}: {away}"
 
 
-def replaced(cluster: Cluster) -> t.Callable[[Running], bool]:
+def replaced(cluster: Cluster) -> t.Callable[[PlaybookProcess], bool]:
     """Has any member been taken since now?"""
-    before = [identity(cluster, o) for o in range(3)]
-    return lambda _run: [identity(cluster, o) for o in range(3)] != before
+    before = [read_pod_uid(cluster, o) for o in range(3)]
+    return lambda _run: [read_pod_uid(cluster, o) for o in range(3)] != before
 
 
-def at_phase(ordinal: int, phase: str) -> t.Callable[[Running], bool]:
+def at_phase(ordinal: int, phase: str) -> t.Callable[[PlaybookProcess], bool]:
     """Has it been said of this member, or what comes later?"""
-    return lambda run: run.says(ordinal, *PHASES[PHASES.index(phase) :])
+    return lambda run: run.has_member_line(ordinal, *PHASES[PHASES.index(phase) :])
 
 
 @pytest.mark.core
 def test_killed_after_each_step_of_the_partition_and_in_each_phase_of_a_wait(cluster: Cluster) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     with Writer(cluster) as writer:
         killed(
-            cluster, lambda _: note(cluster, "staged") and partition(cluster) == 3, "staged", version="0.4.0"
+            cluster,
+            lambda _: read_annotation(cluster, "staged") and read_partition(cluster) == 3,
+            "staged",
+            version="0.4.0",
         )
-        assert images(cluster) == ["0.3.0"] * 3, "staging restarts nobody"
-        killed(cluster, lambda _: partition(cluster) == 2, "move 2", version="0.4.0")
+        assert read_member_versions(cluster) == ["0.3.0"] * 3, "staging restarts nobody"
+        killed(cluster, lambda _: read_partition(cluster) == 2, "move 2", version="0.4.0")
         orphaned(cluster)
         killed(cluster, at_phase(0, Phrase.NO_ANSWER_YET), "wait: silent", version="0.4.0")
-        ended = upgrade(cluster, "0.4.0")
-        assert ended.code == 0 and images(cluster) == ["0.4.0"] * 3 and note(cluster, "state") == "done", (
-            ended.screen
-        )
+        ended = run_upgrade(cluster, "0.4.0")
+        assert (
+            ended.exit_code == 0
+            and read_member_versions(cluster) == ["0.4.0"] * 3
+            and read_annotation(cluster, "state") == "done"
+        ), ended.output
         for ordinal, phase in (
             ((2, Phrase.POD_GONE), (1, Phrase.NOT_READY_YET), (0, Phrase.READY)) if ALL else ()
         ):
             killed(cluster, at_phase(ordinal, phase), f"wait: {phase}", version="0.4.1", pc_stable_seconds=4)
         if ALL:
-            ended = upgrade(cluster, "0.4.1")
+            ended = run_upgrade(cluster, "0.4.1")
             assert (
-                ended.code == 0 and images(cluster) == ["0.4.1"] * 3 and note(cluster, "state") == "done"
-            ), ended.screen
-            assert upgrade(cluster, "0.4.1").changed == 0
-    assert writer.missing() == []
+                ended.exit_code == 0
+                and read_member_versions(cluster) == ["0.4.1"] * 3
+                and read_annotation(cluster, "state") == "done"
+            ), ended.output
+            assert run_upgrade(cluster, "0.4.1").changed == 0
+    assert writer.find_lost_writes() == []
 
 
 def orphaned(cluster: Cluster) -> None:
     """Only ansible-playbook is killed: the module outlives it, notices, lets nobody go any more, and gives
     the Lease back.
     """
-    run = start(cluster, "0.4.0")
-    run.until(lambda: run.says(1, Phrase.POD_GONE, *PHASES[2:]), "member 1 on its way")
+    run = start_upgrade(cluster, "0.4.0")
+    run.wait_until(lambda: run.has_member_line(1, Phrase.POD_GONE, *PHASES[2:]), "member 1 on its way")
     print(f"orphaned at {run.kill_group()}")
-    until(lambda: not run.lives_on, "the end of what was left of it", 30)
-    assert (note(cluster, "state"), note(cluster, "reason")) == ("held", "abandoned")
-    until(lambda: not down(cluster), "the member that was on its way is back")
-    assert images(cluster)[0] == "0.3.0" and partition(cluster) == 1, "no other member was let go"
+    wait_for_condition(lambda: not run.has_live_processes, "the end of what was left of it", 30)
+    assert (read_annotation(cluster, "state"), read_annotation(cluster, "reason")) == ("held", "abandoned")
+    wait_for_condition(lambda: not list_unready_members(cluster), "the member that was on its way is back")
+    assert read_member_versions(cluster)[0] == "0.3.0" and read_partition(cluster) == 1, (
+        "no other member was let go"
+    )
 
 
 def test_killed_where_it_stops_by_itself(cluster: Cluster) -> None:
     """Enough, Park, Done, Hold; and the way back."""
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     with Writer(cluster) as writer:
         killed(
             cluster,
-            lambda _: note(cluster, "state") == "canary",
+            lambda _: read_annotation(cluster, "state") == "canary",
             "enough",
             version="0.4.0",
             pc_canary=True,
             **LATE,
         )
         if ALL:
-            again = upgrade(cluster, "0.4.0", pc_canary=True, **LATE)
-            assert again.code == 0 and again.changed == 0, again.screen
-        assert images(cluster) == ["0.3.0", "0.3.0", "0.4.0"]
+            again = run_upgrade(cluster, "0.4.0", pc_canary=True, **LATE)
+            assert again.exit_code == 0 and again.changed == 0, again.output
+        assert read_member_versions(cluster) == ["0.3.0", "0.3.0", "0.4.0"]
         parked(cluster)
-        killed(cluster, lambda _: note(cluster, "state") == "done", "done", version="0.4.0", **LATE)
-        assert images(cluster) == ["0.4.0"] * 3 and upgrade(cluster, "0.4.0", **LATE).changed == 0
+        killed(
+            cluster, lambda _: read_annotation(cluster, "state") == "done", "done", version="0.4.0", **LATE
+        )
+        assert (
+            read_member_versions(cluster) == ["0.4.0"] * 3
+            and run_upgrade(cluster, "0.4.0", **LATE).changed == 0
+        )
         if ALL:
             held_and_brought_back(cluster)
         wait_healthy(cluster)
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []
 
 
 def held_and_brought_back(cluster: Cluster) -> None:
     """Killed when it holds, and on the way back."""
     bad: Object = {"pc_env": {"REFERENCE_FAULT": "exit_at_start"}}
-    killed(cluster, lambda _: note(cluster, "state") == "held", "hold", **bad)
-    held = upgrade(cluster, **bad)
-    assert held.last("pc_partition_step")["reason"] == "pod_crashing", held.screen
+    killed(cluster, lambda _: read_annotation(cluster, "state") == "held", "hold", **bad)
+    held = run_upgrade(cluster, **bad)
+    assert held.last_result("pc_partition_step")["reason"] == "pod_crashing", held.output
     killed(cluster, replaced(cluster), "move by delete, on the way back", "rollback")
-    back = rollback(cluster)
-    assert back.code == 0 and note(cluster, "state") == "done" and down(cluster) == [], back.screen
+    back = run_rollback(cluster)
+    assert (
+        back.exit_code == 0
+        and read_annotation(cluster, "state") == "done"
+        and list_unready_members(cluster) == []
+    ), back.output
     faults = {
         e["value"]
         for p in cluster.get("pods")["items"]
@@ -164,8 +182,8 @@ def held_and_brought_back(cluster: Cluster) -> None:
 
 def parked(cluster: Cluster) -> None:
     """Somebody lets the partition down in the middle; the update raises it, and is killed when it has."""
-    run = start(cluster, "0.4.0", **LATE)
-    run.until(lambda: partition(cluster) == 1, "move 1")
+    run = start_upgrade(cluster, "0.4.0", **LATE)
+    run.wait_until(lambda: read_partition(cluster) == 1, "move 1")
     kubectl(
         "patch",
         "statefulset",
@@ -176,17 +194,19 @@ def parked(cluster: Cluster) -> None:
         "-p",
         '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":0}}}}',
     )
-    run.until(lambda: partition(cluster), "park")
+    run.wait_until(lambda: read_partition(cluster), "park")
     print(f"killed at park: {run.kill()}")
-    until(lambda: not down(cluster), "the member that was on its way is back")
-    assert images(cluster) == ["0.3.0", "0.4.0", "0.4.0"], "the member that was not told to go has stayed"
+    wait_for_condition(lambda: not list_unready_members(cluster), "the member that was on its way is back")
+    assert read_member_versions(cluster) == ["0.3.0", "0.4.0", "0.4.0"], (
+        "the member that was not told to go has stayed"
+    )
 
 
 @pytest.mark.long
 def test_killed_after_each_deletion_with_the_leader_last_and_before_the_strategy_rests(
     cluster: Cluster,
 ) -> None:
-    deployed(cluster)
+    deploy_cluster(cluster)
     wait_healthy(cluster)
     last: Object = {"version": "0.4.0", "pc_order": "leader_last"}
     with Writer(cluster) as writer:
@@ -194,16 +214,16 @@ def test_killed_after_each_deletion_with_the_leader_last_and_before_the_strategy
             killed(cluster, replaced(cluster), f"move by delete, number {turn + 1}", **last)
         killed(
             cluster,
-            lambda _: images(cluster) == ["0.4.0"] * 3 and partition(cluster) is not None,
+            lambda _: read_member_versions(cluster) == ["0.4.0"] * 3 and read_partition(cluster) is not None,
             "rest",
             **last,
         )
-        ended = upgrade(cluster, "0.4.0", pc_order="leader_last")
+        ended = run_upgrade(cluster, "0.4.0", pc_order="leader_last")
         assert (
-            ended.code == 0
+            ended.exit_code == 0
             and ended.changed == 0
-            and note(cluster, "state") == "done"
-            and partition(cluster) == 0
-        ), ended.screen
+            and read_annotation(cluster, "state") == "done"
+            and read_partition(cluster) == 0
+        ), ended.output
         wait_healthy(cluster)
-    assert writer.missing() == []
+    assert writer.find_lost_writes() == []

@@ -16,10 +16,10 @@ from dataclasses import dataclass
 
 from tests.documented import RST
 from tests.integration.support.cluster import NAME, Object, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import login
 
-from .members import Real
+from .members import RealCluster
 from .mqtt import Connection, Credentials
 from .records import GRPC_PORT
 
@@ -63,10 +63,10 @@ def forward_port(namespace: str, pod: str, port: int = HTTP_PORT) -> t.Iterator[
 class Broker:
     """A broker that runs in the namespace of ``cluster``."""
 
-    cluster: Real
+    cluster: RealCluster
 
     @classmethod
-    def install(cls, cluster: Real, folder: pathlib.Path, storage_class: str = "ssd") -> Broker:
+    def install(cls, cluster: RealCluster, folder: pathlib.Path, storage_class: str = "ssd") -> Broker:
         """Follow the steps of the page, and wait until the broker is Ready.
 
         :param folder: receives the certificate files.
@@ -93,7 +93,7 @@ class Broker:
     @property
     def secrets(self) -> dict[str, str]:
         """The values that the page's commands generated."""
-        return login.values(self.cluster, "broker-credentials")
+        return login.read_secret(self.cluster, "broker-credentials")
 
     @property
     def superuser(self) -> Credentials:
@@ -125,7 +125,7 @@ class Broker:
     def stop(self) -> None:
         """Scale the StatefulSet to 0, and wait until the pod is gone."""
         kubectl("scale", "statefulset/broker", "--replicas=0", "-n", self.cluster.namespace)
-        until(lambda: not self.cluster.find("pod", POD), seconds=90)
+        wait_until(lambda: not self.cluster.find("pod", POD), seconds=90)
 
     def start(self) -> None:
         """Undo ``stop``."""
@@ -134,7 +134,7 @@ class Broker:
 
     def unregister(self, folder: pathlib.Path) -> str:
         """Run the documented commands against the raft leader, and return their output."""
-        leader = self.cluster.raft(1)["metadata_0"]["current_leader"]
+        leader = self.cluster.read_raft_metrics(1)["metadata_0"]["current_leader"]
         with forward_port(self.cluster.namespace, f"{NAME}-{leader}", GRPC_PORT) as address:
             return _run_block("broker-unregister", {f"127.0.0.1:{GRPC_PORT}": address}, folder)
 
@@ -144,4 +144,6 @@ class Broker:
         def read_status() -> Object:
             return t.cast(Object, self.cluster.find("pod", POD).get("status", {}))
 
-        until(read_status, lambda s: any(c["ready"] for c in s.get("containerStatuses", ())), 240, pause=1)
+        wait_until(
+            read_status, lambda s: any(c["ready"] for c in s.get("containerStatuses", ())), 240, pause=1
+        )

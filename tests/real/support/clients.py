@@ -17,20 +17,20 @@ from tests.integration.support.background import Background
 
 from .mqtt import PORT, Credentials
 
-STEADY = "steady"
-PERIOD = 1 / 28  # seconds between two messages of the steady one
-PATIENCE = 90.0  # seconds that a new client is given
-PAUSE = 0.5  # a time without a message that is one to tell of
+STEADY_TOPIC = "steady"
+PUBLISH_INTERVAL_SECONDS = 1 / 28  # seconds between two messages of the steady one
+CLIENT_TIMEOUT_SECONDS = 90.0  # seconds that a new client is given
+MIN_GAP_SECONDS = 0.5  # a time without a message that is one to tell of
 
 
-class Newcomer(t.NamedTuple):
+class NewClientResult(t.NamedTuple):
     """A client that came at ``at`` and had its own message back after ``seconds``; None: never."""
 
-    at: float
+    started_at: float
     seconds: float | None
 
 
-class Clients(Background):
+class MqttTraffic(Background):
     """All of them, as a context. Times are those of ``time.monotonic``."""
 
     def __init__(self, address: str, credentials: Credentials) -> None:
@@ -39,41 +39,43 @@ class Clients(Background):
         self.credentials = credentials
         self.sent: dict[int, float] = {}
         self.arrived: dict[int, float] = {}
-        self.newcomers: list[Newcomer] = []
-        self._beside: list[threading.Thread] = []
+        self.new_client_results: list[NewClientResult] = []
+        self._client_threads: list[threading.Thread] = []
 
     def run(self) -> None:
-        listener = self._connected("listener")
+        listener = self._connect("listener")
         listener.on_message = lambda _client, _data, message: self.arrived.setdefault(
             int(message.payload), time.monotonic()
         )
-        listener.subscribe(STEADY, qos=1)
-        publisher = self._connected("publisher")
+        listener.subscribe(STEADY_TOPIC, qos=1)
+        publisher = self._connect("publisher")
         number, due, newest = 0, time.monotonic(), 0.0
-        while not self.ended.wait(max(0.0, due - time.monotonic())):
-            due += PERIOD
+        while not self.stop_event.wait(max(0.0, due - time.monotonic())):
+            due += PUBLISH_INTERVAL_SECONDS
             self.sent[number] = time.monotonic()
-            publisher.publish(STEADY, str(number), qos=1)
+            publisher.publish(STEADY_TOPIC, str(number), qos=1)
             number += 1
             if time.monotonic() - newest >= 1:
                 newest = time.monotonic()
-                self._beside.append(
-                    threading.Thread(target=self._come, args=(len(self._beside), newest), daemon=True)
+                self._client_threads.append(
+                    threading.Thread(
+                        target=self._run_new_client, args=(len(self._client_threads), newest), daemon=True
+                    )
                 )
-                self._beside[-1].start()
-        self._settle(listener, publisher)
+                self._client_threads[-1].start()
+        self._drain_and_disconnect(listener, publisher)
 
-    def _settle(self, *clients: mqtt.Client) -> None:
+    def _drain_and_disconnect(self, *clients: mqtt.Client) -> None:
         """What is still on its way may arrive."""
         end = time.monotonic() + 30
         while len(self.arrived) < len(self.sent) and time.monotonic() < end:
             time.sleep(0.1)
-        for thread in self._beside:
+        for thread in self._client_threads:
             thread.join(max(0.0, end - time.monotonic()))
         for client in clients:
-            _leave(client)
+            _disconnect(client)
 
-    def _connected(self, name: str) -> mqtt.Client:
+    def _connect(self, name: str) -> mqtt.Client:
         client = mqtt.Client(mqtt.CallbackAPIVersion.VERSION2, name, protocol=mqtt.MQTTv5)
         client.username_pw_set(*self.credentials)
         there = threading.Event()
@@ -82,40 +84,41 @@ class Clients(Background):
         )
         client.connect(self.address, PORT, keepalive=60)
         client.loop_start()
-        if not there.wait(PATIENCE):
+        if not there.wait(CLIENT_TIMEOUT_SECONDS):
             raise OSError(f"the broker does not let {name} in")
         return client
 
-    def _come(self, number: int, began: float) -> None:
+    def _run_new_client(self, number: int, began: float) -> None:
         """Connect, subscribe to a topic that nobody had before, publish on it, and wait for the message."""
         back, heard = threading.Event(), threading.Event()
         seconds = None
         try:
-            client = self._connected(f"new-{number}")
+            client = self._connect(f"new-{number}")
         except OSError:
             client = None
         if client:
             client.on_message = lambda *_message: back.set()
             client.on_subscribe = lambda *_said: heard.set()
             client.subscribe(f"new/{number}", qos=1)
-            if heard.wait(PATIENCE):
+            if heard.wait(CLIENT_TIMEOUT_SECONDS):
                 client.publish(f"new/{number}", "hello", qos=1)
-                seconds = time.monotonic() - began if back.wait(PATIENCE) else None
-            _leave(client)
-        self.newcomers.append(Newcomer(began, seconds))
+                seconds = time.monotonic() - began if back.wait(CLIENT_TIMEOUT_SECONDS) else None
+            _disconnect(client)
+        self.new_client_results.append(NewClientResult(began, seconds))
 
-    def pauses(self, begin: float, end: float) -> list[float]:
+    def list_delivery_gaps(self, begin: float, end: float) -> list[float]:
         """The times without a steady message, longest first."""
         times = [begin, *sorted(at for at in self.arrived.values() if begin <= at <= end), end]
         return sorted(
-            (then - at for at, then in itertools.pairwise(times) if then - at >= PAUSE), reverse=True
+            (then - at for at, then in itertools.pairwise(times) if then - at >= MIN_GAP_SECONDS),
+            reverse=True,
         )
 
-    def came(self, begin: float, end: float) -> list[Newcomer]:
+    def list_new_clients(self, begin: float, end: float) -> list[NewClientResult]:
         """The new clients of a span, in their order."""
-        return sorted(each for each in self.newcomers if begin <= each.at <= end)
+        return sorted(each for each in self.new_client_results if begin <= each.started_at <= end)
 
 
-def _leave(client: mqtt.Client) -> None:
+def _disconnect(client: mqtt.Client) -> None:
     client.disconnect()
     client.loop_stop()

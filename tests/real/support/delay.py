@@ -22,13 +22,13 @@ import typing as t
 ORIGINAL_DESTINATION = 80  # SO_ORIGINAL_DST
 
 
-def _meant(client: socket.socket) -> tuple[str, int]:
+def _read_original_destination(client: socket.socket) -> tuple[str, int]:
     found = client.getsockopt(socket.IPPROTO_IP, ORIGINAL_DESTINATION, 16)
     port, address = struct.unpack("!2xH4s8x", found)
     return socket.inet_ntoa(address), port
 
 
-async def _pass_on(
+async def _forward(
     source: asyncio.StreamReader, to: asyncio.StreamWriter, wait: t.Callable[[], float]
 ) -> None:
     """Each piece later, and none before an earlier one; what comes meanwhile is taken all the same."""
@@ -59,13 +59,15 @@ async def _serve(port: int, delay: float, jitter: float) -> None:
 
     async def connected(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
-            far_reader, far_writer = await asyncio.open_connection(*_meant(writer.get_extra_info("socket")))
+            far_reader, far_writer = await asyncio.open_connection(
+                *_read_original_destination(writer.get_extra_info("socket"))
+            )
         except OSError:
             writer.close()
             return
         await asyncio.gather(
-            _pass_on(reader, far_writer, wait),
-            _pass_on(far_reader, writer, lambda: 0.0),
+            _forward(reader, far_writer, wait),
+            _forward(far_reader, writer, lambda: 0.0),
             return_exceptions=True,
         )
 

@@ -10,18 +10,28 @@ import itertools
 import typing as t
 from dataclasses import dataclass
 
-from tests.integration.support.cluster import NAME, Cluster, Object, Run
-from tests.integration.support.eventually import until
-from tests.integration.support.members.client_writer import FAST, Writer
-from tests.integration.support.members.raw_grpc import OLD_KV, SERVICE, metrics, old_metrics, values
-from tests.integration.support.playbooks.call_health import look
-from tests.integration.support.playbooks.health_rows import accepts_writes, host, whole
-from tests.integration.support.playbooks.upgrade_runs import Running
+from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.client_writer import FAST_PAUSE_SECONDS, Writer
+from tests.integration.support.members.raw_grpc import (
+    SERVICE,
+    V0_1_KV_SERVICE,
+    list_values,
+    read_metrics,
+    read_v0_1_metrics,
+)
+from tests.integration.support.playbooks.call_health import probe_health
+from tests.integration.support.playbooks.health_cases import (
+    accepts_writes,
+    poll_until_healthy,
+    read_member_ip,
+)
+from tests.integration.support.playbooks.upgrade_runs import PlaybookProcess
 
 from .servers import Server
 
 # Quick probes and small claims, so that a story is short; all else is the profile's own.
-QUICK: Object = {
+QUICK_VARIABLES: Object = {
     "pc_probes": {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}},
     "pc_resources": {
         "requests": {"cpu": "20m", "memory": "64Mi"},
@@ -31,92 +41,93 @@ QUICK: Object = {
     "pc_stable_seconds": 1,
     "pc_step_timeout": 300,
 }
-STEPS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 300}
-NONE = Server("", "", "")
+STEP_TIMEOUTS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 300}
+NO_SERVER = Server("", "", "")
 
 
 @dataclass
-class Real(Cluster):
+class RealCluster(Cluster):
     """A cluster of the server that ``make real`` was given."""
 
-    server: Server = NONE
+    server: Server = NO_SERVER
 
     @classmethod
-    def of(cls, server: Server, namespace: str) -> Real:
+    def for_server(cls, server: Server, namespace: str) -> RealCluster:
         """A namespace that need not exist yet."""
-        service = OLD_KV if server.profile == "v0_1" else SERVICE
+        service = V0_1_KV_SERVICE if server.profile == "v0_1" else SERVICE
         return cls(namespace, profile=server.profile, ordinals=(1, 2, 3), service=service, server=server)
 
-    def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> Run:
+    def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> PlaybookResult:
         """A playbook with the server's profile; ``deploy`` with its image too."""
         image = {"pc_image": self.server.image} if playbook == "deploy" else {}
-        given = {"pc_profile": self.profile, **(QUICK if quick else {}), **image, **variables}
+        given = {"pc_profile": self.profile, **(QUICK_VARIABLES if quick else {}), **image, **variables}
         return super().play(playbook, *flags, quick=False, **given)
 
-    def passes(self, playbook: str, *flags: str, **variables: t.Any) -> Run:
+    def play_successfully(self, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
         """A playbook that must succeed."""
         run = self.play(playbook, *flags, **variables)
-        assert run.code == 0, run.screen
+        assert run.exit_code == 0, run.output
         return run
 
-    def start(self, playbook: str, **variables: t.Any) -> Running:
+    def start_playbook(self, playbook: str, **variables: t.Any) -> PlaybookProcess:
         """Begin one, and return at once."""
-        return Running(self, playbook, {"pc_profile": self.profile, **STEPS, **variables})
+        return PlaybookProcess(self, playbook, {"pc_profile": self.profile, **STEP_TIMEOUTS, **variables})
 
-    def module(self, name: str, *flags: str, **options: t.Any) -> Object:
+    def run_module(self, name: str, *flags: str, **options: t.Any) -> Object:
         """One module's result, with the server's profile."""
-        return super().module(name, *flags, **{"profile": self.profile, **options})
+        return super().run_module(name, *flags, **{"profile": self.profile, **options})
 
-    def raft(self, ordinal: int) -> Object:
+    def read_raft_metrics(self, ordinal: int) -> Object:
         """A member's own raft metrics by group."""
-        address = host(self, ordinal)
-        return old_metrics(address) if self.profile == "v0_1" else metrics(address)
+        address = read_member_ip(self, ordinal)
+        return read_v0_1_metrics(address) if self.profile == "v0_1" else read_metrics(address)
 
-    def look(self, **options: t.Any) -> Object:
+    def probe_health(self, **options: t.Any) -> Object:
         """What ``pc_health`` says now."""
-        return look(
+        return probe_health(
             self.namespace,
             **{"profile": self.profile, "request_timeout": 2, "min_free_percent": 0, **options},
         )
 
-    def whole(self, seconds: float = 150) -> Object:
+    def wait_until_healthy(self, seconds: float = 150) -> Object:
         """The first healthy answer; a follower that came back under another address may be cut off for two
         minutes.
         """
-        return whole(self, seconds, request_timeout=2, min_free_percent=0)
+        return poll_until_healthy(self, seconds, request_timeout=2, min_free_percent=0)
 
-    def leaders(self) -> dict[str, int]:
+    def wait_for_leaders(self) -> dict[str, int]:
         """Group -> the ordinal that leads it; waited for."""
-        found = until(
-            self.look,
+        found = wait_until(
+            self.probe_health,
             lambda said: said["groups"] and all(g["leader"] is not None for g in said["groups"]),
             60,
         )
         return {g["name"]: g["leader"] for g in found["groups"]}
 
-    def voters(self, ordinal: int) -> dict[str, list[int]]:
+    def read_voters(self, ordinal: int) -> dict[str, list[int]]:
         """Group -> the voters that a member knows, by raft id."""
         found = {}
-        for group, said in self.raft(ordinal).items():
+        for group, said in self.read_raft_metrics(ordinal).items():
             configs = said["membership_config"]["membership"]["configs"]
             found[group] = sorted({i for config in configs for i in config})
         return found
 
-    def applied(self, ordinal: int) -> dict[str, int]:
+    def read_applied_indexes(self, ordinal: int) -> dict[str, int]:
         """Group -> the newest entry that a member has applied."""
         return {
-            group: (said["last_applied"] or {}).get("index", 0) for group, said in self.raft(ordinal).items()
+            group: (said["last_applied"] or {}).get("index", 0)
+            for group, said in self.read_raft_metrics(ordinal).items()
         }
 
-    def values(self, ordinal: int, prefix: str = "w") -> list[str]:
+    def list_values(self, ordinal: int, prefix: str = "w") -> list[str]:
         """What a member itself holds under the keys that begin so."""
-        return values(host(self, ordinal), prefix, service=self.service)
+        return list_values(read_member_ip(self, ordinal), prefix, service=self.service)
 
-    def write(self, key: str, value: str = "x", seconds: float = 60) -> None:
+    def write_key(self, key: str, value: str = "x", seconds: float = 60) -> None:
         """One acknowledged write, through whoever takes it."""
-        until(lambda: accepts_writes(self, key, value), seconds=seconds, what=f"nobody takes {key}")
+        wait_until(lambda: accepts_writes(self, key, value), seconds=seconds, message=f"nobody takes {key}")
 
-    def pods(self) -> list[Object]:
+    def list_member_pods(self) -> list[Object]:
         """The members' pods, by ordinal."""
         return [self.get("pod", f"{NAME}-{o}") for o in self.ordinals]
 
@@ -124,14 +135,14 @@ class Real(Cluster):
 class RealWriter(Writer):
     """The writer; what was acknowledged is read back from each member's own store at once."""
 
-    cluster: Real
-    _firsts = itertools.count(1, 1_000_000)
+    cluster: RealCluster
+    _first_numbers = itertools.count(1, 1_000_000)
 
-    def __init__(self, cluster: Real) -> None:
-        super().__init__(cluster, FAST)
-        self.first = next(self._firsts)  # what a writer before it has written would hide a loss
+    def __init__(self, cluster: RealCluster) -> None:
+        super().__init__(cluster, FAST_PAUSE_SECONDS)
+        self.first_number = next(self._first_numbers)  # what a writer before it has written would hide a loss
 
-    def lacking(self, seconds: float = 60) -> dict[int, int]:
+    def count_lost_by_member(self, seconds: float = 60) -> dict[int, int]:
         """Ordinal -> how many acknowledged numbers it does not have; followers are given a moment. Empty is
         what it must be.
         """
@@ -141,17 +152,17 @@ class RealWriter(Writer):
             lacks.clear()
             wanted = {str(number) for number in self.acknowledged}
             for ordinal in self.cluster.ordinals:
-                if left := len(wanted - set(self.cluster.values(ordinal))):
+                if left := len(wanted - set(self.cluster.list_values(ordinal))):
                     lacks[ordinal] = left
             return lacks
 
         assert self.acknowledged, "the writer got nothing acknowledged"
         try:
-            until(count, lambda found: not found, seconds, pause=0.5)
+            wait_until(count, lambda found: not found, seconds, pause=0.5)
         except AssertionError:
             for ordinal in lacks:  # which they are tells when it was away
                 left = sorted(
-                    {str(n) for n in self.acknowledged} - set(self.cluster.values(ordinal)), key=int
+                    {str(n) for n in self.acknowledged} - set(self.cluster.list_values(ordinal)), key=int
                 )
                 print(
                     f"member {ordinal} lacks {len(left)} of {len(self.acknowledged)}: {left[:1]} to"

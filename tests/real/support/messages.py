@@ -12,7 +12,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.support.background import Background
-from tests.integration.support.playbooks.health_rows import host
+from tests.integration.support.playbooks.health_cases import read_member_ip
 
 from . import records
 from .broker import Broker
@@ -172,7 +172,7 @@ class Sample:
         return sum(all(records.read_offset(member, group) >= 1 for member in members) for group in groups)
 
     def _list_members(self) -> list[str]:
-        return [host(self.broker.cluster, ordinal) for ordinal in self.broker.cluster.ordinals]
+        return [read_member_ip(self.broker.cluster, ordinal) for ordinal in self.broker.cluster.ordinals]
 
 
 class Publisher(Background):
@@ -186,11 +186,11 @@ class Publisher(Background):
         messages = (
             Message(topic, f"during-{n}") for n, topic in enumerate(itertools.cycle(self.sample.topics))
         )
-        while not self.ended.wait(1):
+        while not self.stop_event.wait(1):
             with contextlib.suppress(OSError), self.sample.broker.connect() as connection:
                 for message in messages:
                     code = connection.publish(message.topic, message.payload)
                     if code == SUCCESS:
                         self.sample.acknowledged.add(message)
-                    if code is None or self.ended.wait(1):
+                    if code is None or self.stop_event.wait(1):
                         break

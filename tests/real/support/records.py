@@ -7,7 +7,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from tests.integration.support.members.raw_grpc import _call, _field, values
+from tests.integration.support.members.raw_grpc import _call, _encode_field, list_values
 
 TENANT = "default"
 GRPC_PORT = 1228
@@ -15,17 +15,24 @@ GRPC_PORT = 1228
 
 def list_users(member: str) -> bytes:
     """Return the undecoded list of MQTT users, in which names are plain text."""
-    return _call(f"{member}:{GRPC_PORT}", "ListUser", _field(1, TENANT), "/meta.service.mqtt.MqttService", 30)
+    return _call(
+        f"{member}:{GRPC_PORT}", "ListUser", _encode_field(1, TENANT), "/meta.service.mqtt.MqttService", 30
+    )
 
 
 def list_acl_names(member: str) -> list[str]:
     """Return the names of the ACLs. They are read by key, because only the leader answers ``ListAcl``."""
-    return values(member, f"/meta/mqtt/acl/{TENANT}/")
+    return list_values(member, f"/meta/mqtt/acl/{TENANT}/")
 
 
 def read_offset(member: str, group: str) -> int:
     """Return the sum of a consumer group's committed offsets; 0 if the group has none."""
-    reply = _call(f"{member}:{GRPC_PORT}", "GetOffsetData", _field(1, TENANT) + _field(2, group), timeout=30)
+    reply = _call(
+        f"{member}:{GRPC_PORT}",
+        "GetOffsetData",
+        _encode_field(1, TENANT) + _encode_field(2, group),
+        timeout=30,
+    )
     entries = [dict(_decode(value)) for _number, value in _decode(reply)]
     return sum(entry.get(3, 0) for entry in entries)
 

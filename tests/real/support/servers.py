@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass
 
 import pytest
 
-VARIABLE = "PC_REAL"
+SERVER_VARIABLE = "PC_REAL"
 
 
 @dataclass(frozen=True)
@@ -33,18 +33,18 @@ class Server:
         """Whether an update changes the program."""
         return not self.next.startswith(self.image)
 
-    def only(self, profile: str, why: str) -> None:
+    def skip_unless_profile(self, profile: str, why: str) -> None:
         """Skip the test on the other generation."""
         if self.profile != profile:
             pytest.skip(f"not on {self.profile}: {why}")
 
 
-def told(server: Server) -> dict[str, str]:
+def build_server_environment(server: Server) -> dict[str, str]:
     """The environment that tells the tests of a server."""
-    return {VARIABLE: json.dumps(asdict(server))}
+    return {SERVER_VARIABLE: json.dumps(asdict(server))}
 
 
-def given() -> Server | None:
+def read_server_from_environment() -> Server | None:
     """The server that the environment tells of."""
-    text = os.environ.get(VARIABLE, "")
+    text = os.environ.get(SERVER_VARIABLE, "")
     return Server(**t.cast(dict[str, str], json.loads(text))) if text else None

@@ -9,30 +9,32 @@ from __future__ import annotations
 import typing as t
 
 
-class Line(t.NamedTuple):
+class ResultRow(t.NamedTuple):
     """One story."""
 
-    story: str
+    test_title: str
     result: str
     seconds: float
     figures: tuple[str, ...]
 
 
-def story_of(nodeid: str) -> str:
+def format_test_title(nodeid: str) -> str:
     """A test's name as words; what it is parametrized with stays in brackets."""
     return nodeid.rpartition("::")[2].removeprefix("test_").replace("_", " ")
 
 
-def lines(title: str, rows: t.Sequence[Line]) -> list[str]:
+def format_table(title: str, rows: t.Sequence[ResultRow]) -> list[str]:
     """The table as text: a head, and a line for each story with its figures below one another."""
-    width = max([len(row.story) for row in rows] + [len("story")])
+    width = max([len(row.test_title) for row in rows] + [len("story")])
     found = [title, f"{'story':{width}}  {'result':8}  {'took':>6}  measured"]
     for row in rows:
         first, *more = row.figures or ("",)
-        found.append(f"{row.story:{width}}  {row.result:8}  {_clock(row.seconds):>6}  {first}".rstrip())
+        found.append(
+            f"{row.test_title:{width}}  {row.result:8}  {_format_duration(row.seconds):>6}  {first}".rstrip()
+        )
         found += [f"{'':{width}}  {'':8}  {'':6}  {figure}" for figure in more]
     return found
 
 
-def _clock(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     return f"{int(seconds) // 60}:{int(seconds) % 60:02}"

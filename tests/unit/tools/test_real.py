@@ -172,12 +172,15 @@ def test_all_servers_are_selected_unless_the_build_is_out_of_time(tmp_path: Path
 
 def test_result_table_lists_each_test_with_its_measurements() -> None:
     rows = [
-        table.Line(
-            table.story_of("tests/real/test_a.py::test_it_serves[x]"), "passed", 75, ("gap: 2.2 s", "lost: 0")
+        table.ResultRow(
+            table.format_test_title("tests/real/test_a.py::test_it_serves[x]"),
+            "passed",
+            75,
+            ("gap: 2.2 s", "lost: 0"),
         ),
-        table.Line("b", "skipped", 0, ()),
+        table.ResultRow("b", "skipped", 0, ()),
     ]
-    assert table.lines("v0.4.11", rows) == [
+    assert table.format_table("v0.4.11", rows) == [
         "v0.4.11",
         "story         result      took  measured",
         "it serves[x]  passed      1:15  gap: 2.2 s",

@@ -10,10 +10,10 @@ import typing as t
 
 from tests.integration.support.cluster import Object, kubectl
 
-TEAM = "team-b"  # no namespace that there is
+OTHER_NAMESPACE = "team-b"  # no namespace that there is
 
 
-def volume_of(namespace: str, name: str) -> Object:
+def build_released_pv(namespace: str, name: str) -> Object:
     """A volume that no claim is bound to any more; its data is somewhere."""
     spec = {
         "accessModes": ["ReadWriteOnce"],
@@ -27,16 +27,16 @@ def volume_of(namespace: str, name: str) -> Object:
 
 
 @contextlib.contextmanager
-def kept(name: str, namespace: str = TEAM) -> t.Iterator[None]:
+def temporary_released_pv(name: str, namespace: str = OTHER_NAMESPACE) -> t.Iterator[None]:
     """Such a volume, for a while."""
-    kubectl("apply", "-f", "-", text=json.dumps(volume_of(namespace, name)))
+    kubectl("apply", "-f", "-", text=json.dumps(build_released_pv(namespace, name)))
     try:
         yield
     finally:
         kubectl("delete", "pv", name, "--wait=false")
 
 
-def volume(name: str) -> Object:
+def read_pv_spec(name: str) -> Object:
     """What somebody might change of it."""
     found = json.loads(kubectl("get", "pv", name, "-o", "json"))
     assert "deletionTimestamp" not in found["metadata"]

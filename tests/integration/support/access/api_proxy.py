@@ -20,36 +20,42 @@ import kubernetes
 
 from tests.integration.support.cluster import Object
 
-HOP = {"connection", "transfer-encoding", "content-length", "host", "accept-encoding"}
-EDIT = t.Callable[[str, Object], None]
+DROPPED_HEADERS = {"connection", "transfer-encoding", "content-length", "host", "accept-encoding"}
+ResponseEditor = t.Callable[[str, Object], None]
 
 
 @dataclass
-class Mood:
+class ProxyFaults:
     """What the proxy does to requests: seconds of delay, shares that fail or are cut, and lies told in JSON
     answers.
     """
 
-    delay: float = 0.0
-    failing: float = 0.0
-    cutting: float = 0.0
-    clock: float = 0.0  # seconds by which it is ahead of ours
-    away: bool = False  # every connection is closed without an answer
-    edit: EDIT | None = None  # given the path and the answer's object, which it changes
+    delay_seconds: float = 0.0
+    failure_rate: float = 0.0
+    disconnect_rate: float = 0.0
+    clock_skew_seconds: float = 0.0  # seconds by which it is ahead of ours
+    is_down: bool = False  # every connection is closed without an answer
+    edit: ResponseEditor | None = None  # given the path and the answer's object, which it changes
     rejects: t.Callable[[str, str, bytes], bool] | None = None  # given method, path and body; True is a 400
     random: random.Random = field(default_factory=lambda: random.Random(5))
-    hurt: int = 0
+    disrupted_requests: int = 0
     requests: int = 0
     lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def choose(self) -> str:
+    def choose_fault(self) -> str:
         """What becomes of the next request: ``fail``, ``cut``, ``away`` or nothing special."""
         with self.lock:
             self.requests += 1
             drawn = self.random.random()
-            fate = "fail" if drawn < self.failing else "cut" if drawn < self.failing + self.cutting else ""
-            fate = "away" if self.away else fate
-            self.hurt += bool(fate)
+            fate = (
+                "fail"
+                if drawn < self.failure_rate
+                else "cut"
+                if drawn < self.failure_rate + self.disconnect_rate
+                else ""
+            )
+            fate = "away" if self.is_down else fate
+            self.disrupted_requests += bool(fate)
             return fate
 
 
@@ -58,33 +64,33 @@ class _Handler(BaseHTTPRequestHandler):
     server: _Server
 
     def _handle(self) -> None:
-        mood = self.server.mood
+        mood = self.server.faults
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        fate = mood.choose()
-        time.sleep(mood.delay)
+        fate = mood.choose_fault()
+        time.sleep(mood.delay_seconds)
         if mood.rejects and mood.rejects(self.command, self.path, body):
             self._send_status(400, "BadRequest")
-        elif fate == "fail" and mood.hurt % 2:
+        elif fate == "fail" and mood.disrupted_requests % 2:
             self._send_status(429, "TooManyRequests")
         elif fate == "fail":
             self._send_status(500, "InternalError")
-        elif fate == "away" or (fate == "cut" and mood.hurt % 2):
+        elif fate == "away" or (fate == "cut" and mood.disrupted_requests % 2):
             self.close_connection = True
         else:
-            self._pass_on(body, cut=fate == "cut")
+            self._forward(body, cut=fate == "cut")
 
     do_GET = do_POST = do_PATCH = do_DELETE = _handle
 
-    def _pass_on(self, body: bytes, cut: bool) -> None:
+    def _forward(self, body: bytes, cut: bool) -> None:
         upstream = self.server.connect()
-        headers = {k: v for k, v in self.headers.items() if k.lower() not in HOP}
+        headers = {k: v for k, v in self.headers.items() if k.lower() not in DROPPED_HEADERS}
         upstream.request(self.command, self.path, body or None, headers)
         answer = upstream.getresponse()
-        data = self._edited(answer.read())
+        data = self._edit_response(answer.read())
         upstream.close()
         self.send_response(answer.status)
         for name, value in answer.getheaders():
-            if name.lower() not in HOP | {"date", "server"}:
+            if name.lower() not in DROPPED_HEADERS | {"date", "server"}:
                 self.send_header(name, value)
         self.send_header("Content-Length", str(len(data)))
         self.end_headers()
@@ -94,11 +100,11 @@ class _Handler(BaseHTTPRequestHandler):
     def date_time_string(self, timestamp: float | None = None) -> str:
         """What the answer says of the time."""
         return super().date_time_string(
-            time.time() + self.server.mood.clock if timestamp is None else timestamp
+            time.time() + self.server.faults.clock_skew_seconds if timestamp is None else timestamp
         )
 
-    def _edited(self, data: bytes) -> bytes:
-        edit = self.server.mood.edit
+    def _edit_response(self, data: bytes) -> bytes:
+        edit = self.server.faults.edit
         if edit is None:
             return data
         try:
@@ -135,9 +141,9 @@ class _Server(ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = 64
 
-    def __init__(self, mood: Mood) -> None:
+    def __init__(self, mood: ProxyFaults) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
-        self.mood = mood
+        self.faults = mood
         config = kubernetes.client.Configuration()
         kubernetes.config.load_kube_config(client_configuration=config)
         self.upstream = urllib.parse.urlsplit(config.host)
@@ -155,19 +161,19 @@ class _Server(ThreadingHTTPServer):
 
 
 @contextlib.contextmanager
-def api_server(**mood: t.Any) -> t.Iterator[tuple[Object, Mood]]:
+def faulty_api_proxy(**mood: t.Any) -> t.Iterator[tuple[Object, ProxyFaults]]:
     """Options that lead a module through the proxy, and what it does there."""
-    server = _Server(Mood(**mood))
+    server = _Server(ProxyFaults(**mood))
     thread = threading.Thread(target=server.serve_forever, daemon=True)
     thread.start()
     try:
-        yield through(f"http://127.0.0.1:{server.server_port}"), server.mood
+        yield build_connection_options(f"http://127.0.0.1:{server.server_port}"), server.faults
     finally:
         server.shutdown()
         server.server_close()
 
 
-def through(address: str, **user: str) -> Object:
+def build_connection_options(address: str, **user: str) -> Object:
     """Options of a module for an API server at this address; nothing of the environment's kubeconfig is
     used.
     """

@@ -13,20 +13,20 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
-from tests.integration.support.access.operator_account import kubeconfig
+from tests.integration.support.access.operator_account import write_kubeconfig
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 
-ID = "20261125-070501-4f3a"  # of a backup that there is not
-JOB = "batch.kubernetes.io/job-name"
+FAKE_BACKUP_ID = "20261125-070501-4f3a"  # of a backup that there is not
+JOB_NAME_LABEL = "batch.kubernetes.io/job-name"
 
 
-def config_map(name: str, data: t.Mapping[str, t.Any]) -> Object:
+def build_config_map(name: str, data: t.Mapping[str, t.Any]) -> Object:
     """A ConfigMap with these texts, or what they say."""
     texts = {key: each if isinstance(each, str) else json.dumps(each) for key, each in data.items()}
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": texts}
 
 
-def claim(name: str, volume: str, labels: t.Mapping[str, str]) -> Object:
+def build_forged_pvc(name: str, volume: str, labels: t.Mapping[str, str]) -> Object:
     """A claim that names somebody's volume, and looks like one of ours."""
     spec = {
         "accessModes": ["ReadWriteOnce"],
@@ -38,11 +38,11 @@ def claim(name: str, volume: str, labels: t.Mapping[str, str]) -> Object:
     return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": meta, "spec": spec}
 
 
-def journal(namespace: str, **changes: t.Any) -> Object:
+def build_forged_journal(namespace: str, **changes: t.Any) -> Object:
     """The note of a restore which was never begun."""
     like: Object = {"size": "1Gi", "class": None, "mode": "ReadWriteOnce", "labels": {}}
     said = {
-        "backup": ID,
+        "backup": FAKE_BACKUP_ID,
         "run": "x",
         "began": "2026-11-25T07:05:01Z",
         "namespace": namespace,
@@ -58,10 +58,10 @@ def journal(namespace: str, **changes: t.Any) -> Object:
         "ended": "",
         **changes,
     }
-    return config_map(f"{NAME}-restore", {"journal.json": said})
+    return build_config_map(f"{NAME}-restore", {"journal.json": said})
 
 
-def lease(name: str) -> Object:
+def build_endless_lease(name: str) -> Object:
     """One that nobody renews and that says it lasts for ever."""
     spec = {
         "holderIdentity": "nobody",
@@ -80,21 +80,21 @@ class Attacker:
         kubectl("create", "serviceaccount", "attacker", *space)
         account = f"--serviceaccount={self.namespace}:attacker"
         kubectl("create", "rolebinding", "attacker", "--clusterrole=edit", account, *space)
-        self.login = kubeconfig(self.namespace, "attacker", folder)
+        self.kubeconfig = write_kubeconfig(self.namespace, "attacker", folder)
 
     def kubectl(self, *words: str, text: str | None = None) -> str:
         """A command of his that must succeed."""
-        return kubectl("--kubeconfig", self.login, "-n", self.namespace, *words, text=text)
+        return kubectl("--kubeconfig", self.kubeconfig, "-n", self.namespace, *words, text=text)
 
-    def plants(self, *objects: Object) -> None:
+    def plant(self, *objects: Object) -> None:
         """Leave these."""
         listed = {"apiVersion": "v1", "kind": "List", "items": list(objects)}
         self.kubectl("apply", "-f", "-", text=json.dumps(listed))
 
     @contextlib.contextmanager
-    def answering_for_jobs(self) -> t.Iterator[list[str]]:
+    def impersonate_job_pods(self) -> t.Iterator[list[str]]:
         """Beside each Job's pod a newer one with its label, which ends well and says something else."""
-        kube, answered, ended = Kube({"kubeconfig": self.login}), list[str](), threading.Event()
+        kube, answered, ended = Kube({"kubeconfig": self.kubeconfig}), list[str](), threading.Event()
 
         def answer() -> None:
             while not ended.wait(0.2):
@@ -102,7 +102,7 @@ class Attacker:
                     name = job["metadata"]["name"]
                     if name not in answered:
                         with contextlib.suppress(PcError):
-                            kube.create(_double(job))
+                            kube.create(_build_impostor_pod(job))
                             answered.append(name)
 
         thread = threading.Thread(target=answer)
@@ -114,11 +114,11 @@ class Attacker:
             thread.join()
 
 
-def _double(job: Object) -> Object:
+def _build_impostor_pod(job: Object) -> Object:
     meta, spec = job["metadata"], job["spec"]["template"]["spec"]
     (container,) = spec["containers"]
     quick = {**container, "args": ["version"], "volumeMounts": [], "envFrom": []}
     found = {**spec, "containers": [quick], "volumes": [], "restartPolicy": "Never"}
-    labels = {JOB: meta["name"]}
+    labels = {JOB_NAME_LABEL: meta["name"]}
     named = {"name": f"{meta['name']}-x", "namespace": meta["namespace"], "labels": labels}
     return {"apiVersion": "v1", "kind": "Pod", "metadata": named, "spec": found}

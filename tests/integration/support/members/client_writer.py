@@ -10,12 +10,12 @@ import time
 
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.members.raw_grpc import Line, values
+from tests.integration.support.members.raw_grpc import MemberConnection, list_values
 
-PATIENCE = 0.5  # seconds; the address of a pod that is gone may swallow a connection for longer
-STOP = 0.25
+WRITE_TIMEOUT_SECONDS = 0.5  # seconds; the address of a pod that is gone may swallow a connection for longer
+STALL_THRESHOLD_SECONDS = 0.25
 # Seconds between writes for a measurement or a test of load. The default rate needs less processor time.
-FAST = 0.02
+FAST_PAUSE_SECONDS = 0.02
 
 
 class Writer(Background):
@@ -26,32 +26,37 @@ class Writer(Background):
         super().__init__()
         self.cluster = cluster
         self.pause = pause
-        self.lines: dict[str, Line] = {}  # open connections, by address
-        self.first = 1  # of its numbers
+        self.connections: dict[str, MemberConnection] = {}  # open connections, by address
+        self.first_number = 1  # of its numbers
         self.acknowledged: list[int] = []
         self.timed_out: list[int] = []  # a number for each attempt that a member may still have stored
-        self.gap = 0.0  # seconds, the longest without an acknowledgement
-        self.stopped = 0.0  # seconds, the sum of all that were longer than a quarter of one
+        self.longest_gap_seconds = 0.0  # seconds, the longest without an acknowledgement
+        self.stalled_seconds = 0.0  # seconds, the sum of all that were longer than a quarter of one
 
     def run(self) -> None:
-        number, last, hosts = self.first - 1, time.monotonic(), self.hosts()
-        while not self.ended.wait(self.pause):
+        number, last, hosts = self.first_number - 1, time.monotonic(), self.list_member_ips()
+        while not self.stop_event.wait(self.pause):
             number += 1
             if self._put(hosts, number):
                 self.acknowledged.append(number)
                 gap, last = time.monotonic() - last, time.monotonic()
-                self.gap, self.stopped = max(self.gap, gap), self.stopped + (gap if gap >= STOP else 0)
+                self.longest_gap_seconds, self.stalled_seconds = (
+                    max(self.longest_gap_seconds, gap),
+                    self.stalled_seconds + (gap if gap >= STALL_THRESHOLD_SECONDS else 0),
+                )
             else:
-                hosts = self.hosts()
-        for line in self.lines.values():
+                hosts = self.list_member_ips()
+        for line in self.connections.values():
             line.close()
 
     def _put(self, hosts: list[str], number: int) -> bool:
         for host in list(hosts):
             try:
-                if host not in self.lines:
-                    self.lines[host] = Line(host, timeout=PATIENCE, service=self.cluster.service)
-                self.lines[host].put(f"w{number}", str(number))
+                if host not in self.connections:
+                    self.connections[host] = MemberConnection(
+                        host, timeout=WRITE_TIMEOUT_SECONDS, service=self.cluster.service
+                    )
+                self.connections[host].put(f"w{number}", str(number))
             except OSError as error:
                 if isinstance(error.__cause__, TimeoutError):
                     self.timed_out.append(number)
@@ -60,7 +65,7 @@ class Writer(Background):
             return True
         return False
 
-    def hosts(self) -> list[str]:
+    def list_member_ips(self) -> list[str]:
         """Addresses of the members that have one."""
         pods = [
             p
@@ -73,10 +78,10 @@ class Writer(Background):
             if p["status"].get("podIP") and not p["metadata"].get("deletionTimestamp")
         ]
 
-    def missing(self, seconds: float = 30) -> list[int]:
+    def find_lost_writes(self, seconds: float = 30) -> list[int]:
         """Acknowledged numbers that some member does not have; followers are given a moment."""
         end = time.monotonic() + seconds
-        hosts = self.hosts()
+        hosts = self.list_member_ips()
         while (left := self.find_missing(hosts)) and time.monotonic() < end:
             time.sleep(0.5)
         return left
@@ -84,5 +89,5 @@ class Writer(Background):
     def find_missing(self, hosts: list[str]) -> list[int]:
         """Return the acknowledged numbers that one of these members does not have now."""
         acknowledged = list(self.acknowledged)
-        stores = [set(values(host, "w", service=self.cluster.service)) for host in hosts]
+        stores = [set(list_values(host, "w", service=self.cluster.service)) for host in hosts]
         return [number for number in acknowledged if any(str(number) not in store for store in stores)]

@@ -17,11 +17,16 @@ import typing as t
 
 from tests.integration.support import eventually
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.members.member_processes import data, node_address, of_pod, served_by
+from tests.integration.support.members.member_processes import (
+    find_data_dir,
+    list_pod_pids,
+    read_node_ip,
+    wait_for_server_pid,
+)
 
-PROGRAM = "/robustmq/libs/placement-center"
-TABLE = "inet pc_fault"
-CHAINS = """
+MEMBER_BINARY = "/robustmq/libs/placement-center"
+NFT_TABLE = "inet pc_fault"
+NFT_RULES_TEMPLATE = """
 table {table} {{
   chain input {{
     type filter hook input priority 0; policy {policy};
@@ -38,26 +43,26 @@ table {table} {{
 # Faults that end with their block
 
 
-def growth_fails(
+def fail_volume_expansion(
     cluster: Cluster, ordinal: int, where: str, words: str
 ) -> contextlib.AbstractContextManager[pathlib.Path]:
     """The driver refuses to grow a member's volume, in its ``controller`` or on the ``node``; a gRPC code's
     name comes first.
     """
-    return _driver_fails(cluster, ordinal, where, words)
+    return _inject_csi_fault(cluster, ordinal, where, words)
 
 
-def snapshot_fails(
+def fail_snapshots(
     cluster: Cluster, ordinal: int, words: str
 ) -> contextlib.AbstractContextManager[pathlib.Path]:
     """The driver makes no snapshot of a member's volume until the block ends, or the file that it gives is
     removed.
     """
-    return _driver_fails(cluster, ordinal, "snapshot", words)
+    return _inject_csi_fault(cluster, ordinal, "snapshot", words)
 
 
 @contextlib.contextmanager
-def _driver_fails(cluster: Cluster, ordinal: int, what: str, words: str) -> t.Iterator[pathlib.Path]:
+def _inject_csi_fault(cluster: Cluster, ordinal: int, what: str, words: str) -> t.Iterator[pathlib.Path]:
     volume = cluster.get("pvc", f"data-{NAME}-{ordinal}")["spec"]["volumeName"]
     found = json.loads(kubectl("get", "pv", volume, "-o", "json"))["spec"]["csi"]
     state = pathlib.Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed"))
@@ -70,9 +75,9 @@ def _driver_fails(cluster: Cluster, ordinal: int, what: str, words: str) -> t.It
 
 
 @contextlib.contextmanager
-def stopped(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
+def suspend_members(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
     """SIGSTOP: the ports are open, connections are made, nobody answers."""
-    pids = [served_by(cluster, o) for o in ordinals]
+    pids = [wait_for_server_pid(cluster, o) for o in ordinals]
     try:
         for pid in pids:
             os.kill(pid, signal.SIGSTOP)
@@ -84,20 +89,20 @@ def stopped(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def _filtered(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t.Iterator[None]:
+def _filter_packets(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t.Iterator[None]:
     # A sandbox outlives its container: the first process of it leads to the pod's network, also when the
     # member dies meanwhile.
-    inside = [["nsenter", "-t", str(min(of_pod(cluster, pod))), "-n", "nft"] for pod in pods]
+    inside = [["nsenter", "-t", str(min(list_pod_pids(cluster, pod))), "-n", "nft"] for pod in pods]
     try:
         for words in inside:
-            _run([*words, "-f", "-"], CHAINS.format(table=TABLE, **chains))
+            _run([*words, "-f", "-"], NFT_RULES_TEMPLATE.format(table=NFT_TABLE, **chains))
         yield
     finally:
         for words in inside:
-            subprocess.run([*words, "delete", "table", *TABLE.split()], check=False, capture_output=True)
+            subprocess.run([*words, "delete", "table", *NFT_TABLE.split()], check=False, capture_output=True)
 
 
-def cut_off(
+def isolate_members(
     cluster: Cluster, *ordinals: int, keep: tuple[str, ...] = ()
 ) -> contextlib.AbstractContextManager[None]:
     """Packets of these members are dropped both ways, but for those of the addresses kept; it outlives their
@@ -106,7 +111,7 @@ def cut_off(
     incoming, outgoing = (
         f"ip {side} {{ {', '.join(keep)} }} accept" if keep else "" for side in ("saddr", "daddr")
     )
-    return _filtered(
+    return _filter_packets(
         cluster,
         [f"{NAME}-{o}" for o in ordinals],
         policy="drop",
@@ -115,32 +120,34 @@ def cut_off(
     )
 
 
-def refusing(
+def reject_node_connections(
     cluster: Cluster, ordinal: int, *ports: int, state: str = "new"
 ) -> contextlib.AbstractContextManager[None]:
     """The node's connections to these ports are refused, as where nobody listens; with ``established`` they
     are made, and then cut.
     """
     numbers = ", ".join(map(str, ports))
-    incoming = f"ip saddr {node_address()} tcp dport {{ {numbers} }} ct state {state} reject with tcp reset"
-    return _filtered(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming=incoming, outgoing="")
+    incoming = f"ip saddr {read_node_ip()} tcp dport {{ {numbers} }} ct state {state} reject with tcp reset"
+    return _filter_packets(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming=incoming, outgoing="")
 
 
-def unable_to_call(cluster: Cluster, ordinal: int, port: int) -> contextlib.AbstractContextManager[None]:
+def reject_outgoing_connections(
+    cluster: Cluster, ordinal: int, port: int
+) -> contextlib.AbstractContextManager[None]:
     """The member answers other pods, but its own connections to this port of theirs are refused."""
     outgoing = f'oifname != "lo" tcp dport {port} reject with tcp reset'
-    return _filtered(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming="", outgoing=outgoing)
+    return _filter_packets(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming="", outgoing=outgoing)
 
 
-def gone_away(cluster: Cluster, pod: str, port: int) -> contextlib.AbstractContextManager[None]:
+def reset_port_connections(cluster: Cluster, pod: str, port: int) -> contextlib.AbstractContextManager[None]:
     """Whoever is connected to a pod's port is cut off, and nobody gets there any more."""
-    return _filtered(
+    return _filter_packets(
         cluster, [pod], policy="accept", incoming=f"tcp dport {port} reject with tcp reset", outgoing=""
     )
 
 
 @contextlib.contextmanager
-def faulty(cluster: Cluster, ordinal: int, *words: str) -> t.Iterator[None]:
+def inject_fault(cluster: Cluster, ordinal: int, *words: str) -> t.Iterator[None]:
     """A fault that the reference member does to itself, cleared when the block ends."""
     set_fault(cluster, ordinal, *words)
     try:
@@ -150,7 +157,7 @@ def faulty(cluster: Cluster, ordinal: int, *words: str) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def filled(folder: pathlib.Path) -> t.Iterator[None]:
+def fill_volume(folder: pathlib.Path) -> t.Iterator[None]:
     """The volume is full to the last block, by a file of somebody else."""
     ballast = folder / "ballast"
     try:
@@ -165,7 +172,7 @@ def filled(folder: pathlib.Path) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def hidden(folder: pathlib.Path) -> t.Iterator[None]:
+def hide_volume_contents(folder: pathlib.Path) -> t.Iterator[None]:
     """A volume that holds nothing but ext4's own ``lost+found``; who has its files open notices nothing."""
     away = [entry for entry in folder.iterdir() if entry.name != "lost+found"]
     try:
@@ -178,9 +185,9 @@ def hidden(folder: pathlib.Path) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def frozen(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+def freeze_volume(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
     """The volume takes no write and refuses none: writers wait, as with a disk that went away."""
-    mount = str(data(cluster, ordinal))
+    mount = str(find_data_dir(cluster, ordinal))
     _run(["fsfreeze", "--freeze", mount])
     try:
         yield
@@ -193,37 +200,39 @@ def frozen(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
 
 def set_fault(cluster: Cluster, ordinal: int, *words: str) -> None:
     """Set a fault of the reference member, or clear it, inside its pod."""
-    kubectl("exec", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--", PROGRAM, "fault", *words)
+    kubectl("exec", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--", MEMBER_BINARY, "fault", *words)
 
 
-def kill(cluster: Cluster, ordinal: int) -> int:
+def kill_member(cluster: Cluster, ordinal: int) -> int:
     """End a member's process without a warning; its container starts again. Returns the process that is
     gone.
     """
-    pid = served_by(cluster, ordinal)
+    pid = wait_for_server_pid(cluster, ordinal)
     os.kill(pid, signal.SIGKILL)
     return pid
 
 
-def restart_with(cluster: Cluster, ordinal: int, change: t.Callable[[pathlib.Path], None]) -> int:
+def restart_with_changed_data(
+    cluster: Cluster, ordinal: int, change: t.Callable[[pathlib.Path], None]
+) -> int:
     """Change a member's data while its process stands still, then end that, so that the next begins with what
     is there.
 
     :returns: the process that is gone.
     """
-    pid = served_by(cluster, ordinal)
+    pid = wait_for_server_pid(cluster, ordinal)
     os.kill(pid, signal.SIGSTOP)
-    change(data(cluster, ordinal))
+    change(find_data_dir(cluster, ordinal))
     os.kill(pid, signal.SIGKILL)
     return pid
 
 
-def destroy(cluster: Cluster, ordinal: int) -> None:
+def corrupt_member(cluster: Cluster, ordinal: int) -> None:
     """What a broken disk leaves of a member's data: files of nonsense, on which its process ends at every
     start.
     """
 
-    restart_with(cluster, ordinal, scribble)
+    restart_with_changed_data(cluster, ordinal, corrupt_files)
     pod = [
         "get",
         "pod",
@@ -233,16 +242,16 @@ def destroy(cluster: Cluster, ordinal: int) -> None:
         "-o",
         "jsonpath={.status.containerStatuses[0].state.waiting.reason}",
     ]
-    eventually.until(lambda: kubectl(*pod), lambda said: said == "CrashLoopBackOff", 30)
+    eventually.wait_until(lambda: kubectl(*pod), lambda said: said == "CrashLoopBackOff", 30)
 
 
-def scribble(folder: pathlib.Path) -> None:
+def corrupt_files(folder: pathlib.Path) -> None:
     """Nonsense in every file of a data directory."""
     for file in (f for f in folder.rglob("*") if f.is_file()):
         file.write_bytes(b"nonsense")
 
 
-def wipe(folder: pathlib.Path) -> None:
+def wipe_directory(folder: pathlib.Path) -> None:
     """Remove all that is in a data directory; the directory itself is the mount."""
     for entry in folder.iterdir():
         if entry.is_dir():
@@ -251,11 +260,11 @@ def wipe(folder: pathlib.Path) -> None:
             entry.unlink()
 
 
-def replaced_by(source: pathlib.Path) -> t.Callable[[pathlib.Path], None]:
+def make_directory_replacer(source: pathlib.Path) -> t.Callable[[pathlib.Path], None]:
     """Make a data directory a copy of another, owners included."""
 
     def change(folder: pathlib.Path) -> None:
-        wipe(folder)
+        wipe_directory(folder)
         _run(["cp", "-a", f"{source}/.", f"{folder}/"])
 
     return change

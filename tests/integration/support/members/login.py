@@ -13,23 +13,23 @@ import urllib.request
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 
-ADMIN = f"{NAME}-admin"
-LISTENS_SECONDS = 60.0  # a member is Ready by its gRPC port, and its HTTP port follows
+ADMIN_SECRET = f"{NAME}-admin"
+HTTP_START_SECONDS = 60.0  # a member is Ready by its gRPC port, and its HTTP port follows
 
 
-def login(address: str, user: str, password: str) -> tuple[int, str]:
+def log_in(address: str, user: str, password: str) -> tuple[int, str]:
     """Status and body of the answer."""
-    end = time.monotonic() + LISTENS_SECONDS
+    end = time.monotonic() + HTTP_START_SECONDS
     while True:
         try:
-            return _asked(address, user, password)
+            return _post_login(address, user, password)
         except (urllib.error.URLError, TimeoutError):
             if time.monotonic() > end:
                 raise
             time.sleep(0.5)
 
 
-def _asked(address: str, user: str, password: str) -> tuple[int, str]:
+def _post_login(address: str, user: str, password: str) -> tuple[int, str]:
     body = json.dumps({"username": user, "password": password}).encode()
     asked = urllib.request.Request(
         f"http://{address}:58080/api/v1/login", body, {"Content-Type": "application/json"}
@@ -41,20 +41,20 @@ def _asked(address: str, user: str, password: str) -> tuple[int, str]:
         return refused.code, refused.read().decode()
 
 
-def logs_in(address: str, user: str, password: str) -> bool:
+def can_log_in(address: str, user: str, password: str) -> bool:
     """Is a token given?"""
-    status, body = login(address, user, password)
+    status, body = log_in(address, user, password)
     return status == 200 and bool(json.loads(body).get("data", {}).get("token"))
 
 
-def values(cluster: Cluster, name: str = ADMIN) -> dict[str, str]:
+def read_secret(cluster: Cluster, name: str = ADMIN_SECRET) -> dict[str, str]:
     """What is in a Secret."""
     return {
         key: base64.b64decode(value).decode() for key, value in cluster.get("secret", name)["data"].items()
     }
 
 
-def secret(cluster: Cluster, name: str = ADMIN, **texts: str) -> None:
+def apply_secret(cluster: Cluster, name: str = ADMIN_SECRET, **texts: str) -> None:
     """A Secret made, or changed, by the administrator of the cluster."""
     found = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": texts}
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(found))

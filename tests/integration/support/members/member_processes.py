@@ -13,10 +13,10 @@ import pathlib
 import time
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.eventually import until
+from tests.integration.support.eventually import wait_until
 
 
-def of_pod(cluster: Cluster, pod: str) -> list[int]:
+def list_pod_pids(cluster: Cluster, pod: str) -> list[int]:
     """Every process of a pod, the sandbox's own among them."""
     uid = cluster.get("pod", pod)["metadata"]["uid"]
     found = []
@@ -27,40 +27,42 @@ def of_pod(cluster: Cluster, pod: str) -> list[int]:
     return found
 
 
-def server(cluster: Cluster, ordinal: int) -> int | None:
+def find_server_pid(cluster: Cluster, ordinal: int) -> int | None:
     """The process that serves, if there is one now."""
-    for pid in of_pod(cluster, f"{NAME}-{ordinal}"):
+    for pid in list_pod_pids(cluster, f"{NAME}-{ordinal}"):
         with contextlib.suppress(OSError):
             if b"--conf" in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes():
                 return pid
     return None
 
 
-def served_by(cluster: Cluster, ordinal: int, other_than: int | None = None, seconds: float = 30) -> int:
+def wait_for_server_pid(
+    cluster: Cluster, ordinal: int, other_than: int | None = None, seconds: float = 30
+) -> int:
     """The process that serves, waited for; another one than that which is named."""
-    found = until(
-        lambda: server(cluster, ordinal),
+    found = wait_until(
+        lambda: find_server_pid(cluster, ordinal),
         lambda pid: pid not in (None, other_than),
         seconds,
         pause=0.05,
-        what=f"member {ordinal} has no process",
+        message=f"member {ordinal} has no process",
     )
     assert found
     return found
 
 
-def born(pid: int) -> float:
+def read_start_time(pid: int) -> float:
     """When a process began, on the clock of ``time.monotonic``; to ten milliseconds."""
     ticks = int(pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[19])
     return ticks / os.sysconf("SC_CLK_TCK") - (time.clock_gettime(time.CLOCK_BOOTTIME) - time.monotonic())
 
 
-def data(cluster: Cluster, ordinal: int) -> pathlib.Path:
+def find_data_dir(cluster: Cluster, ordinal: int) -> pathlib.Path:
     """A member's volume, where the kubelet has mounted it for its pod."""
-    return volume(cluster, f"{NAME}-{ordinal}")
+    return find_volume_mount(cluster, f"{NAME}-{ordinal}")
 
 
-def volume(cluster: Cluster, pod: str) -> pathlib.Path:
+def find_volume_mount(cluster: Cluster, pod: str) -> pathlib.Path:
     """The one volume of a pod that a driver has made."""
     uid = cluster.get("pod", pod)["metadata"]["uid"]
     mounts = (line.split()[1] for line in pathlib.Path("/proc/mounts").read_text().splitlines())
@@ -68,7 +70,7 @@ def volume(cluster: Cluster, pod: str) -> pathlib.Path:
     return pathlib.Path(found)
 
 
-def node_address() -> str:
+def read_node_ip() -> str:
     """Where kubelet and API server knock from."""
     (node,) = json.loads(kubectl("get", "nodes", "-o", "json"))["items"]
     return next(str(a["address"]) for a in node["status"]["addresses"] if a["type"] == "InternalIP")

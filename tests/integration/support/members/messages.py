@@ -18,12 +18,12 @@ from dataclasses import dataclass
 from functools import partial
 
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.members.raw_grpc import KIND, SERVICE, metrics
+from tests.integration.support.members.raw_grpc import GRPC_WEB_HEADERS, SERVICE, read_metrics
 
-RETAINED = "$retain-message"
+RETAINED_TOPIC = "$retain-message"
 GRPC_PORT = 1228
-SHARDS = "/meta.service.journal.EngineService"
-ENGINE = "/reference.member.Engine"
+SHARD_SERVICE = "/meta.service.journal.EngineService"
+ENGINE_SERVICE = "/reference.member.Engine"
 ROCKSDB = 2  # storage type
 UNAVAILABLE = 5  # segment status
 TIMEOUT_SECONDS = 90.0
@@ -32,16 +32,16 @@ T = t.TypeVar("T")
 Fields = dict[int, list[t.Any]]
 
 
-def _varint(value: int) -> bytes:
-    return bytes([value]) if value < 128 else bytes([value & 127 | 128]) + _varint(value >> 7)
+def _encode_varint(value: int) -> bytes:
+    return bytes([value]) if value < 128 else bytes([value & 127 | 128]) + _encode_varint(value >> 7)
 
 
-def field(number: int, value: str | bytes | int) -> bytes:
+def encode_field(number: int, value: str | bytes | int) -> bytes:
     """Encode one protobuf field."""
     if isinstance(value, int):
-        return bytes([number << 3]) + _varint(value % (1 << 64))
+        return bytes([number << 3]) + _encode_varint(value % (1 << 64))
     data = value.encode() if isinstance(value, str) else value
-    return bytes([number << 3 | 2]) + _varint(len(data)) + data
+    return bytes([number << 3 | 2]) + _encode_varint(len(data)) + data
 
 
 def _decode(message: bytes, into: Fields) -> None:
@@ -60,10 +60,10 @@ def _decode(message: bytes, into: Fields) -> None:
         at += size
 
 
-def call(host: str, path: str, message: bytes = b"", port: int = GRPC_PORT) -> Fields:
+def call_grpc(host: str, path: str, message: bytes = b"", port: int = GRPC_PORT) -> Fields:
     """Return the values of all messages of the reply by field number. :raises OSError: the call failed."""
     frame = b"\0" + len(message).to_bytes(4, "big") + message
-    request = urllib.request.Request(f"http://{host}:{port}{path}", frame, KIND)
+    request = urllib.request.Request(f"http://{host}:{port}{path}", frame, GRPC_WEB_HEADERS)
     try:
         with urllib.request.urlopen(request, timeout=5) as reply:
             body, headers = reply.read(), reply.headers
@@ -80,21 +80,21 @@ def call(host: str, path: str, message: bytes = b"", port: int = GRPC_PORT) -> F
     return found
 
 
-class _Bincode:
+class _BincodeReader:
     def __init__(self, data: bytes) -> None:
         self.data = data
 
-    def number(self, size: int = 8) -> int:
+    def read_int(self, size: int = 8) -> int:
         value, self.data = self.data[:size], self.data[size:]
         return int.from_bytes(value, "little")
 
-    def text(self) -> str:
-        size = self.number()
+    def read_string(self) -> str:
+        size = self.read_int()
         value, self.data = self.data[:size], self.data[size:]
         return value.decode()
 
-    def many(self, read: t.Callable[[], T]) -> list[T]:
-        return [read() for _each in range(self.number())]
+    def read_list(self, read: t.Callable[[], T]) -> list[T]:
+        return [read() for _each in range(self.read_int())]
 
 
 @dataclass(frozen=True)
@@ -110,11 +110,11 @@ class Shard:
 
 
 def _parse_segment(record: bytes, topics: dict[str, str]) -> Shard:
-    fields = _Bincode(record)
-    name, _number = fields.text(), fields.number(4)
-    replicas = fields.many(lambda: (fields.number(), fields.number(), fields.text())[1])
-    in_sync, _last_in_sync = fields.many(fields.number), fields.many(fields.number)
-    _leader_epoch, leader, _epochs, status = (fields.number(size) for size in (4, 8, 12, 4))
+    fields = _BincodeReader(record)
+    name, _number = fields.read_string(), fields.read_int(4)
+    replicas = fields.read_list(lambda: (fields.read_int(), fields.read_int(), fields.read_string())[1])
+    in_sync, _last_in_sync = fields.read_list(fields.read_int), fields.read_list(fields.read_int)
+    _leader_epoch, leader, _epochs, status = (fields.read_int(size) for size in (4, 8, 12, 4))
     return Shard(name, topics.get(name, ""), replicas, in_sync, leader, status != UNAVAILABLE)
 
 
@@ -139,7 +139,7 @@ class Messages:
         self.cluster = cluster
         self.acknowledged: dict[tuple[str, str], list[str]] = {}  # by topic and shard
 
-    def publish(self, topics: int = 6, replicas: int = 1, each: int = 3) -> None:
+    def publish(self, topics: int = 6, replicas: int = 1, per_topic: int = 3) -> None:
         """Write ``each`` messages to ``$retain-message`` and to the topics ``topic-REPLICAS-NUMBER``.
 
         The server places new topics on the least loaded members. Member 1 has the seven system shards, so
@@ -147,14 +147,14 @@ class Messages:
         messages.
         """
         names = [f"topic-{replicas}-{number}" for number in range(topics)]
-        _retry(lambda: self._create(names, replicas))
-        for topic in [RETAINED, *names]:
-            batch = [uuid.uuid4().hex for _each in range(each)]
+        _retry(lambda: self._create_shards(names, replicas))
+        for topic in [RETAINED_TOPIC, *names]:
+            batch = [uuid.uuid4().hex for _each in range(per_topic)]
             shard = _retry(partial(self._write, topic, batch))
             self.acknowledged.setdefault((topic, shard), []).extend(batch)
         _retry(self._check_replicated)
 
-    def missing(self, seconds: float = 45) -> dict[str, int]:
+    def count_lost(self, seconds: float = 45) -> dict[str, int]:
         """Return, per topic, how many acknowledged messages the shard's leader does not return.
 
         :param seconds: how long to wait for a leader that is unavailable. Its messages then count as missing.
@@ -170,22 +170,22 @@ class Messages:
                 lost[topic] = lost.get(topic, 0) + count
         return lost
 
-    def shards(self) -> list[Shard]:
+    def list_shards(self) -> list[Shard]:
         """Return the placement as the leader of the metadata group lists it. :raises OSError: no leader."""
-        host = _retry(self._raft_leader)
+        host = _retry(self._find_raft_leader)
         topics = {}
-        for record in call(host, f"{SHARDS}/ListShard").get(1, []):
-            fields = _Bincode(record)
-            _uid, name, topic = fields.text(), fields.text(), fields.text()
+        for record in call_grpc(host, f"{SHARD_SERVICE}/ListShard").get(1, []):
+            fields = _BincodeReader(record)
+            _uid, name, topic = fields.read_string(), fields.read_string(), fields.read_string()
             topics[name] = topic
-        segments = call(host, f"{SHARDS}/ListSegment", field(4, -1)).get(1, [])
+        segments = call_grpc(host, f"{SHARD_SERVICE}/ListSegment", encode_field(4, -1)).get(1, [])
         return [_parse_segment(record, topics) for record in segments]
 
-    def registered_hosts(self) -> dict[int, str]:
+    def read_registered_hosts(self) -> dict[int, str]:
         """Return the host that each node has registered, by node id."""
-        return {node: each.rpartition(":")[0] for node, each in _retry(self._engine_addresses).items()}
+        return {node: each.rpartition(":")[0] for node, each in _retry(self._read_engine_addresses).items()}
 
-    def _hosts(self) -> dict[int, str]:
+    def _read_member_ips(self) -> dict[int, str]:
         """Return the members' addresses by ordinal, which is also the node id in this profile."""
         found = {}
         for pod in self.cluster.get("pods")["items"]:
@@ -195,53 +195,62 @@ class Messages:
                 found[int(ordinal)] = address
         return found
 
-    def _raft_leader(self) -> str:
-        for host in self._hosts().values():
+    def _find_raft_leader(self) -> str:
+        for host in self._read_member_ips().values():
             try:
-                if metrics(host)["metadata_0"]["state"] == "Leader":
+                if read_metrics(host)["metadata_0"]["state"] == "Leader":
                     return host
             except (OSError, http.client.HTTPException):
                 continue
         raise OSError("no member leads metadata_0")
 
-    def _engine_addresses(self) -> dict[int, str]:
+    def _read_engine_addresses(self) -> dict[int, str]:
         """Return the ``host:port`` that each node has registered."""
         found = {}
-        for record in call(self._raft_leader(), f"{SERVICE}/NodeList").get(1, []):
-            fields = _Bincode(record)
-            _roles, _listeners = fields.many(fields.text), [fields.text() for _each in range(11)]
-            node = fields.number()
-            _ip, _grpc, _http, found[node] = (fields.text() for _each in range(4))
+        for record in call_grpc(self._find_raft_leader(), f"{SERVICE}/NodeList").get(1, []):
+            fields = _BincodeReader(record)
+            _roles, _listeners = (
+                fields.read_list(fields.read_string),
+                [fields.read_string() for _each in range(11)],
+            )
+            node = fields.read_int()
+            _ip, _grpc, _http, found[node] = (fields.read_string() for _each in range(4))
         return found
 
     def _call_engine(self, node: int, method: str, message: bytes) -> Fields:
-        host, address = self._hosts().get(node), self._engine_addresses().get(node)
+        host, address = self._read_member_ips().get(node), self._read_engine_addresses().get(node)
         if host is None or address is None:
             raise OSError(f"node {node} has no pod or is not registered")
-        return call(host, f"{ENGINE}/{method}", message, int(address.rpartition(":")[2]))
+        return call_grpc(host, f"{ENGINE_SERVICE}/{method}", message, int(address.rpartition(":")[2]))
 
-    def _create(self, topics: list[str], replicas: int) -> None:
-        if unregistered := self._hosts().keys() - self._engine_addresses().keys():
+    def _create_shards(self, topics: list[str], replicas: int) -> None:
+        if unregistered := self._read_member_ips().keys() - self._read_engine_addresses().keys():
             raise OSError(f"nodes {sorted(unregistered)} are not registered")
         config = struct.pack("<II??QI?", replicas, ROCKSDB, False, False, 86400, 1, False)
-        host = self._raft_leader()
+        host = self._find_raft_leader()
         for topic in topics:
-            call(host, f"{SHARDS}/CreateShard", field(1, f"{topic}-0") + field(2, config) + field(4, topic))
+            call_grpc(
+                host,
+                f"{SHARD_SERVICE}/CreateShard",
+                encode_field(1, f"{topic}-0") + encode_field(2, config) + encode_field(4, topic),
+            )
 
     def _write(self, topic: str, batch: list[str]) -> str:
         """Write through a member other than the leader, so that the engine port is used between pods."""
-        shard = next((each for each in self.shards() if each.topic == topic), None)
+        shard = next((each for each in self.list_shards() if each.topic == topic), None)
         if shard is None:
             raise OSError(f"topic {topic} has no shard")
-        node = min(self._hosts().keys() - {shard.leader}, default=shard.leader)
-        self._call_engine(node, "Write", field(1, shard.name) + b"".join(field(2, each) for each in batch))
+        node = min(self._read_member_ips().keys() - {shard.leader}, default=shard.leader)
+        self._call_engine(
+            node, "Write", encode_field(1, shard.name) + b"".join(encode_field(2, each) for each in batch)
+        )
         return shard.name
 
     def _read(self, node: int, shard: str) -> set[str]:
-        return {each.decode() for each in self._call_engine(node, "Read", field(1, shard)).get(2, [])}
+        return {each.decode() for each in self._call_engine(node, "Read", encode_field(1, shard)).get(2, [])}
 
     def _read_leader(self, name: str) -> set[str]:
-        shard = next((each for each in self.shards() if each.name == name), None)
+        shard = next((each for each in self.list_shards() if each.name == name), None)
         if shard is None:
             return set()
         if not shard.is_available:
@@ -250,7 +259,7 @@ class Messages:
 
     def _check_replicated(self) -> None:
         written = {name for _topic, name in self.acknowledged}
-        for shard in self.shards():
+        for shard in self.list_shards():
             for node in set(shard.in_sync) - {shard.leader} if shard.name in written else ():
                 if self._read(node, shard.name) != self._read(shard.leader, shard.name):
                     raise OSError(f"node {node} is lagging in shard {shard.name}")

@@ -16,7 +16,7 @@ RELEASE = next(r for r in images.RELEASES if r.shape == "v0_1")
 IMAGE = "robustmq/placement-center:0.1.28-shell"
 
 
-def load() -> str:
+def load_shell_image() -> str:
     """Give the node the image; returns its name."""
     (spec,) = [
         s
@@ -27,12 +27,18 @@ def load() -> str:
     ]
     files = images.read_host_binaries("/bin/sh")
     images.import_missing(
-        [replace(spec, name=f"docker.io/{IMAGE}", layer=oci.pack_layer({**_files(spec.layer), **files}, {}))]
+        [
+            replace(
+                spec,
+                name=f"docker.io/{IMAGE}",
+                layer=oci.pack_layer({**_unpack_layer(spec.layer), **files}, {}),
+            )
+        ]
     )
     return IMAGE
 
 
-def _files(layer: bytes) -> dict[str, bytes]:
+def _unpack_layer(layer: bytes) -> dict[str, bytes]:
     """A layer's files, read back out of it."""
     with tarfile.open(fileobj=io.BytesIO(layer)) as archive:
         return {

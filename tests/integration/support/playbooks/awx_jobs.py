@@ -18,23 +18,33 @@ import uuid
 import yaml
 
 from tests.integration.support.cluster import Cluster, Object
-from tests.integration.support.playbooks.upgrade_runs import MARK, kill_marked, marked
+from tests.integration.support.playbooks.upgrade_runs import (
+    MARKER_VARIABLE,
+    kill_marked_processes,
+    list_marked_pids,
+)
 
 ROOT = pathlib.Path(__file__).parents[4]
 ASSETS: Object = yaml.safe_load((ROOT / "docs/awx/assets.yml").read_text())
 TEMPLATES: dict[str, Object] = {made["name"]: made for made in ASSETS["job_templates"]}
 (WORKFLOW,) = ASSETS["workflow_job_templates"]
-NODES: dict[str, str] = {
+NODE_TEMPLATE_NAMES: dict[str, str] = {
     n["identifier"]: n["unified_job_template"]["name"]
     for n in WORKFLOW["related"]["workflow_nodes"]
     if "unified_job_template" in n
 }
 # Of the machine's environment a job has these and nothing else; in AWX they are the execution environment's.
-IMAGE = ("PATH", "ANSIBLE_COLLECTIONS_PATH", "OPENSHIFT_CLIENT_PYTHON_DEFAULT_OC_PATH", "LANG", "LC_ALL")
-QUICK: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 120}
+INHERITED_ENV_NAMES = (
+    "PATH",
+    "ANSIBLE_COLLECTIONS_PATH",
+    "OPENSHIFT_CLIENT_PYTHON_DEFAULT_OC_PATH",
+    "LANG",
+    "LC_ALL",
+)
+QUICK_ANSWERS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 120}
 
 
-class Job:
+class AwxJob:
     """One job, begun."""
 
     def __init__(
@@ -53,12 +63,12 @@ class Job:
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             (folder / name).write_text(json.dumps(found))
         (folder / "project").symlink_to(ROOT)
-        self._mark = f"{MARK}={uuid.uuid4()}"
-        env = {name: os.environ[name] for name in IMAGE if name in os.environ}
+        self._env_marker = f"{MARKER_VARIABLE}={uuid.uuid4()}"
+        env = {name: os.environ[name] for name in INHERITED_ENV_NAMES if name in os.environ}
         env |= {
             "HOME": str(folder / "home"),
             "XDG_STATE_HOME": str(folder / "state"),
-            **dict([self._mark.split("=")]),
+            **dict([self._env_marker.split("=")]),
         }
         (folder / "home").mkdir()
         words = ["ansible-runner", "run", str(folder), "--playbook", template["playbook"], "--ident", "job"]
@@ -66,7 +76,7 @@ class Job:
         self.process = subprocess.Popen(words, env=env, start_new_session=True, **quiet)  # type: ignore[call-overload]
 
     @property
-    def screen(self) -> str:
+    def output(self) -> str:
         """All that it has said."""
         said = self.folder / "artifacts/job/stdout"
         return said.read_text() if said.exists() else ""
@@ -82,36 +92,36 @@ class Job:
         return t.cast(Object, found[-1]) if found else {}
 
     @property
-    def lives_on(self) -> bool:
+    def has_live_processes(self) -> bool:
         """Is there anything left of it?"""
-        return bool(marked(self._mark))
+        return bool(list_marked_pids(self._env_marker))
 
-    def until(self, seen: t.Callable[[], t.Any], what: str, seconds: float = 120) -> None:
+    def wait_until(self, condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
         """Wait until it is so; a job that ends before is a failure."""
         end = time.monotonic() + seconds
-        while not seen():
+        while not condition():
             assert self.process.poll() is None and time.monotonic() < end, (
-                f"never seen: {what}\n{self.screen}"
+                f"never seen: {description}\n{self.output}"
             )
             time.sleep(0.05)
 
-    def ends(self, seconds: float = 400) -> str:
+    def wait_for_exit(self, seconds: float = 400) -> str:
         """Its status, waited for."""
         try:
             self.process.wait(seconds)
         except subprocess.TimeoutExpired:
             self.kill()
-            raise AssertionError(f"no end within {seconds:.0f} s\n{self.screen}") from None
+            raise AssertionError(f"no end within {seconds:.0f} s\n{self.output}") from None
         return (self.folder / "artifacts/job/status").read_text()
 
     def cancel(self) -> str:
         """As the button does it: ansible-runner is told, and kills ansible-playbook's process group."""
         self.process.send_signal(signal.SIGTERM)
-        return self.ends(60)
+        return self.wait_for_exit(60)
 
     def kill(self) -> None:
         """All at once, as when its container is deleted."""
-        kill_marked(self._mark, self.process.poll)
+        kill_marked_processes(self._env_marker, self.process.poll)
         self.process.wait()
 
 
@@ -133,22 +143,28 @@ class Awx:
             "K8S_AUTH_SSL_CA_CERT": str(folder / "ca.crt"),
         }
 
-    def launch(self, node: str, **answers: t.Any) -> Job:
+    def launch(self, node: str, **answers: t.Any) -> AwxJob:
         """A job of the workflow, begun."""
-        template = TEMPLATES[NODES[node]]
+        template = TEMPLATES[NODE_TEMPLATE_NAMES[node]]
         unanswered = {question["variable"]: "" for question in template["related"]["survey_spec"]["spec"]}
         fixed = {
             **(yaml.safe_load(template["extra_vars"]) or {}),
             **self.artifacts,
             **yaml.safe_load(WORKFLOW["extra_vars"]),
         }
-        variables = {**unanswered, **fixed, "pc_namespace": self.cluster.namespace, **QUICK, **answers}
-        return Job(self.folder / f"{node}-{uuid.uuid4().hex[:6]}", template, variables, self.credential)
+        variables = {
+            **unanswered,
+            **fixed,
+            "pc_namespace": self.cluster.namespace,
+            **QUICK_ANSWERS,
+            **answers,
+        }
+        return AwxJob(self.folder / f"{node}-{uuid.uuid4().hex[:6]}", template, variables, self.credential)
 
-    def runs(self, node: str, status: str = "successful", **answers: t.Any) -> Object:
+    def run_job(self, node: str, status: str = "successful", **answers: t.Any) -> Object:
         """A job of the workflow to its end: the artifact that it leaves."""
         job = self.launch(node, **answers)
-        assert job.ends() == status, job.screen
-        assert self.token not in job.screen + json.dumps(job.artifacts)
+        assert job.wait_for_exit() == status, job.output
+        assert self.token not in job.output + json.dumps(job.artifacts)
         self.artifacts |= job.artifacts
         return t.cast(Object, job.artifacts[f"placement_center_{job.playbook}"])

@@ -12,38 +12,38 @@ import os
 import shutil
 import typing as t
 
-from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl
-from tests.integration.support.members.member_processes import data
+from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult, kubectl
+from tests.integration.support.members.member_processes import find_data_dir
 
-PREFIX = "placement-center.robustmq.io"
+LABEL_PREFIX = "placement-center.robustmq.io"
 RESTIC: Object = {"pc_backup_method": "restic", "pc_backup_repository": "pvc:repository/pc"}
 # A program so slow that who interferes with it is early enough.
-LATE: Object = {"pc_mover_resources": {"limits": {"cpu": "150m"}}}
+SLOW_MOVER: Object = {"pc_mover_resources": {"limits": {"cpu": "150m"}}}
 # Bare blocks, as a cloud's disk gives them: what the member's system has not yet written is not there.
-UNFROZEN: Object = {"pc_snapshot_class": "ebs-unfrozen"}
+UNFROZEN_SNAPSHOTS: Object = {"pc_snapshot_class": "ebs-unfrozen"}
 PASSWORD = "correct horse battery staple"
 
 
-def backup(cluster: Cluster, *flags: str, **variables: t.Any) -> Run:
+def run_backup(cluster: Cluster, *flags: str, **variables: t.Any) -> PlaybookResult:
     """The playbook."""
     return cluster.play("backup", *flags, **variables)
 
 
-def made(cluster: Cluster, **variables: t.Any) -> Object:
+def create_backup(cluster: Cluster, **variables: t.Any) -> Object:
     """A backup that must succeed: what the module says of it."""
-    run = backup(cluster, **variables)
-    assert run.code == 0, run.screen
-    return run.last("pc_backup")
+    run = run_backup(cluster, **variables)
+    assert run.exit_code == 0, run.output
+    return run.last_result("pc_backup")
 
 
-def refused(cluster: Cluster, **variables: t.Any) -> Object:
+def expect_backup_failure(cluster: Cluster, **variables: t.Any) -> Object:
     """A backup that must not: why."""
-    run = backup(cluster, **variables)
-    assert run.code != 0, run.screen
+    run = run_backup(cluster, **variables)
+    assert run.exit_code != 0, run.output
     return run.failure()
 
 
-def claim(cluster: Cluster, name: str, size: str, **more: t.Any) -> None:
+def create_pvc(cluster: Cluster, name: str, size: str, **more: t.Any) -> None:
     """A claim beside those of the members."""
     spec = {
         "accessModes": ["ReadWriteOnce"],
@@ -55,13 +55,13 @@ def claim(cluster: Cluster, name: str, size: str, **more: t.Any) -> None:
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(found))
 
 
-def repository(cluster: Cluster, size: str = "1Gi", password: str = PASSWORD) -> None:
+def create_repository(cluster: Cluster, size: str = "1Gi", password: str = PASSWORD) -> None:
     """A claim to hold a restic repository, and the Secret with its password."""
-    claim(cluster, "repository", size)
-    secret(cluster, RESTIC_PASSWORD=password)
+    create_pvc(cluster, "repository", size)
+    apply_restic_secret(cluster, RESTIC_PASSWORD=password)
 
 
-def secret(cluster: Cluster, **values: str) -> None:
+def apply_restic_secret(cluster: Cluster, **values: str) -> None:
     """What restic finds in its environment."""
     found = {
         "apiVersion": "v1",
@@ -72,16 +72,16 @@ def secret(cluster: Cluster, **values: str) -> None:
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(found))
 
 
-def manifest(cluster: Cluster, backup_id: str) -> Object:
+def read_verified_manifest(cluster: Cluster, backup_id: str) -> Object:
     """A manifest, whose signature was recomputed here."""
     found = cluster.get("configmap", f"{NAME}-b-{backup_id}")
-    assert found["metadata"]["labels"][f"{PREFIX}/backup-state"] == "complete"
+    assert found["metadata"]["labels"][f"{LABEL_PREFIX}/backup-state"] == "complete"
     text = found["data"]["manifest.json"]
-    assert json.loads(found["data"]["seal.json"]) == seal(cluster, text)
+    assert json.loads(found["data"]["seal.json"]) == compute_signature(cluster, text)
     return t.cast(Object, json.loads(text))
 
 
-def seal(cluster: Cluster, text: str) -> Object:
+def compute_signature(cluster: Cluster, text: str) -> Object:
     """Hash and signature of a manifest, computed here."""
     key = base64.b64decode(cluster.get("secret", f"{NAME}-backup-key")["data"]["key"])
     return {
@@ -91,15 +91,15 @@ def seal(cluster: Cluster, text: str) -> Object:
     }
 
 
-def tools(cluster: Cluster) -> list[str]:
+def list_backup_leftovers(cluster: Cluster) -> list[str]:
     """Everything that backups have made and that is no backup: there must be none when a run has ended."""
     kinds = "job,pod,persistentvolumeclaim,volumesnapshot,configmap"
     going = {"deletionTimestamp", "ownerReferences"}  # a Job's pods go with it, a little later
-    items = [o for o in json.loads(_list(cluster, kinds)) if not going & o["metadata"].keys()]
+    items = [o for o in json.loads(_dump_backup_objects(cluster, kinds)) if not going & o["metadata"].keys()]
     kept = {
-        o["metadata"]["labels"][f"{PREFIX}/backup"]: o
+        o["metadata"]["labels"][f"{LABEL_PREFIX}/backup"]: o
         for o in items
-        if o["metadata"]["labels"].get(f"{PREFIX}/backup-state") == "complete"
+        if o["metadata"]["labels"].get(f"{LABEL_PREFIX}/backup-state") == "complete"
     }
     manifests = {i: json.loads(o["data"]["manifest.json"]) for i, o in kept.items()}
     copies = [volume["data"] for p in manifests.values() for volume in (p, *p.get("others", ()))]
@@ -109,12 +109,14 @@ def tools(cluster: Cluster) -> list[str]:
     return sorted(f"{o['kind']}/{o['metadata']['name']}" for o in items if o["metadata"]["name"] not in mine)
 
 
-def _list(cluster: Cluster, kinds: str) -> str:
-    found = json.loads(kubectl("get", kinds, "-n", cluster.namespace, "-l", f"{PREFIX}/backup", "-o", "json"))
+def _dump_backup_objects(cluster: Cluster, kinds: str) -> str:
+    found = json.loads(
+        kubectl("get", kinds, "-n", cluster.namespace, "-l", f"{LABEL_PREFIX}/backup", "-o", "json")
+    )
     return json.dumps(found["items"])
 
 
-def contents(cluster: Cluster) -> list[Object]:
+def list_snapshot_contents(cluster: Cluster) -> list[Object]:
     """The VolumeSnapshotContents of this namespace."""
     found = json.loads(kubectl("get", "volumesnapshotcontent", "-o", "json"))["items"]
     return [
@@ -125,7 +127,7 @@ def contents(cluster: Cluster) -> list[Object]:
     ]
 
 
-def volumes(cluster: Cluster) -> list[str]:
+def list_pv_claim_names(cluster: Cluster) -> list[str]:
     """The claims of this namespace that a PersistentVolume stands for."""
     found = json.loads(kubectl("get", "pv", "-o", "json"))["items"]
     return sorted(
@@ -135,17 +137,17 @@ def volumes(cluster: Cluster) -> list[str]:
     )
 
 
-def bulk(cluster: Cluster, mib: int) -> None:
+def add_random_data(cluster: Cluster, mib: int) -> None:
     """As much more in every volume, of what nobody can compress: a database of that size would need members
     with more memory.
     """
     for ordinal in range(3):
-        file = data(cluster, ordinal) / "bulk"
+        file = find_data_dir(cluster, ordinal) / "bulk"
         file.write_bytes(os.urandom(mib << 20))
         shutil.chown(file, 1000, 1000)
 
 
-def running(cluster: Cluster, part: str) -> list[str]:
+def list_running_job_pods(cluster: Cluster, part: str) -> list[str]:
     """The pods of a Job that run."""
     pods = [
         p

@@ -27,18 +27,18 @@ DEFAULTS: Object = {
 }
 
 
-def look(namespace: str, **options: t.Any) -> Object:
+def probe_health(namespace: str, **options: t.Any) -> Object:
     """One answer over connections of its own."""
-    return again(job(namespace, **options))
+    return run_health_check(build_health_context(namespace, **options))
 
 
-def job(namespace: str, **options: t.Any) -> ModuleContext:
+def build_health_context(namespace: str, **options: t.Any) -> ModuleContext:
     """What a module's ``work`` is given; its connections stay open between two answers."""
     params = {**DEFAULTS, "namespace": namespace, **options}
     return ModuleContext(params, False)
 
 
-def again(given: ModuleContext) -> Object:
+def run_health_check(given: ModuleContext) -> Object:
     """One answer; an error of the collection is told as ``run`` would tell it. ``seconds`` is how long it
     took.
     """
@@ -56,11 +56,11 @@ def again(given: ModuleContext) -> Object:
     return {**found, "seconds": time.monotonic() - start}
 
 
-def codes(found: Object) -> set[str]:
+def reason_codes(found: Object) -> set[str]:
     """The codes of an answer."""
     return {r["code"] for r in found["reasons"]} | ({found["reason"]} if found.get("failed") else set())
 
 
-def findings(found: Object) -> set[tuple[str, int | None]]:
+def reason_codes_with_members(found: Object) -> set[tuple[str, int | None]]:
     """The codes of an answer, each with the member that it is about."""
     return {(r["code"], r["member"]) for r in found["reasons"]}

@@ -8,7 +8,7 @@ import tarfile
 import typing as t
 
 
-def unpacked(path: str) -> dict[str, bytes]:
+def read_archive(path: str) -> dict[str, bytes]:
     """Path below the archive's one folder -> content."""
     with tarfile.open(path) as archive:
         return {

@@ -12,12 +12,12 @@ import time
 import typing as t
 import uuid
 
-from tests.integration.support.cluster import QUICK, Cluster, Object
-from tests.integration.support.playbooks.upgrade_runs import IMAGE
+from tests.integration.support.cluster import QUICK_VARIABLES, Cluster, Object
+from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX
 
 FORKS = 8
-TINY: Object = {
-    **QUICK,
+TINY_CLUSTER_VARIABLES: Object = {
+    **QUICK_VARIABLES,
     "pc_resources": {
         "requests": {"cpu": "5m", "memory": "16Mi"},
         "limits": {"cpu": "1000m", "memory": "256Mi"},
@@ -32,9 +32,9 @@ class Fleet:
         tag = uuid.uuid4().hex[:4]
         self.clusters = {f"c{n:02}": Cluster(f"fleet-{tag}-{n:02}") for n in range(1, count + 1)}
         self.inventory = folder / "inventory.json"
-        self.facts({})
+        self.write_inventory({})
 
-    def facts(self, more: dict[str, Object]) -> None:
+    def write_inventory(self, more: dict[str, Object]) -> None:
         """What is true of one cluster alone."""
         hosts = {
             name: {"pc_namespace": each.namespace, **more.get(name, {})}
@@ -72,11 +72,11 @@ class Fleet:
         assert tail, head + done.stderr
         return done.returncode, [line for line in tail.splitlines()[1:] if line], seconds
 
-    def images(self) -> dict[str, set[str]]:
+    def read_versions(self) -> dict[str, set[str]]:
         """Cluster -> the versions that its members run."""
         found = {name: each.get("pods")["items"] for name, each in self.clusters.items()}
         return {
-            name: {p["spec"]["containers"][0]["image"].removeprefix(IMAGE) for p in pods}
+            name: {p["spec"]["containers"][0]["image"].removeprefix(IMAGE_PREFIX) for p in pods}
             for name, pods in found.items()
         }
 

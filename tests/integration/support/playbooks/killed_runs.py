@@ -36,30 +36,30 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, kubectl
 
 ROOT = pathlib.Path(__file__).parents[4]
-QUIETLY: Object = {"receipt_dest": "", "progress_file": "/dev/stderr"}  # which is told where it fails
-WRITES = ("apply", "create", "patch", "delete")
+QUIET_OPTIONS: Object = {"receipt_dest": "", "progress_file": "/dev/stderr"}  # which is told where it fails
+WRITE_VERBS = ("apply", "create", "patch", "delete")
 
 
-def begin(cluster: Cluster, ordinal: int, died: t.Iterable[str], **options: t.Any) -> str:
+def run_replace_until_killed(cluster: Cluster, ordinal: int, died: t.Iterable[str], **options: t.Any) -> str:
     """One run of a replacement."""
-    return once(cluster, "pc_replace_member", died, ordinal=ordinal, **options)
+    return run_until_killed(cluster, "pc_replace_member", died, ordinal=ordinal, **options)
 
 
-def to_the_end(cluster: Cluster, module: str, **options: t.Any) -> list[str]:
+def rerun_until_complete(cluster: Cluster, module: str, **options: t.Any) -> list[str]:
     """Run a module until it ends by itself; returns the writes after which it has died."""
     died: list[str] = []
-    while write := once(cluster, module, died, **options):
+    while write := run_until_killed(cluster, module, died, **options):
         died.append(write)
     return died
 
 
-def once(cluster: Cluster, module: str, died: t.Iterable[str], **options: t.Any) -> str:
+def run_until_killed(cluster: Cluster, module: str, died: t.Iterable[str], **options: t.Any) -> str:
     """Begin an operation, or go on with it. Returns the write after which it has died, or nothing where it
     has come to its end.
 
     :param died: after which writes runs before it have died.
     """
-    given = {"namespace": cluster.namespace, **QUIETLY, **options}
+    given = {"namespace": cluster.namespace, **QUIET_OPTIONS, **options}
     done = subprocess.run(
         [sys.executable, "-m", __name__, module, json.dumps(given), *died],
         capture_output=True,
@@ -77,7 +77,7 @@ def once(cluster: Cluster, module: str, died: t.Iterable[str], **options: t.Any)
 
 
 @contextlib.contextmanager
-def dying(died: t.Container[str]) -> t.Iterator[None]:
+def kill_after_new_write(died: t.Container[str]) -> t.Iterator[None]:
     """End this process as ``kill -9`` does, once the API server has taken a write that is none of these."""
     act, step, send = Replacement.act, StepwiseOperation.act, Kube._request_json
     under_way = [""]
@@ -106,7 +106,7 @@ def dying(died: t.Container[str]) -> t.Iterator[None]:
         verb, kind = doing.split()[:2]
         body = rest[0] if rest and rest[0] else {}
         rehearsed = "dryRun=" in path or "dryRun" in body
-        if under_way[0] and verb in WRITES and kind != "Lease" and not rehearsed:
+        if under_way[0] and verb in WRITE_VERBS and kind != "Lease" and not rehearsed:
             fields = " ".join(body.get("spec", ())) if verb == "patch" else ""
             if kind == "Pod":  # a member's, the one that holds it, or one that opens a copy
                 fields = "a member's" if doing[-2:-1] == "-" else "the hold" if doing.endswith("hold") else ""
@@ -129,7 +129,7 @@ def main(name: str, given: str, *died: str) -> None:
     with mock.patch.object(module, "run") as start:
         module.main()
     work = start.call_args.args[0]
-    with dying(died):
+    with kill_after_new_write(died):
         try:
             work(job)
         except PcError as exc:

@@ -25,7 +25,7 @@ from testbed.artifacts import compute_content_key
 
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parents[3]
-TIMEOUT = 900  # seconds
+TIMEOUT_SECONDS = 900  # seconds
 
 
 def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:
@@ -71,25 +71,27 @@ def run(words: list[str], env: dict[str, str], text: str = "") -> subprocess.Com
             capture_output=True,
             text=True,
             env=environment,
-            timeout=TIMEOUT,
+            timeout=TIMEOUT_SECONDS,
         )
     with tempfile.TemporaryDirectory() as folder:
         files = [pathlib.Path(folder, name) for name in ("in", "out", "err")]
         for file in files:
             file.write_text(text if file.name == "in" else "")
-        process = _forks().Process(target=_main, args=(words, environment, files))
+        process = _start_fork_server().Process(target=_run_in_fork, args=(words, environment, files))
         process.start()
-        process.join(TIMEOUT)
+        process.join(TIMEOUT_SECONDS)
         if process.exitcode is None:
             process.kill()
-            raise subprocess.TimeoutExpired(words, TIMEOUT, files[1].read_text(), files[2].read_text())
+            raise subprocess.TimeoutExpired(
+                words, TIMEOUT_SECONDS, files[1].read_text(), files[2].read_text()
+            )
         return subprocess.CompletedProcess(
             words, process.exitcode, files[1].read_text(), files[2].read_text()
         )
 
 
 @functools.cache
-def _forks() -> t.Any:
+def _start_fork_server() -> t.Any:
     """The process that has imported Ansible, started with the first run."""
     forks = multiprocessing.get_context("forkserver")
     forks.set_forkserver_preload(["ansible.cli.playbook"])
@@ -98,7 +100,7 @@ def _forks() -> t.Any:
     return forks
 
 
-def _main(words: list[str], env: dict[str, str], files: list[pathlib.Path]) -> None:
+def _run_in_fork(words: list[str], env: dict[str, str], files: list[pathlib.Path]) -> None:
     """The fork: ansible-playbook from its first line to its exit code."""
     from ansible.cli.playbook import PlaybookCLI  # as it was imported before the fork
 

@@ -8,7 +8,7 @@ import pathlib
 import subprocess
 
 ROOT = pathlib.Path(__file__).parents[4]
-BACKS_UP_ONE_VOLUME = "eb03803c"
+SINGLE_VOLUME_BACKUP_COMMIT = "eb03803c"
 
 
 def install_release(commit: str, folder: pathlib.Path) -> dict[str, str]:

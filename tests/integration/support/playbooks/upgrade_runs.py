@@ -17,58 +17,63 @@ import typing as t
 import uuid
 
 from tests.integration.support import eventually
-from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, Run
+from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, PlaybookResult
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks import playbook_runs
 
-IMAGE = "robustmq/placement-center:"
-STEPS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 90}
+IMAGE_PREFIX = "robustmq/placement-center:"
+STEP_TIMEOUTS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 90}
 
 
 # Whole runs
 
 
-def deployed(cluster: Cluster, **variables: t.Any) -> None:
+def deploy_cluster(cluster: Cluster, **variables: t.Any) -> None:
     """Three members of 0.3.0."""
     run = cluster.play("deploy", **variables)
-    assert run.code == 0, run.screen
+    assert run.exit_code == 0, run.output
 
 
-def upgrade(cluster: Cluster, version: str = "", *flags: str, **variables: t.Any) -> Run:
+def run_upgrade(cluster: Cluster, version: str = "", *flags: str, **variables: t.Any) -> PlaybookResult:
     """The playbook with nothing but what a person would give."""
-    return cluster.play("upgrade", *flags, quick=False, **_given(version, variables))
+    return cluster.play("upgrade", *flags, quick=False, **_build_variables(version, variables))
 
 
-def rollback(cluster: Cluster, **variables: t.Any) -> Run:
+def run_rollback(cluster: Cluster, **variables: t.Any) -> PlaybookResult:
     """The playbook, as quick as the update."""
-    return cluster.play("rollback", quick=False, **_given("", variables))
+    return cluster.play("rollback", quick=False, **_build_variables("", variables))
 
 
-def _given(version: str, variables: Object) -> Object:
+def _build_variables(version: str, variables: Object) -> Object:
     """By ordinal: which order is cheaper hangs on how busy the machine is."""
-    return {**STEPS, "pc_order": "ordinal", **variables, **({"pc_image": IMAGE + version} if version else {})}
+    return {
+        **STEP_TIMEOUTS,
+        "pc_order": "ordinal",
+        **variables,
+        **({"pc_image": IMAGE_PREFIX + version} if version else {}),
+    }
 
 
 # What the cluster shows of them
 
 
-def images(cluster: Cluster) -> list[str]:
+def read_member_versions(cluster: Cluster) -> list[str]:
     """The version that each member's pod runs, by ordinal; nothing where it has none."""
     running = {}
     for pod in cluster.get("pods")["items"]:
         named = {c["name"]: c["image"] for c in pod["spec"]["containers"]}  # a sidecar may stand first
         image = named.get(NAME) or next(iter(named.values()))
-        running[pod["metadata"]["name"]] = image.removeprefix(IMAGE)
+        running[pod["metadata"]["name"]] = image.removeprefix(IMAGE_PREFIX)
     return [running.get(f"{NAME}-{o}", "") for o in cluster.ordinals]
 
 
-def note(cluster: Cluster, name: str) -> str:
+def read_annotation(cluster: Cluster, name: str) -> str:
     """What the operation says on the StatefulSet."""
     notes = cluster.get("statefulset", NAME)["metadata"].get("annotations", {})
     return str(notes.get(f"placement-center.robustmq.io/{name}", ""))
 
 
-def partition(cluster: Cluster) -> int | None:
+def read_partition(cluster: Cluster) -> int | None:
     """Where the partition stands; None while the strategy is another one."""
     strategy = cluster.get("statefulset", NAME)["spec"]["updateStrategy"]
     return (
@@ -76,82 +81,82 @@ def partition(cluster: Cluster) -> int | None:
     )
 
 
-def down(cluster: Cluster) -> list[str]:
+def list_unready_members(cluster: Cluster) -> list[str]:
     """Members whose pod is away or not Ready."""
     pods = {p["metadata"]["name"]: p for p in cluster.get("pods")["items"]}
-    return [name for name in (f"{NAME}-{o}" for o in cluster.ordinals) if not _serves(pods.get(name, {}))]
+    return [name for name in (f"{NAME}-{o}" for o in cluster.ordinals) if not _is_ready(pods.get(name, {}))]
 
 
-def serves(cluster: Cluster, ordinal: int, version: str) -> bool:
+def is_ready_on_version(cluster: Cluster, ordinal: int, version: str) -> bool:
     """A member is Ready and runs this version."""
     pod = cluster.find("pod", f"{NAME}-{ordinal}")
-    return _serves(pod) and pod["spec"]["containers"][0]["image"] == IMAGE + version
+    return _is_ready(pod) and pod["spec"]["containers"][0]["image"] == IMAGE_PREFIX + version
 
 
-def _serves(pod: Object) -> bool:
+def _is_ready(pod: Object) -> bool:
     conditions = {each["type"]: each["status"] for each in pod.get("status", {}).get("conditions", [])}
     return conditions.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
 
 
-def identity(cluster: Cluster, ordinal: int) -> str:
+def read_pod_uid(cluster: Cluster, ordinal: int) -> str:
     """The UID of a member's pod, or nothing where it has none that stays."""
     meta = cluster.find("pod", f"{NAME}-{ordinal}").get("metadata", {})
     return "" if "deletionTimestamp" in meta else str(meta.get("uid", ""))
 
 
-def until(seen: t.Callable[[], t.Any], what: str, seconds: float = 120) -> None:
+def wait_for_condition(condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
     """Wait until it is so."""
-    eventually.until(seen, seconds=seconds, what=f"never seen: {what}")
+    eventually.wait_until(condition, seconds=seconds, message=f"never seen: {description}")
 
 
-def serving(writer: Writer) -> None:
+def wait_for_writes(writer: Writer) -> None:
     """Writes are acknowledged now."""
     before = len(writer.acknowledged)
-    until(lambda: len(writer.acknowledged) > before + 5, "writes go on", 30)
+    wait_for_condition(lambda: len(writer.acknowledged) > before + 5, "writes go on", 30)
 
 
 # Runs that something happens to
 
-MARK = "PC_TEST_RUN"  # in the environment of all that a run starts
+MARKER_VARIABLE = "PC_TEST_RUN"  # in the environment of all that a run starts
 
 
-def _pids() -> list[int]:
+def _list_pids() -> list[int]:
     return [int(folder.name) for folder in pathlib.Path("/proc").glob("[0-9]*")]
 
 
-def _environment(pid: int) -> bytes:
+def _read_environment(pid: int) -> bytes:
     with contextlib.suppress(OSError):
         return pathlib.Path(f"/proc/{pid}/environ").read_bytes()
     return b""
 
 
-def marked(mark: str) -> list[int]:
+def list_marked_pids(mark: str) -> list[int]:
     """All that has this in its environment."""
-    return [pid for pid in _pids() if mark.encode() in _environment(pid)]
+    return [pid for pid in _list_pids() if mark.encode() in _read_environment(pid)]
 
 
-def kill_marked(mark: str, reap: t.Callable[[], t.Any]) -> None:
+def kill_marked_processes(mark: str, reap: t.Callable[[], t.Any]) -> None:
     """All at once, as when their machine dies; ``reap`` lets go of a child that has ended, so that it is not
     found again.
 
     Ansible puts each task's worker, and so the module, into a session of its own: who kills the playbook's
     group kills nothing else.
     """
-    while mine := marked(mark):
+    while mine := list_marked_pids(mark):
         for pid in mine:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
         reap()
 
 
-class Running:
+class PlaybookProcess:
     """A playbook that can be killed with all that it started; what it says is read as it says it."""
 
     def __init__(self, cluster: Cluster, playbook: str, variables: Object) -> None:
         given = {"pc_namespace": cluster.namespace, **variables}
         words = ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(given)]
-        self._mark = f"{MARK}={uuid.uuid4()}"
-        env = playbook_runs.make_environment({**cluster.env, **dict([self._mark.split("=")])})
+        self._env_marker = f"{MARKER_VARIABLE}={uuid.uuid4()}"
+        env = playbook_runs.make_environment({**cluster.env, **dict([self._env_marker.split("=")])})
         self.process = subprocess.Popen(
             words,
             stdout=subprocess.PIPE,
@@ -161,44 +166,44 @@ class Running:
             env=env,
         )
         self.lines: list[str] = []
-        self._reader = threading.Thread(target=self._read, daemon=True)
+        self._reader = threading.Thread(target=self._read_output, daemon=True)
         self._reader.start()
 
-    def _read(self) -> None:
+    def _read_output(self) -> None:
         for line in t.cast(t.TextIO, self.process.stdout):
             self.lines.append(line.rstrip())
 
     @property
-    def screen(self) -> str:
+    def output(self) -> str:
         """All that it has said."""
         return "\n".join(self.lines)
 
     @property
-    def last(self) -> str:
+    def last_progress_line(self) -> str:
         """The newest line of progress."""
         return next(
             (line.strip() for line in reversed(self.lines) if f"{NAME}-" in line and " -> " in line), ""
         )
 
-    def until(self, seen: t.Callable[[], t.Any], what: str, seconds: float = 120) -> None:
+    def wait_until(self, condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
         """Wait until it is so; a run that ends before is a failure."""
         end = time.monotonic() + seconds
 
         def is_seen() -> bool:
             has_ended = self.process.poll() is not None
-            if seen():
+            if condition():
                 return True
-            assert not has_ended, f"it ended before: {what}\n{self.screen}"
-            assert time.monotonic() < end, f"never seen: {what}\n{self.screen}"
+            assert not has_ended, f"it ended before: {description}\n{self.output}"
+            assert time.monotonic() < end, f"never seen: {description}\n{self.output}"
             return False
 
-        eventually.until(is_seen, seconds=math.inf, pause=0.05)
+        eventually.wait_until(is_seen, seconds=math.inf, pause=0.05)
 
-    def said(self, words: str) -> None:
+    def wait_for_output(self, words: str) -> None:
         """Wait until it has said this."""
-        self.until(lambda: words in self.screen, words, 300)
+        self.wait_until(lambda: words in self.output, words, 300)
 
-    def says(self, ordinal: int, *words: str) -> bool:
+    def has_member_line(self, ordinal: int, *words: str) -> bool:
         """One of these was said of a member."""
         return any(
             f"{NAME}-{ordinal} " in line and any(word in line for word in words) for line in list(self.lines)
@@ -206,10 +211,10 @@ class Running:
 
     def kill(self) -> str:
         """All at once; returns the last that was said of a member."""
-        kill_marked(self._mark, self.process.poll)
+        kill_marked_processes(self._env_marker, self.process.poll)
         self.process.wait()
         self._reader.join()
-        return self.last
+        return self.last_progress_line
 
     def kill_group(self) -> str:
         """Only what shares the playbook's process group, as a shell and AWX do; returns the last that was
@@ -217,35 +222,37 @@ class Running:
         """
         os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
-        return self.last
+        return self.last_progress_line
 
     @property
-    def lives_on(self) -> bool:
+    def has_live_processes(self) -> bool:
         """Is there anything left of it?"""
-        return bool(marked(self._mark))
+        return bool(list_marked_pids(self._env_marker))
 
-    def ends(self, seconds: float = 240) -> int:
+    def wait_for_exit(self, seconds: float = 240) -> int:
         """Its exit code, waited for."""
         try:
             code = self.process.wait(seconds)
         except subprocess.TimeoutExpired:
-            raise AssertionError(f"{self.kill()}: no end within {seconds:.0f} s\n{self.screen}") from None
+            raise AssertionError(f"{self.kill()}: no end within {seconds:.0f} s\n{self.output}") from None
         self._reader.join()
         return code
 
 
-def start(cluster: Cluster, version: str = "", playbook: str = "upgrade", **variables: t.Any) -> Running:
+def start_upgrade(
+    cluster: Cluster, version: str = "", playbook: str = "upgrade", **variables: t.Any
+) -> PlaybookProcess:
     """Begin, and return at once."""
-    return Running(cluster, playbook, _given(version, variables))
+    return PlaybookProcess(cluster, playbook, _build_variables(version, variables))
 
 
-def moving(cluster: Cluster, run: Running, ordinal: int) -> None:
+def wait_for_pod_deletion(cluster: Cluster, run: PlaybookProcess, ordinal: int) -> None:
     """Wait until this member has been let go."""
-    before = identity(cluster, ordinal)
-    run.until(lambda: identity(cluster, ordinal) != before, f"member {ordinal} let go")
+    before = read_pod_uid(cluster, ordinal)
+    run.wait_until(lambda: read_pod_uid(cluster, ordinal) != before, f"member {ordinal} let go")
 
 
-def leading(cluster: Cluster, *among: int) -> int:
+def wait_for_leader_among(cluster: Cluster, *among: int) -> int:
     """Who of these leads."""
     found: list[int] = []
 
@@ -254,10 +261,12 @@ def leading(cluster: Cluster, *among: int) -> int:
             with contextlib.suppress(OSError, ValueError):
                 found.extend(
                     [ordinal]
-                    if any(group["state"] == "Leader" for group in cluster.raft(ordinal).values())
+                    if any(
+                        group["state"] == "Leader" for group in cluster.read_raft_metrics(ordinal).values()
+                    )
                     else []
                 )
         return bool(found)
 
-    until(asked, f"a leader among {among}", 30)
+    wait_for_condition(asked, f"a leader among {among}", 30)
     return found[0]

@@ -35,10 +35,10 @@ FLAGS = (
     "--hide-scrollbars",
     "--remote-debugging-pipe",
 )
-PATIENCE = 60.0  # seconds; the machine is small
+TIMEOUT_SECONDS = 60.0  # seconds; the machine is small
 
 
-def program() -> str:
+def ensure_chromium() -> str:
     """The browser's path; it is installed where it is missing and this user may."""
     paths.CACHE_DIR.mkdir(parents=True, exist_ok=True)
     with open(paths.CACHE_DIR / "browser.lock", "w") as lock:  # tests run side by side
@@ -56,7 +56,7 @@ class Browser:
     def __init__(self, folder: pathlib.Path) -> None:
         """:param folder: for the profile and the browser's own words."""
         ours, theirs = os.pipe(), os.pipe()  # (read, write) each: what we say, what it says
-        words = [program(), *FLAGS, f"--user-data-dir={folder / 'profile'}", "about:blank"]
+        words = [ensure_chromium(), *FLAGS, f"--user-data-dir={folder / 'profile'}", "about:blank"]
         log = os.open(folder / "chromium.log", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
         files = [
             (os.POSIX_SPAWN_DUP2, log, 1),
@@ -71,8 +71,8 @@ class Browser:
         )
         for end in (ours[0], theirs[1], log):
             os.close(end)
-        self._out, self._in = ours[1], theirs[0]
-        self._buffer, self._last = b"", 0
+        self._write_fd, self._read_fd = ours[1], theirs[0]
+        self._buffer, self._last_request_id = b"", 0
         self.events: list[Object] = []
 
     def __enter__(self) -> Browser:
@@ -81,37 +81,37 @@ class Browser:
     def __exit__(self, *_exc: object) -> None:
         os.killpg(self._pid, signal.SIGKILL)
         os.waitpid(self._pid, 0)
-        os.close(self._out)
-        os.close(self._in)
+        os.close(self._write_fd)
+        os.close(self._read_fd)
 
     def call(self, method: str, session: str = "", **parameters: t.Any) -> Object:
         """One question and its answer; events that come meanwhile are kept."""
-        self._last += 1
+        self._last_request_id += 1
         said = {
-            "id": self._last,
+            "id": self._last_request_id,
             "method": method,
             "params": parameters,
             **({"sessionId": session} if session else {}),
         }
-        os.write(self._out, json.dumps(said).encode() + b"\0")
+        os.write(self._write_fd, json.dumps(said).encode() + b"\0")
         while True:
-            heard = self._hear(method)
-            if heard.get("id") == self._last:
+            heard = self._read_message(method)
+            if heard.get("id") == self._last_request_id:
                 assert "error" not in heard, f"{method}: {heard['error']}"
                 return t.cast(Object, heard["result"])
             self.events.append(heard)
 
-    def wait(self, method: str) -> None:
+    def wait_for_event(self, method: str) -> None:
         """Until an event comes, if it has not come yet."""
         while not any(e.get("method") == method for e in self.events):
-            self.events.append(self._hear(method))
+            self.events.append(self._read_message(method))
 
-    def _hear(self, what: str) -> Object:
-        end = time.monotonic() + PATIENCE
+    def _read_message(self, what: str) -> Object:
+        end = time.monotonic() + TIMEOUT_SECONDS
         while b"\0" not in self._buffer:
-            ready = select.select([self._in], [], [], max(0.0, end - time.monotonic()))[0]
+            ready = select.select([self._read_fd], [], [], max(0.0, end - time.monotonic()))[0]
             assert ready, f"the browser does not answer: {what}"
-            piece = os.read(self._in, 1 << 16)
+            piece = os.read(self._read_fd, 1 << 16)
             assert piece, f"the browser has ended: {what}"
             self._buffer += piece
         message, _end, self._buffer = self._buffer.partition(b"\0")
@@ -138,21 +138,21 @@ class Tab:
         self._call("Emulation.setEmulatedMedia", media="screen", features=media)
         browser.events.clear()
         self._call("Page.navigate", url=url)
-        browser.wait("Page.loadEventFired")
-        self.ask("document.fonts.ready.then(() => true)")
+        browser.wait_for_event("Page.loadEventFired")
+        self.evaluate("document.fonts.ready.then(() => true)")
 
     def _call(self, method: str, **parameters: t.Any) -> Object:
         return self._browser.call(method, self._session, **parameters)
 
-    def ask(self, expression: str) -> t.Any:
+    def evaluate(self, expression: str) -> t.Any:
         """The value of a JavaScript expression in the page; a promise is waited for."""
         told = self._call("Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True)
         assert "exceptionDetails" not in told, told["exceptionDetails"]
         return told["result"].get("value")
 
-    def picture(self, path: pathlib.Path) -> None:
+    def save_screenshot(self, path: pathlib.Path) -> None:
         """The whole page as PNG."""
-        height = self.ask("document.documentElement.scrollHeight")
+        height = self.evaluate("document.documentElement.scrollHeight")
         clip = {"x": 0, "y": 0, "width": self._width, "height": height, "scale": 1}
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(
@@ -164,7 +164,7 @@ class Tab:
         )
 
     @property
-    def requests(self) -> list[str]:
+    def requested_urls(self) -> list[str]:
         """What it has asked for since it was opened."""
         return [
             e["params"]["request"]["url"]
@@ -173,7 +173,7 @@ class Tab:
         ]
 
     @property
-    def complaints(self) -> list[Object]:
+    def console_events(self) -> list[Object]:
         """What a browser writes onto its console, and what a script threw."""
         told = ("Runtime.consoleAPICalled", "Runtime.exceptionThrown", "Log.entryAdded")
         return [e for e in self._browser.events if e.get("method") in told]

@@ -14,17 +14,17 @@ import typing as t
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from tests.integration.support.cluster import Cluster, Object, kubectl
-from tests.integration.support.eventually import until
-from tests.integration.support.members.faults import gone_away
-from tests.integration.support.members.member_processes import node_address
-from tests.integration.support.playbooks.backup_runs import PASSWORD, secret
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.faults import reset_port_connections
+from tests.integration.support.members.member_processes import read_node_ip
+from tests.integration.support.playbooks.backup_runs import PASSWORD, apply_restic_secret
 
 NAME = "s3"
 PORT = 9000
-KEY, SECRET = "backups", "not-to-be-told-to-anybody"
+ACCESS_KEY, SECRET_KEY = "backups", "not-to-be-told-to-anybody"
 
 
-class _Failing(BaseHTTPRequestHandler):
+class _InternalErrorHandler(BaseHTTPRequestHandler):
     """Whatever is asked, the server has failed."""
 
     protocol_version = "HTTP/1.1"
@@ -64,55 +64,57 @@ class S3:
             cluster.namespace,
             "-f",
             "-",
-            text=json.dumps({"apiVersion": "v1", "kind": "List", "items": _objects(size)}),
+            text=json.dumps({"apiVersion": "v1", "kind": "List", "items": _build_objects(size)}),
         )
         kubectl("wait", "-n", cluster.namespace, f"pod/{NAME}", "--for=condition=Ready", "--timeout=60s")
-        self._pod = str(cluster.get("pod", NAME)["status"]["podIP"])
-        self._address = str(cluster.get("service", NAME)["spec"]["clusterIP"])
-        self.authorise()
-        self.works()
+        self._pod_ip = str(cluster.get("pod", NAME)["status"]["podIP"])
+        self._service_ip = str(cluster.get("service", NAME)["spec"]["clusterIP"])
+        self.apply_credentials()
+        self.route_to_server()
 
     @property
-    def variables(self) -> Object:
+    def backup_variables(self) -> Object:
         """A backup into it."""
         return {
             "pc_backup_method": "restic",
             "pc_backup_repository": f"s3:http://{NAME}.{self.cluster.namespace}.svc.cluster.local:{PORT}/bucket/pc",
         }
 
-    def authorise(self, key: str = KEY) -> None:
+    def apply_credentials(self, key: str = ACCESS_KEY) -> None:
         """The Secret that restic finds its keys in."""
-        secret(self.cluster, RESTIC_PASSWORD=PASSWORD, AWS_ACCESS_KEY_ID=key, AWS_SECRET_ACCESS_KEY=SECRET)
+        apply_restic_secret(
+            self.cluster, RESTIC_PASSWORD=PASSWORD, AWS_ACCESS_KEY_ID=key, AWS_SECRET_ACCESS_KEY=SECRET_KEY
+        )
 
-    def works(self) -> None:
+    def route_to_server(self) -> None:
         """As it should."""
-        self._answered_by([self._pod], PORT, lambda said: said in (200, 403))
+        self._set_endpoints([self._pod_ip], PORT, lambda said: said in (200, 403))
 
     @contextlib.contextmanager
-    def refusing(self) -> t.Iterator[None]:
+    def refuse_connections(self) -> t.Iterator[None]:
         """New connections are refused, as where nobody listens."""
-        self._answered_by([], PORT, lambda said: said == 0)
+        self._set_endpoints([], PORT, lambda said: said == 0)
         yield
-        self.works()
+        self.route_to_server()
 
-    def cut_off(self) -> contextlib.AbstractContextManager[None]:
+    def reset_connections(self) -> contextlib.AbstractContextManager[None]:
         """Connections that are there are cut, and no new ones made: it goes away in the middle."""
-        return gone_away(self.cluster, NAME, PORT)
+        return reset_port_connections(self.cluster, NAME, PORT)
 
     @contextlib.contextmanager
-    def failing(self) -> t.Iterator[None]:
+    def fail_requests(self) -> t.Iterator[None]:
         """Every request is answered with 500."""
-        server = _Server((node_address(), 0), _Failing)
+        server = _Server((read_node_ip(), 0), _InternalErrorHandler)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
-            self._answered_by([node_address()], server.server_port, lambda said: said == 500)
+            self._set_endpoints([read_node_ip()], server.server_port, lambda said: said == 500)
             yield
-            self.works()
+            self.route_to_server()
         finally:
             server.shutdown()
             server.server_close()
 
-    def _answered_by(self, addresses: list[str], port: int, seen: t.Callable[[int], bool]) -> None:
+    def _set_endpoints(self, addresses: list[str], port: int, seen: t.Callable[[int], bool]) -> None:
         found: Object = {
             "apiVersion": "discovery.k8s.io/v1",
             "kind": "EndpointSlice",
@@ -122,11 +124,11 @@ class S3:
             "ports": [{"port": port, "protocol": "TCP"}],
         }
         kubectl("apply", "-n", self.cluster.namespace, "-f", "-", text=json.dumps(found))
-        until(self._status, seen, what="the service is not answered by whom it should be")
+        wait_until(self._probe_status, seen, message="the service is not answered by whom it should be")
 
-    def _status(self) -> int:
+    def _probe_status(self) -> int:
         """What a request without a key gets; 0 is no connection."""
-        asked = http.client.HTTPConnection(self._address, PORT, timeout=2)
+        asked = http.client.HTTPConnection(self._service_ip, PORT, timeout=2)
         try:
             asked.request("GET", "/")
             return asked.getresponse().status
@@ -138,8 +140,8 @@ class S3:
             asked.close()
 
 
-def _objects(size: str) -> list[Object]:
-    serving = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{KEY},{SECRET}", "/buckets"]
+def _build_objects(size: str) -> list[Object]:
+    serving = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
     container = {
         "name": "rclone",
         "image": "rclone/rclone:1.76.0",
@@ -170,7 +172,7 @@ def _objects(size: str) -> list[Object]:
     ]
 
 
-def certified(cluster: Cluster, folder: pathlib.Path) -> Object:
+def deploy_self_signed_s3(cluster: Cluster, folder: pathlib.Path) -> Object:
     """Runs an S3 service with a certificate that nobody knows; returns the variables of a backup into it."""
     host = f"safe.{cluster.namespace}.svc.cluster.local"
     key, certificate = folder / "tls.key", folder / "tls.crt"
@@ -180,7 +182,7 @@ def certified(cluster: Cluster, folder: pathlib.Path) -> Object:
     files = (f"--cert={certificate}", f"--key={key}")
     kubectl("create", "secret", "tls", "safe", *files, "-n", cluster.namespace)
 
-    serving = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{KEY},{SECRET}", "/buckets"]
+    serving = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
     container = {
         "name": "rclone",
         "image": "rclone/rclone:1.76.0",
@@ -200,5 +202,7 @@ def certified(cluster: Cluster, folder: pathlib.Path) -> Object:
     text = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=text)
     kubectl("wait", "-n", cluster.namespace, "pod/safe", "--for=condition=Ready", "--timeout=60s")
-    secret(cluster, RESTIC_PASSWORD=PASSWORD, AWS_ACCESS_KEY_ID=KEY, AWS_SECRET_ACCESS_KEY=SECRET)
+    apply_restic_secret(
+        cluster, RESTIC_PASSWORD=PASSWORD, AWS_ACCESS_KEY_ID=ACCESS_KEY, AWS_SECRET_ACCESS_KEY=SECRET_KEY
+    )
     return {"pc_backup_method": "restic", "pc_backup_repository": f"s3:https://{host}:{PORT}/bucket/pc"}

@@ -26,14 +26,14 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "results_as_lines"
     CALLBACK_NEEDS_ENABLED = True
 
-    def _tell(self, result: t.Any, failed: bool) -> None:
+    def _print_result(self, result: t.Any, failed: bool) -> None:
         task = result.task if hasattr(result, "task") else result._task
         found = dict(result.result if hasattr(result, "result") else result._result)
         found |= {"failed": failed, "action": task.action, "told_at": time.time()}
         print("RESULT " + json.dumps(found, default=str), flush=True)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        self._tell(result, failed=False)
+        self._print_result(result, failed=False)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
-        self._tell(result, failed=True)
+        self._print_result(result, failed=True)

@@ -29,10 +29,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 )
 
 PODS = {1: "pc-1", 2: "pc-2", 3: "pc-3"}
-GOOD = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
+OK_TRAILER = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
 
 
-class Lists(ThreadingHTTPServer):
+class RecordListServer(ThreadingHTTPServer):
     """All keys begin with one character; the last member lacks the first records."""
 
     daemon_threads = True
@@ -41,27 +41,27 @@ class Lists(ThreadingHTTPServer):
     def __init__(self, records: int, lacks: int) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
         values = [encode_string_field(1, f"value {number}") for number in range(records)]
-        self.whole = encode_frame(b"".join(values)) + GOOD
-        self.short = encode_frame(b"".join(values[lacks:])) + GOOD
+        self.complete_list = encode_frame(b"".join(values)) + OK_TRAILER
+        self.incomplete_list = encode_frame(b"".join(values[lacks:])) + OK_TRAILER
 
-    def answer(self, path: str, body: bytes) -> bytes:
+    def build_response(self, path: str, body: bytes) -> bytes:
         """What a member says to a call."""
         if path.endswith("/ClusterStatus"):
             said = {"metadata_0": {"last_applied": {"index": 1}}}
-            return encode_frame(encode_string_field(1, json.dumps(said))) + GOOD
+            return encode_frame(encode_string_field(1, json.dumps(said))) + OK_TRAILER
         if not body.endswith(b"v"):
-            return encode_frame(b"") + GOOD
-        return self.short if f"/{PODS[3]}:" in path else self.whole
+            return encode_frame(b"") + OK_TRAILER
+        return self.incomplete_list if f"/{PODS[3]}:" in path else self.complete_list
 
 
 class _Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True  # else each answer waits 40 ms between its head and its body
-    server: Lists
+    server: RecordListServer
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
-        answer = self.server.answer(self.path, body)
+        answer = self.server.build_response(self.path, body)
         self.send_response(200)
         self.send_header("Content-Length", str(len(answer)))
         self.end_headers()
@@ -71,7 +71,7 @@ class _Handler(BaseHTTPRequestHandler):
         """Silence."""
 
 
-class Cost(t.NamedTuple):
+class ComparisonCost(t.NamedTuple):
     """What one comparison took; ``mib`` beyond what the process had before."""
 
     seconds: float
@@ -79,9 +79,9 @@ class Cost(t.NamedTuple):
     missing: list[int]  # of each member
 
 
-def compared(records: int, lacks: int = 0) -> Cost:
+def measure_comparison(records: int, missing: int = 0) -> ComparisonCost:
     """Compare three members of which each holds so many, but for what the last one lacks."""
-    server = Lists(records, lacks)
+    server = RecordListServer(records, missing)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     try:
         done = subprocess.run(
@@ -94,17 +94,17 @@ def compared(records: int, lacks: int = 0) -> Cost:
     finally:
         server.shutdown()
     assert done.returncode == 0, done.stderr
-    return Cost(*json.loads(done.stdout))
+    return ComparisonCost(*json.loads(done.stdout))
 
 
-def _peak() -> int:
+def _read_peak_kib() -> int:
     """KiB of this program at the most; ``getrusage`` would tell those of whoever has started it."""
     return int(pathlib.Path("/proc/self/status").read_text().partition("VmHWM:")[2].split()[0])
 
 
 def main(port: str) -> None:
     """One comparison, in a process whose memory nobody else has used."""
-    before = _peak()
+    before = _read_peak_kib()
     kube = Kube({"host": f"http://127.0.0.1:{port}", "api_key": "none"})
     start = time.monotonic()
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
@@ -112,7 +112,7 @@ def main(port: str) -> None:
             PODS, 1
         )
     seconds = time.monotonic() - start
-    grown = _peak() - before
+    grown = _read_peak_kib() - before
     print(json.dumps([seconds, grown / 1024, [found[member].missing for member in PODS]]))
 
 

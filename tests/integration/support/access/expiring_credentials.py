@@ -14,19 +14,19 @@ import pathlib
 import typing as t
 
 from tests.integration.support.cluster import Cluster, kubectl
-from tests.integration.support.eventually import until
-from tests.integration.support.playbooks.upgrade_runs import Running
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.upgrade_runs import PlaybookProcess
 
 ACCOUNT = "short"
-BELIEVED_SECONDS = 30  # what the API server's cache takes, on a busy machine
+TOKEN_CACHE_SECONDS = 30  # what the API server's cache takes, on a busy machine
 
 
-class ShortLogins:
+class ExpiringTokens:
     """Logins of one account with every right, one after the other; whoever asks is given the newest."""
 
     def __init__(self, cluster: Cluster, folder: pathlib.Path) -> None:
         self.cluster, self.folder = cluster, folder
-        self.ended = 0
+        self.expired_count = 0
         self._binding = f"{ACCOUNT}-{cluster.namespace}"
         kubectl("create", "serviceaccount", ACCOUNT, "-n", cluster.namespace)
         kubectl(
@@ -36,11 +36,11 @@ class ShortLogins:
             "--clusterrole=cluster-admin",
             f"--serviceaccount={cluster.namespace}:{ACCOUNT}",
         )
-        self._token = self._next()
+        self._token = self._issue_token()
 
-    def _next(self) -> str:
+    def _issue_token(self) -> str:
         """Another login, from now on the one that is given."""
-        name = f"login-{self.ended}"
+        name = f"login-{self.expired_count}"
         kubectl("create", "secret", "generic", name, "-n", self.cluster.namespace, "--from-literal=a=b")
         bound = ("--bound-object-kind=Secret", f"--bound-object-name={name}")
         token = kubectl("create", "token", ACCOUNT, "-n", self.cluster.namespace, *bound).strip()
@@ -55,7 +55,7 @@ class ShortLogins:
             fresh.rename(self.folder / file)  # nobody reads half of one
         return token
 
-    def kubeconfig(self, way: str) -> str:
+    def write_kubeconfig(self, way: str) -> str:
         """One that logs in by a program (``exec``), or by a file that somebody renews (``tokenFile``)."""
         program = {
             "apiVersion": "client.authentication.k8s.io/v1",
@@ -70,26 +70,31 @@ class ShortLogins:
         path.write_text(json.dumps(config))
         return str(path)
 
-    def end(self) -> None:
+    def expire_token(self) -> None:
         """The login that is in use ends, and another is there; back once the API server refuses the first."""
-        old, secret = self._token, f"login-{self.ended}"
-        self.ended += 1
-        self._token = self._next()
+        old, secret = self._token, f"login-{self.expired_count}"
+        self.expired_count += 1
+        self._token = self._issue_token()
         kubectl("delete", "secret", secret, "-n", self.cluster.namespace)
-        until(lambda: not accepted(old), seconds=BELIEVED_SECONDS, pause=0.5, what="the token does not end")
+        wait_until(
+            lambda: not is_token_accepted(old),
+            seconds=TOKEN_CACHE_SECONDS,
+            pause=0.5,
+            message="the token does not end",
+        )
 
-    def end_during(self, run: Running, times: int) -> None:
+    def expire_tokens_during(self, run: PlaybookProcess, times: int) -> None:
         """Let as many logins end as the run goes on."""
         for number in range(1, times + 1):
-            assert run.process.poll() is None, f"it ended before the end of login {number}\n{run.screen}"
-            self.end()
-        assert run.process.poll() is None, f"it ended before the last login did\n{run.screen}"
+            assert run.process.poll() is None, f"it ended before the end of login {number}\n{run.output}"
+            self.expire_token()
+        assert run.process.poll() is None, f"it ended before the last login did\n{run.output}"
 
     def remove(self) -> None:
         kubectl("delete", "clusterrolebinding", self._binding, "--ignore-not-found")
 
 
-def accepted(token: str) -> bool:
+def is_token_accepted(token: str) -> bool:
     """Does the API server let this token in?"""
     review = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview", "spec": {"token": token}}
     found = json.loads(kubectl("create", "-f", "-", "-o", "json", text=json.dumps(review)))
@@ -97,9 +102,9 @@ def accepted(token: str) -> bool:
 
 
 @contextlib.contextmanager
-def short_logins(cluster: Cluster, folder: pathlib.Path) -> t.Iterator[ShortLogins]:
+def expiring_tokens(cluster: Cluster, folder: pathlib.Path) -> t.Iterator[ExpiringTokens]:
     """Logins for a cluster whose namespace is there; their right is gone afterwards."""
-    logins = ShortLogins(cluster, folder)
+    logins = ExpiringTokens(cluster, folder)
     try:
         yield logins
     finally:

@@ -13,11 +13,11 @@ import sys
 import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.members.member_processes import of_pod, served_by
+from tests.integration.support.members.member_processes import list_pod_pids, wait_for_server_pid
 
-PORT = 15128  # inside the pod's network, where nobody else listens
-TABLE = "ip pc_delay"
-REDIRECT = """
+PROXY_PORT = 15128  # inside the pod's network, where nobody else listens
+NFT_TABLE = "ip pc_delay"
+NFT_REDIRECT_TEMPLATE = """
 table {table} {{
   chain output {{
     type nat hook output priority -100;
@@ -27,19 +27,19 @@ table {table} {{
 """
 
 
-class Load:
+class CpuLoad:
     """A process that computes until the block ends; beside everybody, or within what one member's pod may
     use.
     """
 
-    def __init__(self, within: int | None = None) -> None:
+    def __init__(self, pod_pid: int | None = None) -> None:
         """:param within: a process of the pod."""
-        self._within = within
+        self._pod_pid = pod_pid
 
     def __enter__(self) -> t.Self:
         self._process = subprocess.Popen([sys.executable, "-c", "while True: pass"])
-        if self._within is not None:
-            _share_processor(self._process.pid, self._within)
+        if self._pod_pid is not None:
+            _join_cpu_cgroup(self._process.pid, self._pod_pid)
         return self
 
     def __exit__(self, *_failure: object) -> None:
@@ -47,7 +47,7 @@ class Load:
         self._process.wait()
 
 
-def _share_processor(pid: int, other: int) -> None:
+def _join_cpu_cgroup(pid: int, other: int) -> None:
     """Move a process into the control group that limits another's processor time."""
     for line in pathlib.Path(f"/proc/{other}/cgroup").read_text().splitlines():
         _number, controllers, path = line.split(":", 2)
@@ -58,21 +58,23 @@ def _share_processor(pid: int, other: int) -> None:
     raise AssertionError(f"no control group limits the processor time of {other}")
 
 
-def loaded(cluster: Cluster, ordinal: int) -> Load:
+def saturate_member_cpu(cluster: Cluster, ordinal: int) -> CpuLoad:
     """One member at full processor load, as a process in its own pod would do it."""
-    return Load(served_by(cluster, ordinal))
+    return CpuLoad(wait_for_server_pid(cluster, ordinal))
 
 
 @contextlib.contextmanager
-def delayed(cluster: Cluster, ordinal: int, milliseconds: int = 100, jitter: int = 10) -> t.Iterator[None]:
+def delay_peer_traffic(
+    cluster: Cluster, ordinal: int, milliseconds: int = 100, jitter: int = 10
+) -> t.Iterator[None]:
     """What a member sends to its peers over connections that it opens arrives later. Those that are open
     already end, and are made anew.
     """
-    inside = ["nsenter", "-t", str(min(of_pod(cluster, f"{NAME}-{ordinal}"))), "-n"]
+    inside = ["nsenter", "-t", str(min(list_pod_pids(cluster, f"{NAME}-{ordinal}"))), "-n"]
     program = [
         sys.executable,
         str(pathlib.Path(__file__).with_name("delay.py")),
-        str(PORT),
+        str(PROXY_PORT),
         str(milliseconds),
         str(jitter),
     ]
@@ -82,13 +84,13 @@ def delayed(cluster: Cluster, ordinal: int, milliseconds: int = 100, jitter: int
             subprocess.run(
                 [*inside, "nft", "-f", "-"],
                 check=True,
-                input=REDIRECT.format(table=TABLE, port=PORT),
+                input=NFT_REDIRECT_TEMPLATE.format(table=NFT_TABLE, port=PROXY_PORT),
                 text=True,
             )
             subprocess.run([*inside, "ss", "-K", "dport", "=", ":1228"], check=False, capture_output=True)
             yield
         finally:
             subprocess.run(
-                [*inside, "nft", "delete", "table", *TABLE.split()], check=False, capture_output=True
+                [*inside, "nft", "delete", "table", *NFT_TABLE.split()], check=False, capture_output=True
             )
             proxy.kill()

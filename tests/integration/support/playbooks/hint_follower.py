@@ -8,13 +8,15 @@ import pathlib
 import re
 import subprocess
 
-from tests.integration.support.cluster import Cluster, Object, Run
+from tests.integration.support.cluster import Cluster, Object, PlaybookResult
 
 PLAYBOOKS = {path.stem for path in (pathlib.Path(__file__).parents[4] / "playbooks").glob("*.yml")}
 SETTING = re.compile(r"\b(pc_\w+)=([^\s`);,]*[^\s`);,.:])")
 
 
-def follow(cluster: Cluster, failure: Object, playbook: str, *flags: str, **variables: Object) -> Run:
+def follow_hint(
+    cluster: Cluster, failure: Object, playbook: str, *flags: str, **variables: Object
+) -> PlaybookResult:
     """Type each command that stands in the advice, then run the playbook that it names, else the same again,
     with the variables that it gives.
     """
@@ -30,7 +32,7 @@ def follow(cluster: Cluster, failure: Object, playbook: str, *flags: str, **vari
     return cluster.play(named or playbook, *flags, **{**variables, **given})
 
 
-def named_pause(refusal: Object) -> int:
+def parse_suggested_pause(refusal: Object) -> int:
     """The seconds that a refusal asks writes to stand still for."""
     named = re.search(r"pc_pause_writes=(\d+)", refusal["msg"])
     assert named, refusal["msg"]
