@@ -27,6 +27,18 @@ TARGET_VARIABLES = ("pc_namespace", "pc_name", "pc_kubeconfig", "pc_context", "p
 # The values of these variables can contain secrets, so they are never printed.
 SENSITIVE_VARIABLES = ("pc_env", "pc_config", "pc_kubeconfig", "pc_annotations", "pc_storage_parameters")
 
+# A playbook cannot run without these variables. If the hint has no value, the command shows a placeholder.
+PLACEHOLDERS = {
+    "destroy": {"pc_confirm": "CLUSTER_NAME"},
+    "expand": {"pc_storage_size": "SIZE"},
+    "fence": {"pc_ordinal": "ORDINAL"},
+    "replace_member": {"pc_ordinal": "ORDINAL"},
+    "restore": {"pc_backup_id": "BACKUP_ID"},
+    "scale": {"pc_replicas": "COUNT"},
+}
+# Without the variables that a cluster was deployed with, deploy would reset its settings to the defaults.
+DEPLOY_VARIABLES_PLACEHOLDER = "@YOUR_DEPLOY_VARIABLES.yml"
+STATUS_VARIABLES = frozenset({"pc_min_free_percent", "pc_profile"})  # all that hints set and status reads
 PLAIN_VALUE = re.compile(r"[\w.,:/@+%-]*", re.ASCII)
 PLAYBOOK_NAME = re.compile(rf"(?<![\w=./-])({'|'.join(PLAYBOOKS)})(?![\w=/-])(?! (?:option|role|key|value))")
 SETTING = re.compile(r"(?<![\w.])(pc_\w+)=([\w.,:/@+%-]*[\w%]|\[[\w, ]*\])(?=[.,:;)]*(?:\s|$))", re.ASCII)
@@ -117,9 +129,22 @@ def derive_commands(hint: str, literals: t.Collection[str], target: Target, curr
 
     for sentence in SENTENCE_END.split(hint):
         for playbook, settings in _list_runs(sentence, literals, current):
-            build = build_rerun if playbook == current else build_command
-            positioned.append((hint.index(sentence) + len(sentence), build(target, playbook, settings)))
+            if playbook != current:
+                command = _build_other_run(target, playbook, settings)
+            elif current != "status" or settings.keys() <= STATUS_VARIABLES:
+                command = build_rerun(target, playbook, settings)
+            else:
+                continue  # the variable belongs to an operation that the finding would block
+            positioned.append((hint.index(sentence) + len(sentence), command))
     return list(dict.fromkeys(command for _position, command in sorted(positioned, key=lambda item: item[0])))
+
+
+def _build_other_run(target: Target, playbook: str, settings: t.Mapping[str, str]) -> str:
+    """Return the command for another playbook than the running one, with placeholders for what it needs."""
+    placeholders = {} if "pc_restore_rollback" in settings else PLACEHOLDERS.get(playbook, {})
+    needs_variables = playbook == "deploy" and not target.inventories
+    extra = ["-e", DEPLOY_VARIABLES_PLACEHOLDER] if needs_variables else []
+    return build_command(target, playbook, {**placeholders, **settings}, extra)
 
 
 def _list_runs(sentence: str, literals: t.Collection[str], current: str) -> list[tuple[str, dict[str, str]]]:

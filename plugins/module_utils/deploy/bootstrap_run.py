@@ -33,7 +33,7 @@ JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was int
 DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS = 5.0
 START_OVER_HINT = (
     "The cluster has never had all of its members. To discard its volumes and start again, run the"
-    " ``destroy`` playbook with ``pc_destroy_claims: true``, then the ``deploy`` playbook."
+    " ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook."
 )
 
 

@@ -51,7 +51,7 @@ def check_start_ordinal(statefulset: Object, desired: Object) -> t.Iterator[Refu
         )
         hint = (
             "If you changed ordinals.start, change it back. Otherwise, you can manage this cluster with"
-            " every playbook except ``deploy``."
+            " every playbook except deploy."
         )
         yield Refused("set_immutable", text, hint)
 
@@ -71,8 +71,8 @@ def build_raft_id_mismatch_error(profile: Profile) -> Refused:
         " collection's template uses the ordinal as the raft id."
     )
     hint = (
-        "Keep the template with ``adopt: true`` (``pc_adopt=true``), and change it with the ``upgrade``"
-        " playbook."
+        "Set ``pc_adopt=true`` (module option ``adopt``) to keep the template. Later changes to it need the"
+        " ``robustmq.placement_center.upgrade`` playbook."
     )
     return Refused("set_immutable", text, hint)
 
@@ -89,7 +89,7 @@ def _check_pvc_template(
         )
         hint = (
             "The volumeClaimTemplates are immutable. You can manage this StatefulSet with every playbook"
-            " except ``deploy``."
+            " except deploy."
         )
         yield Refused("claim_template_changed", text, hint)
         return

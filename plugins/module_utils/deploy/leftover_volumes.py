@@ -20,9 +20,7 @@ from ..volumes import data_annotations
 from ..volumes.model import parse_persistent_volume
 from .settings import ClusterSpec
 
-START_OVER_HINT = (
-    "run the ``destroy`` playbook with ``pc_destroy_claims: true``, then the ``deploy`` playbook"
-)
+START_OVER_HINT = "run the ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook"
 # These annotations show that a volume had a PVC before. A new volume that an administrator reserved for a PVC
 # does not have them.
 PREVIOUSLY_BOUND_ANNOTATIONS = {"pv.kubernetes.io/provisioned-by", "pv.kubernetes.io/bound-by-controller"}

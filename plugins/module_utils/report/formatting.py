@@ -116,7 +116,7 @@ def format_headline(operation: OperationReport) -> str:
     """Return a short text that says how the operation ended."""
     if operation.state == "done" and operation.pvcs:
         return f"Every PVC now has a size of {operation.pvcs[0].size_after}."
-    if operation.target_name:
+    if operation.target_name or operation.pvcs:
         return _format_single_target_headline(operation)
 
     restarted_members = format_count(operation.completed_member_count, "member")

@@ -69,8 +69,8 @@ def _load_operations(ctx: ModuleContext) -> list[OperationReport]:
     params = ctx.params
     if len(params["files"]) + len(params["receipts"]) > files.MAX_RECEIPTS:
         raise BadInput(
-            "files",
-            len(params["files"]),
+            "files" if params["files"] else "receipts",
+            len(params["files"] or params["receipts"]),
             f"one report can show at most {files.MAX_RECEIPTS} receipts, counting both files and"
             " stored receipts.",
             "Split the receipts in ``pc_receipt_files`` and ``pc_receipts`` across several reports.",

@@ -216,7 +216,7 @@ def _check_statefulset(
         )
 
     image = find_server_container(spec["template"]["spec"], options.profile.container_name)["image"]
-    yield from versions.check_version_change(options.profile, [cluster["image"]], image, False, False)
+    yield from versions.check_data_version(options.profile, cluster["image"], image)
     status = statefulset.get("status", {})
     if status.get("currentRevision") != status.get("updateRevision"):
         message = (

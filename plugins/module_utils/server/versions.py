@@ -118,6 +118,16 @@ def check_version_change(
     return refusals
 
 
+def check_data_version(profile: Profile, data_image: str, server_image: str) -> list[Refused]:
+    """Return why a server of ``server_image`` may not start on data that ``data_image`` wrote.
+
+    Unlike an upgrade, a restore or a recovery has no option that overrides these checks.
+    """
+    hint = f"Set the StatefulSet's image to {data_image}, which wrote the data. Then try again."
+    refusals = check_version_change(profile, [data_image], server_image, False, False)
+    return [Refused(refusal.reason, str(refusal), hint) for refusal in refusals]
+
+
 def _check_storage_format_change(
     profile: Profile, older: Version, newer: Version, target_tag: str
 ) -> Refused | None:

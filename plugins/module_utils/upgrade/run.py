@@ -199,7 +199,7 @@ class _Rollout(Procedure[UpgradeState]):
         if hasattr(action, "ordinal"):
             preview["ordinal"] = action.ordinal
         if hasattr(action, "reason"):
-            preview["reason"] = str(action.reason)
+            preview["reason"] = action.reason.code if isinstance(action.reason, Reason) else action.reason
         return Plan(isinstance(action, (ReplacePod, RestoreStrategy)), preview)
 
     def start(self) -> RollingUpdate:

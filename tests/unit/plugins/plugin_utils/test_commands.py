@@ -30,7 +30,15 @@ def test_every_playbook_is_known():
     "hint, expected",
     [
         ("Run the ``status`` playbook.", ["status -e pc_namespace=ns"]),
-        ("Run ``deploy`` and ``restart``.", ["deploy -e pc_namespace=ns", "restart -e pc_namespace=ns"]),
+        (
+            "Run ``deploy`` and ``restart``.",
+            ["deploy -e @YOUR_DEPLOY_VARIABLES.yml -e pc_namespace=ns", "restart -e pc_namespace=ns"],
+        ),
+        ("Run the ``expand`` playbook.", ["expand -e pc_namespace=ns -e pc_storage_size=SIZE"]),
+        (
+            "Run ``restore`` with ``pc_restore_rollback=true``.",
+            ["restore -e pc_namespace=ns -e pc_restore_rollback=true"],
+        ),
         ("Set ``pc_gather=true``.", ["upgrade -e @vars.yml -e pc_namespace=ns -e pc_gather=true"]),
         (
             "Run the ``fence`` playbook with ``pc_ordinal=1``, then the ``status`` playbook.",
@@ -45,6 +53,11 @@ def test_every_playbook_is_known():
 )
 def test_a_hint_yields_the_commands_that_it_names(hint, expected):
     assert derive(hint) == expected
+
+
+@pytest.mark.parametrize("setting, count", [("pc_gather=true", 0), ("pc_min_free_percent=0", 1)])
+def test_status_is_repeated_only_with_a_variable_that_it_reads(setting, count):
+    assert len(commands.derive_commands(f"Set {setting}.", [setting], commands.Target({}), "status")) == count
 
 
 def test_a_value_is_neither_shell_syntax_nor_a_template():
