@@ -1,3 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The playbook replace_member."""
+"""Replacement of one member's volume, for the ``replace_member`` playbook."""

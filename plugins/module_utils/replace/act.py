@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The loop of a replacement: look, decide, act with a precondition, look again. It decides nothing itself."""
+"""Does the I/O of a volume replacement: observes the cluster and carries out what ``decide`` chooses."""
 
 from __future__ import annotations
 
@@ -9,8 +9,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster import evaluation as cluster_verdict
-from ..cluster import members, names, shard_loss
+from ..cluster import evaluation, members, names, shard_loss
 from ..cluster.content import WriteRate
 from ..cluster.model import Member, Observation, Pvc, Reason
 from ..cluster.names import (
@@ -69,133 +68,148 @@ POLL_SECONDS = 0.5
 
 @dataclass
 class Replacement(Operation[ReplaceState]):
-    """The replacement of one member's volume, as ``reconcile`` carries it out."""
+    """The operation that replaces one member's volume. ``ReconcileLoop`` runs it."""
 
     kube: Kube
     observer: Observer
     copier: VolumeCopier
     options: ReplaceOptions
     fill_mode: str = seed.FILL_AUTO
-    write_rate: WriteRate = field(default_factory=WriteRate)  # as it was measured for the plan
-    blocked_source_ordinal: int | None = None  # the source for which this run has made a hold
+    write_rate: WriteRate = field(default_factory=WriteRate)  # measured while planning
+    blocked_source_ordinal: int | None = None  # the source member that this run has blocked from starting
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
-    last_call_error: str = (
-        ""  # the words of a leader that has refused the last call, or of the silence after it
-    )
-    auto_chose_seed: bool | None = None  # where nobody asked for a copy or against it; None: not yet decided
+    last_call_error: str = ""  # the leader's rejection of the last request, or the connection error
+    auto_chose_seed: bool | None = None  # the choice made for fill mode ``auto``; None until it is made
     final_action_types = (Done,)
     poll_interval_seconds = POLL_SECONDS
 
     @property
     def pod_blocker(self) -> PodBlocker:
-        """Who stops the source of a copy."""
+        """The helper that stops the source member and blocks it from starting during the copy."""
         return PodBlocker(self.kube, self.observer, self.options.ordinal, self.options.step_timeout)
 
-    def observe(self, before: Iteration[ReplaceState] | None) -> ReplaceState:
-        """One look, judged and remembered."""
-        if before is None:
+    def observe(self, previous: Iteration[ReplaceState] | None) -> ReplaceState:
+        """Observe the cluster, and carry the history over from the previous iteration."""
+        if previous is None:
             return self.observe_once(RunHistory(Stability(write_rate=self.write_rate)))
-        state = self.observe_once(before.state.history, before.did_write, self.last_call_error)
+        state = self.observe_once(previous.state.history, previous.did_write, self.last_call_error)
         self.last_call_error = ""
         return state
 
-    def observe_once(self, memory: RunHistory, wrote: bool = False, refused: str = "") -> ReplaceState:
-        """One look, judged and remembered."""
-        seen = self.observer.observe()
-        verdict = ignore_operation_reasons(cluster_verdict.evaluate_health(seen, self.options.health_limits))
-        m = members.find_member(seen, self.options.ordinal)
-        note = names.read_replacement(seen.sts.annotations) if seen.sts else None
-        look = ReplaceState(
-            seen,
-            verdict,
-            self._read_volume(m.pvc.volume if m and m.pvc else ""),
-            memory,
-            self._read_volume(note.seed if note else ""),
-            self.pod_blocker.find_blocker_pod() if note and note.source is not None else None,
+    def observe_once(
+        self, history: RunHistory, did_write: bool = False, call_error: str = ""
+    ) -> ReplaceState:
+        """Read the cluster, evaluate its health and return the new state.
+
+        This also sets ``use_seed`` and ``file_copy_bytes`` in ``options``, which depend on the cluster.
+        """
+        observation = self.observer.observe()
+        health = ignore_operation_reasons(evaluation.evaluate_health(observation, self.options.health_limits))
+        member = members.find_member(observation, self.options.ordinal)
+        record = names.read_replacement(observation.sts.annotations) if observation.sts else None
+        state = ReplaceState(
+            observation,
+            health,
+            self._read_volume(member.pvc.volume if member and member.pvc else ""),
+            history,
+            self._read_volume(record.seed if record else ""),
+            self.pod_blocker.find_blocker_pod() if record and record.source is not None else None,
         )
 
-        stopped = m is not None and m.pod is None and message_shards.can_stay_stopped(m)
+        is_stopped = member is not None and member.pod is None and message_shards.can_stay_stopped(member)
         if (
-            m
-            and stopped
-            and note
-            and (note.ordinal, note.phase, note.source) == (m.ordinal, PHASE_HELD, None)
+            member
+            and is_stopped
+            and record
+            and (record.ordinal, record.phase, record.source) == (member.ordinal, PHASE_HELD, None)
         ):
-            look = replace(look, shard_placement=survey_shards(self.observer, seen, [m.id]))
+            state = replace(state, shard_placement=survey_shards(self.observer, observation, [member.id]))
 
-        by_copy = self._should_use_seed(look)
-        goes_on = (
-            memory.stability.observed_at is None
-            and note is not None
-            and note.by_copy
-            and note.phase != PHASE_DONE
+        use_seed = self._should_use_seed(state)
+        is_resuming_with_seed = (
+            history.stability.observed_at is None
+            and record is not None
+            and record.by_copy
+            and record.phase != PHASE_DONE
         )
-        if (by_copy and not self.options.use_seed) or goes_on:
-            sizes = [estimate_bytes_to_copy(self.copier, source) for source in self._list_seed_sources(look)]
+        if (use_seed and not self.options.use_seed) or is_resuming_with_seed:
+            sizes = [estimate_bytes_to_copy(self.copier, source) for source in self._list_seed_sources(state)]
             self.options = replace(self.options, file_copy_bytes=max(filter(None, sizes), default=None))
-        self.options = replace(self.options, use_seed=by_copy)
-        return replace(look, history=decide.update_run_history(memory, look, self.options, wrote, refused))
+        self.options = replace(self.options, use_seed=use_seed)
+        return replace(
+            state, history=decide.update_run_history(history, state, self.options, did_write, call_error)
+        )
 
-    def _should_use_seed(self, look: ReplaceState) -> bool:
-        """Whether a replacement that begins now begins with a copy."""
-        case = decide.find_target_member(look, self.options)
-        if case is None:
+    def _should_use_seed(self, state: ReplaceState) -> bool:
+        """Return whether a replacement that starts now should use a seed instead of an empty volume."""
+        target = decide.find_target_member(state, self.options)
+        if target is None:
             return False
-        chosen = seed.should_use_seed(self.fill_mode, case.membership, look.observation, look.health)
-        if chosen is None and self.auto_chose_seed is None:
-            self.auto_chose_seed = self._is_seed_useful_and_possible(look, case.membership.member)
-        return bool(self.auto_chose_seed if chosen is None else chosen)
+        choice = seed.should_use_seed(self.fill_mode, target.membership, state.observation, state.health)
+        if choice is None and self.auto_chose_seed is None:
+            self.auto_chose_seed = self._is_seed_useful_and_possible(state, target.membership.member)
+        return bool(self.auto_chose_seed if choice is None else choice)
 
-    def _is_seed_useful_and_possible(self, look: ReplaceState, m: Member) -> bool:
-        """Is a copy worth it, and there all that one needs?"""
-        if self.observer.profile.identity_files:  # it starts on its own data alone
+    def _is_seed_useful_and_possible(self, state: ReplaceState, member: Member) -> bool:
+        if self.observer.profile.identity_files:  # such a server cannot start with another member's data
             return False
-        if seed.is_choice_size_dependent(m, look.observation, look.health) and self._is_data_small(look, m):
+        if seed.is_choice_size_dependent(member, state.observation, state.health) and self._is_data_small(
+            state, member
+        ):
             return False
 
-        against = {refused.reason for refused in self.copier.dry_run(look, m)}
-        return not against or (against == {"no_snapshot_class"} and self.options.max_write_pause_seconds > 0)
+        failure_codes = {refusal.reason for refusal in self.copier.dry_run(state, member)}
+        return not failure_codes or (
+            failure_codes == {"no_snapshot_class"} and self.options.max_write_pause_seconds > 0
+        )
 
-    def _list_seed_sources(self, look: ReplaceState) -> list[Member]:
-        """Whose volume may be copied."""
-        others = [m for m in look.observation.members if m.ordinal != self.options.ordinal and m.pvc]
-        return [m for m in others if self.options.source_ordinal in (None, m.ordinal)]
+    def _list_seed_sources(self, state: ReplaceState) -> list[Member]:
+        """Return the other members that have a PVC, or only the one that the user chose as the source."""
+        other_members = [
+            member
+            for member in state.observation.members
+            if member.ordinal != self.options.ordinal and member.pvc
+        ]
+        return [member for member in other_members if self.options.source_ordinal in (None, member.ordinal)]
 
-    def _is_data_small(self, look: ReplaceState, m: Member) -> bool:
-        """Do the others say that they hold little?"""
+    def _is_data_small(self, state: ReplaceState, member: Member) -> bool:
+        """Return whether another member reports less than ``LARGE_DATA_BYTES``; False if unknown."""
         observer = self.observer
-        for other in look.observation.members:
-            if other.ordinal != m.ordinal and other.pod and other.raft:
-                found = calls.measure_record_bytes(
+        for other in state.observation.members:
+            if other.ordinal != member.ordinal and other.pod and other.raft:
+                record_bytes = calls.measure_record_bytes(
                     self.kube, observer.namespace, other.pod.name, observer.profile
                 )
-                return found is not None and found < seed.LARGE_DATA_BYTES
+                return record_bytes is not None and record_bytes < seed.LARGE_DATA_BYTES
         return False
 
     def _read_volume(self, name: str) -> PersistentVolumeView | Reason | None:
-        """A PersistentVolume; None where there is none."""
-        found = call_or_describe_error(Reason, self.kube.get, "PersistentVolume", name) if name else None
-        return parse_persistent_volume(found) if isinstance(found, dict) else found
+        """Return a PersistentVolume, None if it does not exist, or the Reason why it cannot be read."""
+        response = call_or_describe_error(Reason, self.kube.get, "PersistentVolume", name) if name else None
+        return parse_persistent_volume(response) if isinstance(response, dict) else response
 
     def decide(self, state: ReplaceState) -> Action:
-        """The next action."""
+        """Return the next action of the replacement."""
         return decide.decide(state, self.options)
 
     def format_progress_lines(self, state: ReplaceState, action: Action) -> t.Iterable[str]:
-        """What is news of the member."""
+        """Return progress lines for whatever has changed about the member since the last line."""
         self.logged_progress, lines = build_progress_lines(self.logged_progress, state, self.options, action)
         return lines
 
-    def wait_for_next_iteration(self, done: Iteration[ReplaceState]) -> Iteration[ReplaceState]:
-        """Until a pod changes."""
-        if not done.did_write:
+    def wait_for_next_iteration(self, iteration: Iteration[ReplaceState]) -> Iteration[ReplaceState]:
+        """Block until a pod changes or the poll interval ends. Return immediately after a write."""
+        if not iteration.did_write:
             self.kube.wait_for_change(
-                "Pod", self.observer.namespace, done.state.observation.pods_resource_version, POLL_SECONDS
+                "Pod",
+                self.observer.namespace,
+                iteration.state.observation.pods_resource_version,
+                POLL_SECONDS,
             )
-        return done
+        return iteration
 
     def act(self, action: Action, state: ReplaceState) -> bool:
-        """One write, or one call to the leader."""
+        """Carry out one write or one request to the raft leader. Return False if the request failed."""
         if isinstance(action, (WriteNote, DiscardCopy)) and _is_start_of_new_attempt(action.record, state):
             self._check_message_loss(state)
         try:
@@ -205,136 +219,144 @@ class Replacement(Operation[ReplaceState]):
                 self._run_seed_action(action, state)
                 return True
             self._write_to_kubernetes(action, state, dry_run=False)
-        except Unreachable as silence:
-            self.last_call_error = str(silence)
+        except Unreachable as error:
+            self.last_call_error = str(error)
             return False
         return True
 
     def _check_message_loss(self, state: ReplaceState) -> None:
-        """Check again just before a volume is given up: messages may have arrived since the plan was made."""
-        m = self._get_target_member(state)
-        loss = find_message_loss(self.observer, state.observation, m)
-        refusals = message_shards.check_message_loss(loss, m, state.observation, self.options)
+        """Raise Refused if retiring the volume would lose messages and the user has not accepted that.
+
+        This repeats the plan's check, because messages may have arrived since then.
+        """
+        member = self._get_target_member(state)
+        loss = find_message_loss(self.observer, state.observation, member)
+        refusals = message_shards.check_message_loss(loss, member, state.observation, self.options)
         raise_first([Refused(reason.code, reason.message) for reason in refusals])
 
-    def _run_seed_action(self, action: CopyVolume | HandOver | DiscardCopy, look: ReplaceState) -> None:
+    def _run_seed_action(self, action: CopyVolume | HandOver | DiscardCopy, state: ReplaceState) -> None:
         if isinstance(action, CopyVolume):
-            self._create_seed(action, look)
+            self._create_seed(action, state)
         elif isinstance(action, HandOver):
             self.copier.reserve_volume_for_pvc(action.volume_name, action.pvc)
         else:
             self.copier.discard_seed(action.volume_name, action.pvc)
-            self._update_record(decide.read_replacement_record(look), action.record)
+            self._update_record(decide.read_replacement_record(state), action.record)
 
-    def _create_seed(self, action: CopyVolume, look: ReplaceState) -> None:
-        note = decide.read_replacement_record(look)
+    def _create_seed(self, action: CopyVolume, state: ReplaceState) -> None:
+        record = decide.read_replacement_record(state)
         if action.max_stop_seconds:
-            made = self._stop_and_copy_source(action, look, note)
-            note = note._replace(source=action.source.ordinal)
+            new_seed = self._stop_and_copy_source(action, state, record)
+            record = record._replace(source=action.source.ordinal)
         else:
-            made = self._copy_running_source(action.source, look, note)
+            new_seed = self._copy_running_source(action.source, state, record)
 
-        seeded = note._replace(
-            phase=PHASE_SEEDED, seed=made.volume, marks=made.log_ends, seeds=note.seeds + 1
+        seeded_record = record._replace(
+            phase=PHASE_SEEDED, seed=new_seed.volume, marks=new_seed.log_ends, seeds=record.seeds + 1
         )
-        self._update_record(note, seeded)
+        self._update_record(record, seeded_record)
 
-    def _copy_running_source(self, source: Member, look: ReplaceState, note: ReplacementRecord) -> SeedVolume:
+    def _copy_running_source(
+        self, source: Member, state: ReplaceState, record: ReplacementRecord
+    ) -> SeedVolume:
         try:
-            return self.copier.clone_running_member(source, look, note)
-        except Refused as failed:
-            why = write_pause.explain_recommended_pause(look, self.options)
+            return self.copier.clone_running_member(source, state, record)
+        except Refused as error:
+            pause_reason = write_pause.explain_recommended_pause(state, self.options)
             if (
-                failed.reason in UNSYNCED_DISK_CODES
-                and why
-                and (way_out := write_pause.check_pause_allowed(look, self.options, why))
+                error.reason in UNSYNCED_DISK_CODES
+                and pause_reason
+                and (pause_blocker := write_pause.check_pause_allowed(state, self.options, pause_reason))
             ):
-                failed.hint = way_out.message
+                error.hint = pause_blocker.message
             raise
 
     def _stop_and_copy_source(
-        self, action: CopyVolume, look: ReplaceState, note: ReplacementRecord
+        self, action: CopyVolume, state: ReplaceState, record: ReplacementRecord
     ) -> SeedVolume:
-        """The source is still held when this is back."""
+        """Stop the source member and copy its volume. The source is still blocked when this returns."""
         source = action.source
-        by_files = self.options.file_copy_bytes is not None
-        self.copier.prepare_source(source, look, note)
-        if by_files:
-            FileCopier(self.copier).dry_run(source, self._get_target_member(look), look)
+        use_file_copy = self.options.file_copy_bytes is not None
+        self.copier.prepare_source(source, state, record)
+        if use_file_copy:
+            FileCopier(self.copier).dry_run(source, self._get_target_member(state), state)
             FileCopier(self.copier).pre_pull_image(source)
 
-        self._update_record(note, note._replace(source=source.ordinal))
+        self._update_record(record, record._replace(source=source.ordinal))
         self.blocked_source_ordinal = source.ordinal
-        hold = self.pod_blocker.start_blocking(source, action.max_stop_seconds)
-        pod = write_pause.require_stoppable_source_pod(
-            source, replace(look, observation=self.observer.observe())
+        blocker_pod = self.pod_blocker.start_blocking(source, action.max_stop_seconds)
+        source_pod = write_pause.require_stoppable_source_pod(
+            source, replace(state, observation=self.observer.observe())
         )
         self.copier.waiter.check()
-        self.options = replace(self.options, max_write_pause_seconds=0)  # it was allowed once
-        self.pod_blocker.recreate_pod(source.ordinal, pod)
+        self.options = replace(self.options, max_write_pause_seconds=0)  # the user allowed only one pause
+        self.pod_blocker.recreate_pod(source.ordinal, source_pod)
 
         copier = replace(
             self.copier,
             waiter=self.copier.waiter.with_check(self.pod_blocker.build_still_blocked_check(source)),
         )
-        if by_files:
-            made = FileCopier(copier).create_seed(source, look, note, hold)
+        if use_file_copy:
+            new_seed = FileCopier(copier).create_seed(source, state, record, blocker_pod)
         else:
-            made = copier.clone_stopped_member(source, look, note)
+            new_seed = copier.clone_stopped_member(source, state, record)
         self.pod_blocker.require_still_blocked(source)
-        return made
+        return new_seed
 
     def end_write_pause(self) -> None:
-        """However this run ends, nobody waits for the hold's own deadline."""
+        """Unblock the source member now, so that it need not wait for the blocker pod's deadline."""
         if self.blocked_source_ordinal is not None:
             with contextlib.suppress(PcError):
                 self.pod_blocker.stop_blocking(self.blocked_source_ordinal)
 
-    def _get_target_member(self, look: ReplaceState) -> Member:
-        """The one that an action was decided on."""
-        return t.cast(Member, members.find_member(look.observation, self.options.ordinal))
+    def _get_target_member(self, state: ReplaceState) -> Member:
+        """Return the member to replace, which always exists in a state for which a write was chosen."""
+        return t.cast(Member, members.find_member(state.observation, self.options.ordinal))
 
-    def _update_record(self, before: ReplacementRecord, said: ReplacementRecord) -> None:
-        """Write the note after something that has lasted: the set has another version after every change of
-        its status.
+    def _update_record(self, expected_record: ReplacementRecord, new_record: ReplacementRecord) -> None:
+        """Write the replacement record after a slow step.
 
-        :raises Conflict: the note is another by now.
+        The StatefulSet is read again first, because every change of its status changes its resourceVersion.
+
+        :raises Conflict: the stored record is no longer ``expected_record``.
         """
-        live = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
-        meta = live["metadata"]
-        now = names.read_replacement(meta.get("annotations") or {})
-        if now != before:
-            raise Conflict("the note of this replacement was changed by somebody")
+        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
+        metadata = statefulset["metadata"]
+        stored_record = names.read_replacement(metadata.get("annotations") or {})
+        if stored_record != expected_record:
+            raise Conflict(
+                f"Another client changed the replacement annotation on StatefulSet {self.observer.name}."
+            )
 
-        patch = names.build_replacement_patch(meta["resourceVersion"], said)
+        patch = names.build_replacement_patch(metadata["resourceVersion"], new_record)
         self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
 
-    def _write_to_kubernetes(self, action: Action, look: ReplaceState, dry_run: bool) -> None:
-        """One write to Kubernetes, under the version or the UID that was looked at."""
+    def _write_to_kubernetes(self, action: Action, state: ReplaceState, dry_run: bool) -> None:
+        """Send one write to the API server, with the observed resourceVersion or UID as its precondition."""
         kube = self.kube
         namespace = self.observer.namespace
-        sts = look.observation.sts
+        sts = state.observation.sts
 
         if isinstance(action, WriteNote) and sts is not None:
-            patch = steps.build_record_patch(sts, action.record, look.observation.members)
+            patch = steps.build_record_patch(sts, action.record, state.observation.members)
             kube.merge_patch("StatefulSet", namespace, sts.name, patch, dry_run)
         elif isinstance(action, RetainVolume):
-            owner = t.cast(Pvc, self._get_target_member(look).pvc)
-            ours = make_claim_ref_matcher(ClaimRef(namespace, owner.name, owner.uid))
+            pvc = t.cast(Pvc, self._get_target_member(state).pvc)
+            is_member_pvc = make_claim_ref_matcher(ClaimRef(namespace, pvc.name, pvc.uid))
             patch = build_reclaim_policy_patch("Retain", action.volume.resource_version)
-            patch_owned_pv(kube, action.name, patch, ours, dry_run)
+            patch_owned_pv(kube, action.name, patch, is_member_pvc, dry_run)
         elif isinstance(action, (AddFinalizer, RemoveFinalizer)):
-            hold = isinstance(action, AddFinalizer)
-            patch = _build_finalizer_patch(action.pvc, hold)
+            should_add = isinstance(action, AddFinalizer)
+            patch = _build_finalizer_patch(action.pvc, should_add)
             kube.merge_patch("PersistentVolumeClaim", namespace, action.pvc.name, patch, dry_run)
         elif isinstance(action, DeleteClaim):
-            claim = _build_object_reference(
+            pvc_reference = _build_object_reference(
                 "PersistentVolumeClaim", namespace, action.pvc.name, action.pvc.uid
             )
-            kube.delete(claim, dry_run)
+            kube.delete(pvc_reference, dry_run)
         elif isinstance(action, Stop):
-            pod = _build_object_reference("Pod", namespace, action.pod.name, action.pod.uid)
-            kube.delete(pod, dry_run)
+            pod_reference = _build_object_reference("Pod", namespace, action.pod.name, action.pod.uid)
+            kube.delete(pod_reference, dry_run)
         elif isinstance(action, EndHold):
             self.pod_blocker.stop_blocking(action.source_ordinal)
         elif isinstance(action, LiftFence):
@@ -344,110 +366,128 @@ class Replacement(Operation[ReplaceState]):
         elif isinstance(action, CreatePvc):
             self.pod_blocker.create_member_pvc()
 
-    def _send_membership_change(self, action: LeaveRaftGroups | JoinRaftGroups, look: ReplaceState) -> bool:
-        """Asks the leader; False where it refuses."""
+    def _send_membership_change(self, action: LeaveRaftGroups | JoinRaftGroups, state: ReplaceState) -> bool:
+        """Send the leave or join request to the raft leader. Return False if the leader rejects it."""
         observer = self.observer
-        leader = next(m for m in look.observation.members if m.id == action.leader_id)
-        pod = f"{observer.name}-{leader.ordinal}"
-        said = calls.request_membership_change(
-            self.kube, observer.namespace, pod, observer.profile, self._build_membership_call(action, look)
+        leader = next(member for member in state.observation.members if member.id == action.leader_id)
+        leader_pod_name = f"{observer.name}-{leader.ordinal}"
+        response = calls.request_membership_change(
+            self.kube,
+            observer.namespace,
+            leader_pod_name,
+            observer.profile,
+            self._build_membership_call(action, state),
         )
-        self.last_call_error = "" if said.acknowledged else said.message
-        return said.acknowledged
+        self.last_call_error = "" if response.acknowledged else response.message
+        return response.acknowledged
 
     def _build_membership_call(
-        self, action: LeaveRaftGroups | JoinRaftGroups, look: ReplaceState
+        self, action: LeaveRaftGroups | JoinRaftGroups, state: ReplaceState
     ) -> protocol.GrpcCall:
         profile = self.observer.profile
-        member = profile.member_id(self.options.ordinal)
-        voters = {voter for group in look.health.groups for voter in group.voters}
+        member_id = profile.member_id(self.options.ordinal)
+        voters = {voter for group in state.health.groups for voter in group.voters}
         if isinstance(action, LeaveRaftGroups):
-            return protocol.build_leave_call(profile, member, voters)
+            return protocol.build_leave_call(profile, member_id, voters)
 
         if action.as_learner:
-            return protocol.build_add_learner_call(profile, member, action.address)
-        return protocol.build_join_call(profile, member, action.address, voters)
+            return protocol.build_add_learner_call(profile, member_id, action.address)
+        return protocol.build_join_call(profile, member_id, action.address, voters)
 
-    def dry_run(self, look: ReplaceState) -> list[Refused]:
-        """What the API server would say to the writes that are to come, where they can be tried now.
+    def dry_run(self, state: ReplaceState) -> list[Refused]:
+        """Send the upcoming writes that can be tested now as server-side dry runs, and return the failures.
 
-        :raises Unreachable: it cannot be asked.
+        :raises Unreachable: the API server is unreachable.
         """
-        case = decide.find_target_member(look, self.options)
-        if case is None or (case.record and case.record.source is not None):
+        target = decide.find_target_member(state, self.options)
+        if target is None or (target.record and target.record.source is not None):
             return []
-        m = case.membership.member
-        released = case.record is not None and case.record.phase == PHASE_RELEASED
+        member = target.membership.member
+        is_old_pvc_released = target.record is not None and target.record.phase == PHASE_RELEASED
 
-        begun = steps.build_initial_record(m, look, self.options)
-        trials: list[Action] = [WriteNote(begun)]
-        claim = m.pvc
-        volume = look.volume
-        if claim and not released:
+        initial_record = steps.build_initial_record(member, state, self.options)
+        actions: list[Action] = [WriteNote(initial_record)]
+        pvc = member.pvc
+        volume = state.volume
+        if pvc and not is_old_pvc_released:
             if isinstance(volume, PersistentVolumeView) and volume.reclaim_policy != "Retain":
-                trials.append(RetainVolume(claim.volume, volume))
-            if not claim.terminating:
-                trials.append(AddFinalizer(claim))
-                trials.append(DeleteClaim(claim))
-            if m.pod:
-                trials.append(Stop(m.pod))
+                actions.append(RetainVolume(pvc.volume, volume))
+            if not pvc.terminating:
+                actions.append(AddFinalizer(pvc))
+                actions.append(DeleteClaim(pvc))
+            if member.pod:
+                actions.append(Stop(member.pod))
 
-        refusals = [_catch_dry_run_error(self._write_to_kubernetes, action, look, True) for action in trials]
-        note = names.read_unfinished_replacement(case.sts.annotations) or begun
-        if note.by_copy and note.phase == PHASE_HELD:
-            refusals += self._dry_run_copy(look, m)
-        return [refused for refused in refusals if refused is not None]
+        refusals = [
+            _catch_dry_run_error(self._write_to_kubernetes, action, state, True) for action in actions
+        ]
+        record = names.read_unfinished_replacement(target.sts.annotations) or initial_record
+        if record.by_copy and record.phase == PHASE_HELD:
+            refusals += self._dry_run_copy(state, member)
+        return [refusal for refusal in refusals if refusal is not None]
 
-    def _dry_run_copy(self, look: ReplaceState, m: Member) -> t.Iterator[Refused | None]:
-        sources = [source for source in self._list_seed_sources(look) if source.pod]
+    def _dry_run_copy(self, state: ReplaceState, member: Member) -> t.Iterator[Refused | None]:
+        sources = [source for source in self._list_seed_sources(state) if source.pod]
         if self.options.file_copy_bytes is None:
-            yield from self.copier.dry_run(look, m)
+            yield from self.copier.dry_run(state, member)
         else:
             yield from (
-                _catch_dry_run_error(FileCopier(self.copier).dry_run, source, m, look) for source in sources
+                _catch_dry_run_error(FileCopier(self.copier).dry_run, source, member, state)
+                for source in sources
             )
 
-        if sources and write_pause.explain_planned_pause(look, self.options):
+        if sources and write_pause.explain_planned_pause(state, self.options):
             yield _catch_dry_run_error(self.pod_blocker.dry_run, sources[0])
 
 
-def find_message_loss(observer: Observer, seen: Observation, m: Member) -> MessageLoss:
+def find_message_loss(observer: Observer, observation: Observation, member: Member) -> MessageLoss:
     """Return which messages are lost if this member gets a new volume."""
-    placement = survey_shards(observer, seen, [m.id])
+    placement = survey_shards(observer, observation, [member.id])
     has_failover = has_shard_failover(observer.kube, observer.profile, observer.namespace, observer.name)
-    hands_over = has_failover and message_shards.can_stay_stopped(m)
-    return shard_loss.find_replacement_loss(placement, {m.id: m.ordinal}, hands_over)
+    shards_can_fail_over = has_failover and message_shards.can_stay_stopped(member)
+    return shard_loss.find_replacement_loss(placement, {member.id: member.ordinal}, shards_can_fail_over)
 
 
-def _is_start_of_new_attempt(note: ReplacementRecord | None, state: ReplaceState) -> bool:
-    """Return whether writing this note starts the replacement of a volume that was not given up before."""
-    before = (
+def _is_start_of_new_attempt(record: ReplacementRecord | None, state: ReplaceState) -> bool:
+    """Return whether writing this record starts the replacement of a volume that is not yet being retired."""
+    stored_record = (
         names.read_unfinished_replacement(state.observation.sts.annotations)
         if state.observation.sts
         else None
     )
-    return note is not None and note.phase == PHASE_HELD and (before is None or note.rounds > before.rounds)
+    return (
+        record is not None
+        and record.phase == PHASE_HELD
+        and (stored_record is None or record.rounds > stored_record.rounds)
+    )
 
 
-def _catch_dry_run_error(rehearsal: t.Callable[..., None], *given: t.Any) -> Refused | None:
+def _catch_dry_run_error(dry_run: t.Callable[..., None], *args: t.Any) -> Refused | None:
     try:
-        rehearsal(*given)
+        dry_run(*args)
     except Conflict:
-        return None  # it has changed meanwhile, and the loop looks again before it writes
+        return None  # the object has changed, but the loop observes again before it writes
     except Unreachable:
         raise
-    except PcError as exc:
-        return Refused(exc.reason, str(exc), exc.hint or None)
+    except PcError as error:
+        return Refused(error.reason, str(error), error.hint or None)
     return None
 
 
-def _build_finalizer_patch(claim: Pvc, hold: bool) -> Object:
-    """The patch that adds ours, or takes it away, from a claim in deletion together with its guard."""
-    ours = {REPLACING_FINALIZER, GUARD_FINALIZER} if claim.terminating and not hold else {REPLACING_FINALIZER}
-    left = [finalizer for finalizer in claim.finalizers if finalizer not in ours]
-    if hold:
-        left.append(REPLACING_FINALIZER)
-    return {"metadata": {"resourceVersion": claim.resource_version, "finalizers": left or None}}
+def _build_finalizer_patch(pvc: Pvc, should_add: bool) -> Object:
+    """Return the patch that adds or removes the replacement finalizer.
+
+    Removing that finalizer from a terminating PVC also removes the collection's guard finalizer.
+    """
+    to_remove = (
+        {REPLACING_FINALIZER, GUARD_FINALIZER}
+        if pvc.terminating and not should_add
+        else {REPLACING_FINALIZER}
+    )
+    finalizers = [finalizer for finalizer in pvc.finalizers if finalizer not in to_remove]
+    if should_add:
+        finalizers.append(REPLACING_FINALIZER)
+    return {"metadata": {"resourceVersion": pvc.resource_version, "finalizers": finalizers or None}}
 
 
 def _build_object_reference(kind: str, namespace: str, name: str, uid: str) -> Object:

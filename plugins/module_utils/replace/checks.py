@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Why a member's volume may not be replaced, all of it, and what would be done: facts in, refusals and a plan
-out. Pure.
-"""
+"""The preconditions and the plan of a volume replacement. Pure."""
 
 from __future__ import annotations
 
@@ -29,138 +27,157 @@ from .model import ReplaceOptions, ReplaceState
 from .steps import build_initial_record
 
 
-def check_preconditions(look: ReplaceState, goal: ReplaceOptions, live: Object | None) -> list[Refused]:
-    """Every reason against beginning, or against going on with what another run has begun; none is a go.
+def check_preconditions(
+    state: ReplaceState, options: ReplaceOptions, statefulset: Object | None
+) -> list[Refused]:
+    """Return every failed precondition for starting or resuming the replacement; empty if all pass.
 
-    :param live: the StatefulSet as the API server has it.
+    :param statefulset: the raw API object; None if it does not exist.
     """
-    return [Refused(reason.code, reason.message) for reason in _list_blockers(look, goal, live)]
+    return [Refused(reason.code, reason.message) for reason in _list_blockers(state, options, statefulset)]
 
 
-def _list_blockers(look: ReplaceState, goal: ReplaceOptions, live: Object | None) -> list[Reason]:
-    if look.observation.sts is None or live is None:
-        return [Reason("set_missing", "the StatefulSet does not exist")]
-    case = decide.find_target_member(look, goal)
-    if case is None:
-        known = ", ".join(str(m.ordinal) for m in look.observation.members) or "none"
-        return [Reason("ordinal_unknown", f"there is no member {goal.ordinal}; the ordinals are {known}")]
+def _list_blockers(state: ReplaceState, options: ReplaceOptions, statefulset: Object | None) -> list[Reason]:
+    if state.observation.sts is None or statefulset is None:
+        return [
+            Reason("set_missing", f"Cannot replace member {options.ordinal}: the StatefulSet does not exist.")
+        ]
+    target = decide.find_target_member(state, options)
+    if target is None:
+        ordinals = ", ".join(str(member.ordinal) for member in state.observation.members) or "none"
+        message = f"The cluster has no member with ordinal {options.ordinal} (existing ordinals: {ordinals})."
+        return [Reason("ordinal_unknown", message)]
 
-    templates = [each["metadata"]["name"] for each in live["spec"].get("volumeClaimTemplates", [])]
-    if len(templates) != 1:
-        text = (
-            f"its claim templates are {', '.join(templates) or 'none'}: only a member with one volume can be"
-            " replaced"
+    template_names = [
+        template["metadata"]["name"] for template in statefulset["spec"].get("volumeClaimTemplates", [])
+    ]
+    if len(template_names) != 1:
+        message = (
+            f"Cannot replace member {options.ordinal}: StatefulSet {target.sts.name} must have exactly one"
+            f" volumeClaimTemplate, but it has {', '.join(template_names) or 'none'}."
         )
-        return [Reason("no_claim_template", text)]
+        return [Reason("no_claim_template", message)]
 
-    note = names.read_unfinished_replacement(case.sts.annotations)
-    if note and note.ordinal != goal.ordinal:
-        return [decide.build_unfinished_reason(note)]
+    record = names.read_unfinished_replacement(target.sts.annotations)
+    if record and record.ordinal != options.ordinal:
+        return [decide.build_unfinished_reason(record)]
 
-    if note and note.source is not None:  # nothing keeps anybody from bringing it back
+    if record and record.source is not None:  # no check may prevent a stopped source from being restarted
         return []
 
-    if note is None:
-        found = list(decide.list_start_blockers(look, goal, case.membership))
+    if record is None:
+        blockers = list(decide.list_start_blockers(state, options, target.membership))
     else:
-        against = raft_membership.find_replacement_blockers(
-            case.membership, look.observation, look.health, goal.health_limits, keeps_vote=note.by_copy
+        raft_blockers = raft_membership.find_replacement_blockers(
+            target.membership,
+            state.observation,
+            state.health,
+            options.health_limits,
+            keeps_vote=record.by_copy,
         )
-        found = [r for r in against if not get_rule(r.code).is_transient]  # an election is waited for
-        if note.by_copy:
-            found += seed.check_requested_source(look, goal)
-        if note.by_copy and note.phase == PHASE_HELD and goal.file_copy_bytes is not None:
-            found += write_pause.list_blockers(look, goal)
-    if isinstance(look.volume, Reason):
-        found.append(look.volume)
-    return sorted(found, key=lambda reason: reason.code != "nothing_to_replace")
+        # The loop waits for transient problems, such as an election.
+        blockers = [reason for reason in raft_blockers if not get_rule(reason.code).is_transient]
+        if record.by_copy:
+            blockers += seed.check_requested_source(state, options)
+        if record.by_copy and record.phase == PHASE_HELD and options.file_copy_bytes is not None:
+            blockers += write_pause.list_blockers(state, options)
+    if isinstance(state.volume, Reason):
+        blockers.append(state.volume)
+    return sorted(blockers, key=lambda reason: reason.code != "nothing_to_replace")
 
 
-def is_finished(look: ReplaceState, goal: ReplaceOptions) -> bool:
-    """A run before this one has done it, and the member serves."""
-    case = decide.find_target_member(look, goal)
+def is_finished(state: ReplaceState, options: ReplaceOptions) -> bool:
+    """Return whether an earlier run has already replaced the volume, and the member is serving."""
+    target = decide.find_target_member(state, options)
     return (
-        case is not None
-        and not goal.discard_volume
-        and decide.is_already_replaced(case.membership, case.record)
+        target is not None
+        and not options.discard_volume
+        and decide.is_already_replaced(target.membership, target.record)
     )
 
 
-def build_plan(look: ReplaceState, goal: ReplaceOptions) -> list[Object]:
-    """The steps that are still to be taken, in their order."""
-    case = decide.find_target_member(look, goal)
-    if case is None or is_finished(look, goal):
+def build_plan(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
+    """Return the remaining steps of the replacement, in order."""
+    target = decide.find_target_member(state, options)
+    if target is None or is_finished(state, options):
         return []
 
-    membership = case.membership
-    m = membership.member
-    note = names.read_unfinished_replacement(case.sts.annotations) or build_initial_record(m, look, goal)
-    name = f"{case.sts.name}-{goal.ordinal}"
-    voting = (
-        bool(membership.voter_in_groups) or not membership.leader_statuses
-    )  # nobody denies it while nobody leads
-    copied = note.by_copy and voting
+    membership = target.membership
+    member = membership.member
+    record = names.read_unfinished_replacement(target.sts.annotations) or build_initial_record(
+        member, state, options
+    )
+    pod_name = f"{target.sts.name}-{options.ordinal}"
+    # While no raft group has a leader, assume that the member is still a voter.
+    is_voter = bool(membership.voter_in_groups) or not membership.leader_statuses
+    uses_seed = record.by_copy and is_voter
 
     steps: list[Object] = []
-    if note.phase == PHASE_HELD:
-        steps += _plan_pvc_retirement(m.pvc, look.volume)
-        if m.pod:
-            steps.append({"step": "stop", "object": name})
-        if copied:
-            steps += _plan_write_pause(look, goal)
-            why = seed.explain_empty_volume_risk(membership, look.observation, look.health)
-            steps.append({"step": "copy", "object": name, "why": why or "it was asked for"})
+    if record.phase == PHASE_HELD:
+        steps += _plan_pvc_retirement(member.pvc, state.volume)
+        if member.pod:
+            steps.append({"step": "stop", "object": pod_name})
+        if uses_seed:
+            steps += _plan_write_pause(state, options)
+            risk = seed.explain_empty_volume_risk(membership, state.observation, state.health)
+            steps.append({"step": "copy", "object": pod_name, "why": risk or "A volume copy was requested."})
         elif membership.voter_in_groups:
-            steps.append({"step": "leave", "object": name, "groups": sorted(membership.voter_in_groups)})
-    if note.phase in (PHASE_HELD, PHASE_LEFT, PHASE_SEEDED):
-        steps.append({"step": "release", "object": m.pvc.name if m.pvc else ""})
+            steps.append({"step": "leave", "object": pod_name, "groups": sorted(membership.voter_in_groups)})
+    if record.phase in (PHASE_HELD, PHASE_LEFT, PHASE_SEEDED):
+        steps.append({"step": "release", "object": member.pvc.name if member.pvc else ""})
 
-    if copied:
-        steps.append({"step": "start", "object": name})
+    if uses_seed:
+        steps.append({"step": "start", "object": pod_name})
         return steps
-    joined = membership.voter_in_groups if note.phase == PHASE_RELEASED else frozenset()
+    joined_groups = membership.voter_in_groups if record.phase == PHASE_RELEASED else frozenset()
     steps.append(
-        {"step": "join", "object": name, "groups": sorted(membership.leader_statuses.keys() - joined)}
+        {
+            "step": "join",
+            "object": pod_name,
+            "groups": sorted(membership.leader_statuses.keys() - joined_groups),
+        }
     )
     return steps
 
 
-def _plan_write_pause(look: ReplaceState, goal: ReplaceOptions) -> list[Object]:
-    why = write_pause.explain_planned_pause(look, goal)
-    if why is None:
+def _plan_write_pause(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
+    pause_reason = write_pause.explain_planned_pause(state, options)
+    if pause_reason is None:
         return []
     return [
         {
             "step": "pause",
             "object": "writes",
-            "why": why.message,
-            "seconds": round(write_pause.estimate_pause(look, goal).expected_seconds, 1),
-            "bytes": goal.file_copy_bytes,
+            "why": pause_reason.message,
+            "seconds": round(write_pause.estimate_pause(state, options).expected_seconds, 1),
+            "bytes": options.file_copy_bytes,
         }
     ]
 
 
-def _plan_pvc_retirement(claim: Pvc | None, volume: PersistentVolumeView | Reason | None) -> list[Object]:
-    if claim is None:
+def _plan_pvc_retirement(pvc: Pvc | None, volume: PersistentVolumeView | Reason | None) -> list[Object]:
+    if pvc is None:
         return []
 
     steps: list[Object] = []
     if isinstance(volume, PersistentVolumeView) and volume.reclaim_policy != "Retain":
-        steps.append({"step": "keep", "object": claim.volume})
-    if not claim.terminating:
-        if REPLACING_FINALIZER not in claim.finalizers:
-            steps.append({"step": "hold", "object": claim.name})
-        steps.append({"step": "delete", "object": claim.name})
+        steps.append({"step": "keep", "object": pvc.volume})
+    if not pvc.terminating:
+        if REPLACING_FINALIZER not in pvc.finalizers:
+            steps.append({"step": "hold", "object": pvc.name})
+        steps.append({"step": "delete", "object": pvc.name})
     return steps
 
 
-def list_retained_volumes(note: ReplacementRecord | None, before: t.Iterable[str] = ()) -> list[Object]:
-    """The volumes that stay, each with the command that removes it together with its data.
+def list_retained_volumes(
+    record: ReplacementRecord | None, earlier_volumes: t.Iterable[str] = ()
+) -> list[Object]:
+    """Return the retained PersistentVolumes, each with the command that deletes the volume and its data.
 
-    :param before: what earlier replacements have left.
+    :param earlier_volumes: the names of the volumes that earlier replacements retained.
     """
-    volumes = note.volumes if note else ()
+    volumes = record.volumes if record else ()
     return [
         {"volume": name, "remove": format_delete_pv_command(name)}
-        for name in dict.fromkeys([*before, *volumes])
+        for name in dict.fromkeys([*earlier_volumes, *volumes])
     ]

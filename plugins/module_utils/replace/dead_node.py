@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member on a node that a person has said to be off: what is done next. Pure.
+"""Chooses the actions that move a member off a node that the user has confirmed is powered off. Pure.
 
-Kubernetes cannot tell a node that is off from one that is cut off, and so keeps its pods and volumes for
-ever. The taint says it; on a node that still runs it would make two members of one.
+Kubernetes cannot distinguish a powered-off node from one that is cut off from the network, so it never
+releases the node's pods and volumes. The out-of-service taint tells Kubernetes that the node is off. On a
+node that is still running, the taint would make the same member run twice.
 """
 
 from __future__ import annotations
@@ -21,37 +22,33 @@ from ..operation import model
 from ..operation.model import Hold, Stability, Wait
 from ..timing import Timing
 
-REQUIRED_SILENCE_SECONDS = 15.0  # seconds for which a node, or an autoscaler, has to say nothing
-INCONCLUSIVE_ERROR_CODES = (
-    "forbidden",
-    "unreachable",
-)  # silence says nothing where the API server has asked nobody
-NODE_ALIVE_ERROR_CODES = (
-    "port_closed",
-    "garbled",
-)  # only a node that runs refuses a connection, or says anything
+REQUIRED_SILENCE_SECONDS = 15.0  # how long to wait for a sign of life from the node, or for an autoscaler
+# With these errors the API server never contacted the member, so the lack of a response proves nothing.
+INCONCLUSIVE_ERROR_CODES = ("forbidden", "unreachable")
+# Only a running node can refuse a connection or send a malformed response.
+NODE_ALIVE_ERROR_CODES = ("port_closed", "garbled")
 
 
 @dataclass(frozen=True)
 class DeadNodeOptions(Timing):
-    """Which member, on which node; times in seconds."""
+    """The member to move, its powered-off node, and the timeouts in seconds."""
 
     ordinal: int
     node: str
     health_limits: HealthLimits = field(default_factory=HealthLimits)
-    discard_volume: bool = False  # its volume is given up, whoever reaches it
+    discard_volume: bool = False  # replace the member's volume even if another node can mount it
 
 
 @dataclass(frozen=True)
 class DeadNodeState:
-    """One look, and what those before it have left."""
+    """The state of a node evacuation: the latest observation and the history of this run."""
 
     observation: Observation
     health: Health
     topology: NodeLayout
-    pod_template: Object  # of the members' pods
+    pod_template: Object  # the StatefulSet's pod template
     stability: Stability = field(default_factory=Stability)
-    silent_seconds: float = 0.0  # seconds, in which nothing has spoken against the person's word
+    silent_seconds: float = 0.0  # how long this run has watched the node without seeing a sign of life
 
     @property
     def at(self) -> float:
@@ -61,193 +58,244 @@ class DeadNodeState:
 
 @dataclass(frozen=True)
 class TaintNode:
-    """Say that the node is out of service: Kubernetes removes its pods, and detaches their volumes."""
+    """Add the out-of-service taint, so that Kubernetes removes the node's pods and detaches their volumes."""
 
     node: Object
 
 
 @dataclass(frozen=True)
 class EvictPod:
-    """Delete a pod that tolerates the taint."""
+    """Delete a pod that tolerates the out-of-service taint."""
 
     pod: Pod
 
 
 @dataclass(frozen=True)
 class Done:
-    """The member has left the node: it serves from its own volume elsewhere (``moved``), or needs another."""
+    """The final action: the member has left the node.
+
+    With ``kept_volume``, the member is serving from its own volume on another node. Otherwise the member
+    still needs a new volume.
+    """
 
     kept_volume: bool
 
 
-def check_preconditions(look: DeadNodeState, goal: DeadNodeOptions) -> Reason | None:
-    """Why nothing is begun."""
-    if goal.node not in look.topology.nodes:
-        return Reason("not_its_node", f"there is no node {goal.node}", goal.ordinal)
-    return _check_node_is_off(look, goal) or _check_other_node_available(look, goal)
+def check_preconditions(state: DeadNodeState, options: DeadNodeOptions) -> Reason | None:
+    """Return the reason why the member cannot be moved off the node, or None if it can."""
+    if options.node not in state.topology.nodes:
+        return Reason("not_its_node", f"Node {options.node} does not exist.", options.ordinal)
+    return _check_node_is_off(state, options) or _check_other_node_available(state, options)
 
 
-def _check_node_is_off(look: DeadNodeState, goal: DeadNodeOptions) -> Reason | None:
-    """Why the word that the node is off is not acted on."""
-    node = look.topology.nodes.get(goal.node)
-    m = members.find_member(look.observation, goal.ordinal)
-    if m is None:
-        return Reason("ordinal_unknown", f"there is no member {goal.ordinal}")
+def _check_node_is_off(state: DeadNodeState, options: DeadNodeOptions) -> Reason | None:
+    """Return a reason if the node may still be running or is not the member's node; otherwise None."""
+    node = state.topology.nodes.get(options.node)
+    member = members.find_member(state.observation, options.ordinal)
+    if member is None:
+        return Reason("ordinal_unknown", f"The cluster has no member with ordinal {options.ordinal}.")
     if node and _is_kubelet_reporting(node):
-        return Reason("node_alive", f"the kubelet of node {goal.node} still reports", m.ordinal)
+        message = f"Cannot treat node {options.node} as powered off: its kubelet is still reporting status."
+        return Reason("node_alive", message, member.ordinal)
 
-    there = [each for each in look.observation.members if each.pod and each.pod.node == goal.node]
-    for each in there:
-        if _is_member_responding(each):
-            return Reason("node_alive", f"member {each.ordinal} answers from node {goal.node}", each.ordinal)
-        if each.raft_error.reason in INCONCLUSIVE_ERROR_CODES and not is_out_of_service(node):
-            return Reason(each.raft_error.reason, each.raft_error.detail, each.ordinal)
-    if m not in there and not is_out_of_service(node):
-        return Reason("not_its_node", f"member {m.ordinal} is not on node {goal.node}", m.ordinal)
+    members_on_node = [
+        other for other in state.observation.members if other.pod and other.pod.node == options.node
+    ]
+    for resident in members_on_node:
+        if _is_member_responding(resident):
+            message = (
+                f"Cannot treat node {options.node} as powered off: member {resident.ordinal} on that node"
+                " is still responding."
+            )
+            return Reason("node_alive", message, resident.ordinal)
+        if resident.raft_error.reason in INCONCLUSIVE_ERROR_CODES and not is_out_of_service(node):
+            return Reason(resident.raft_error.reason, resident.raft_error.detail, resident.ordinal)
+    if member not in members_on_node and not is_out_of_service(node):
+        return Reason(
+            "not_its_node", f"Member {member.ordinal} is not on node {options.node}.", member.ordinal
+        )
     return None
 
 
 def _is_kubelet_reporting(node: Object) -> bool:
-    """That it is not Ready a kubelet says itself; of one that is silent it is unknown."""
-    said = {each["type"]: each["status"] for each in node["status"].get("conditions") or ()}
-    return said.get("Ready") != "Unknown"
+    """Return whether the node's kubelet is still reporting status.
+
+    A Ready condition of False comes from a running kubelet. Only Unknown means that the kubelet is silent.
+    """
+    conditions = {
+        condition["type"]: condition["status"] for condition in node["status"].get("conditions") or ()
+    }
+    return conditions.get("Ready") != "Unknown"
 
 
-def _is_member_responding(m: Member) -> bool:
-    return m.raft is not None or any(
-        a.ok or a.reason in NODE_ALIVE_ERROR_CODES for a in (m.ready, m.alive, m.raft_error)
+def _is_member_responding(member: Member) -> bool:
+    return member.raft is not None or any(
+        probe.ok or probe.reason in NODE_ALIVE_ERROR_CODES
+        for probe in (member.ready, member.alive, member.raft_error)
     )
 
 
-def can_keep_volume(look: DeadNodeState, goal: DeadNodeOptions) -> bool:
-    """Does another node reach its volume? One that is closed or away counts: that may pass."""
-    volume = look.topology.volumes.get(goal.ordinal)
-    if volume is None or goal.discard_volume:
+def can_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -> bool:
+    """Return whether another node can mount the member's volume; False if the user discards the volume.
+
+    A node that is cordoned or not Ready counts, because that may be temporary.
+    """
+    volume = state.topology.volumes.get(options.ordinal)
+    if volume is None or options.discard_volume:
         return False
-    others = [
+    other_nodes = [
         node
-        for name, node in look.topology.nodes.items()
-        if name != goal.node and not is_out_of_service(node)
+        for name, node in state.topology.nodes.items()
+        if name != options.node and not is_out_of_service(node)
     ]
-    return any(scheduling.can_mount_volume(node, volume) for node in others)
+    return any(scheduling.can_mount_volume(node, volume) for node in other_nodes)
 
 
-def _check_other_node_available(look: DeadNodeState, goal: DeadNodeOptions) -> Reason | None:
-    """Why it would start nowhere, on the volume that it is to have."""
-    taken = [m.pod.node for m in look.observation.members if m.pod and m.ordinal != goal.ordinal]
+def _check_other_node_available(state: DeadNodeState, options: DeadNodeOptions) -> Reason | None:
+    """Return a reason if no other node could run the member with the volume that it will have."""
+    occupied_nodes = [
+        member.pod.node
+        for member in state.observation.members
+        if member.pod and member.ordinal != options.ordinal
+    ]
 
-    def has_place(volume: Object | None) -> bool:
+    def can_schedule_elsewhere(volume: Object | None) -> bool:
         return bool(
             set(
                 scheduling.list_schedulable_nodes(
-                    look.pod_template, volume, look.topology.nodes.values(), taken
+                    state.pod_template, volume, state.topology.nodes.values(), occupied_nodes
                 )
             )
-            - {goal.node}
+            - {options.node}
         )
 
-    text = f"no other node would take member {goal.ordinal}"
-    if not has_place(None):
-        return Reason("nowhere_to_go", text, goal.ordinal)
-    if can_keep_volume(look, goal) and not has_place(look.topology.volumes[goal.ordinal]):
-        return Reason("nowhere_to_go", f"{text} with its volume, which pc_discard gives up", goal.ordinal)
+    problem = f"Cannot move member {options.ordinal}: its pod cannot be scheduled on any other node"
+    if not can_schedule_elsewhere(None):
+        return Reason("nowhere_to_go", f"{problem}.", options.ordinal)
+    if can_keep_volume(state, options) and not can_schedule_elsewhere(
+        state.topology.volumes[options.ordinal]
+    ):
+        message = (
+            f"{problem} that can mount its volume. To give the member a new volume instead, set pc_discard to"
+            " the name of its pod."
+        )
+        return Reason("nowhere_to_go", message, options.ordinal)
     return None
 
 
-def build_plan(look: DeadNodeState, goal: DeadNodeOptions, member: str) -> list[Object]:
-    """The steps that are still to be taken. :param member: its pod's name."""
+def build_plan(state: DeadNodeState, options: DeadNodeOptions, pod_name: str) -> list[Object]:
+    """Return the remaining steps that move the member off the node, in order."""
     steps = (
-        [] if is_out_of_service(look.topology.nodes[goal.node]) else [{"step": "taint", "object": goal.node}]
+        []
+        if is_out_of_service(state.topology.nodes[options.node])
+        else [{"step": "taint", "object": options.node}]
     )
-    if not can_keep_volume(look, goal):
-        return [*steps, {"step": "replace", "object": member}]
+    if not can_keep_volume(state, options):
+        return [*steps, {"step": "replace", "object": pod_name}]
     return (
         steps
-        if members.is_ordinal_serving(look.observation, goal.ordinal)
-        else [*steps, {"step": "move", "object": member}]
+        if members.is_ordinal_serving(state.observation, options.ordinal)
+        else [*steps, {"step": "move", "object": pod_name}]
     )
 
 
-def decide(look: DeadNodeState, goal: DeadNodeOptions) -> TaintNode | EvictPod | Done | Wait | Hold:
-    """The next action."""
-    if reason := _check_node_is_off(look, goal):
+def decide(state: DeadNodeState, options: DeadNodeOptions) -> TaintNode | EvictPod | Done | Wait | Hold:
+    """Return the next action that moves the member off the powered-off node."""
+    if reason := _check_node_is_off(state, options):
         return Hold.from_reasons(reason)
 
-    node = look.topology.nodes.get(goal.node)
+    node = state.topology.nodes.get(options.node)
     if node and not is_out_of_service(node):
-        if look.silent_seconds < REQUIRED_SILENCE_SECONDS:
-            return Wait((Reason("node_not_ready", f"node {goal.node} is watched for a sign of life"),))
+        if state.silent_seconds < REQUIRED_SILENCE_SECONDS:
+            message = f"Node {options.node} is being watched for signs of life before it is tainted."
+            return Wait((Reason("node_not_ready", message),))
         return model.check_for_stall(
-            look.stability.stall, goal.step_timeout + REQUIRED_SILENCE_SECONDS
+            state.stability.stall, options.step_timeout + REQUIRED_SILENCE_SECONDS
         ) or TaintNode(node)
 
-    m = t.cast(Member, members.find_member(look.observation, goal.ordinal))
-    if m.pod and m.pod.node == goal.node:
-        return _decide_old_pod_removal(m.pod, look, goal)
+    member = t.cast(Member, members.find_member(state.observation, options.ordinal))
+    if member.pod and member.pod.node == options.node:
+        return _decide_old_pod_removal(member.pod, state, options)
 
-    note = (
-        names.read_unfinished_replacement(look.observation.sts.annotations) if look.observation.sts else None
+    record = (
+        names.read_unfinished_replacement(state.observation.sts.annotations)
+        if state.observation.sts
+        else None
     )
-    if goal.discard_volume or (note and note.ordinal == m.ordinal):
+    if options.discard_volume or (record and record.ordinal == member.ordinal):
         return Done(kept_volume=False)
     return (
-        _decide_for_rescheduled_member(m, look, goal)
-        if can_keep_volume(look, goal)
-        else _decide_for_unreachable_volume(m, look, goal)
+        _decide_for_rescheduled_member(member, state, options)
+        if can_keep_volume(state, options)
+        else _decide_for_unreachable_volume(member, state, options)
     )
 
 
-def _decide_old_pod_removal(pod: Pod, look: DeadNodeState, goal: DeadNodeOptions) -> EvictPod | Wait | Hold:
+def _decide_old_pod_removal(
+    pod: Pod, state: DeadNodeState, options: DeadNodeOptions
+) -> EvictPod | Wait | Hold:
     if not pod.terminating:
-        return model.check_for_stall(look.stability.stall, goal.step_timeout) or EvictPod(pod)
-    going = Reason("pod_terminating", f"Kubernetes is yet to remove {pod.name}", goal.ordinal)
-    return model.wait_or_time_out(look.stability.stall, goal.step_timeout, (going,))
+        return model.check_for_stall(state.stability.stall, options.step_timeout) or EvictPod(pod)
+    reason = Reason("pod_terminating", f"Kubernetes has not removed pod {pod.name} yet.", options.ordinal)
+    return model.wait_or_time_out(state.stability.stall, options.step_timeout, (reason,))
 
 
 def _decide_for_unreachable_volume(
-    m: Member, look: DeadNodeState, goal: DeadNodeOptions
+    member: Member, state: DeadNodeState, options: DeadNodeOptions
 ) -> Done | Wait | Hold:
-    """No node reaches its volume; a pod is in no trouble while an autoscaler says that it brings one."""
-    if look.stability.stall.stalled_seconds >= REQUIRED_SILENCE_SECONDS and (
-        m.pod is None or m.pod.problem_code
+    """Return the next action when no other node can mount the member's volume.
+
+    The member's pod has no ``problem_code`` while an autoscaler reports that it is adding a node for the pod.
+    """
+    if state.stability.stall.stalled_seconds >= REQUIRED_SILENCE_SECONDS and (
+        member.pod is None or member.pod.problem_code
     ):
         return Done(kept_volume=False)
-    text = f"a node may yet be added that reaches the volume of member {m.ordinal}"
+    message = (
+        f"No other node can mount the volume of member {member.ordinal}, but an autoscaler may still add one."
+    )
     return model.wait_or_time_out(
-        look.stability.stall,
-        goal.step_timeout + REQUIRED_SILENCE_SECONDS,
-        (Reason("pod_unschedulable", text, m.ordinal),),
+        state.stability.stall,
+        options.step_timeout + REQUIRED_SILENCE_SECONDS,
+        (Reason("pod_unschedulable", message, member.ordinal),),
     )
 
 
 def _decide_for_rescheduled_member(
-    m: Member, look: DeadNodeState, goal: DeadNodeOptions
+    member: Member, state: DeadNodeState, options: DeadNodeOptions
 ) -> Done | Wait | Hold:
-    """It starts elsewhere; after a long absence it may lack records for good."""
-    own = [reason for reason in look.health.reasons if reason.member == goal.ordinal]
+    """Return the next action while the member starts on another node with its own volume.
+
+    After a long downtime the member may be permanently missing records. It then needs a new volume after all.
+    """
+    member_reasons = [reason for reason in state.health.reasons if reason.member == options.ordinal]
     if (
-        m.ordinal not in look.stability.lagging_ordinals
-        and content.has_all_records(m, look.observation) is False
+        member.ordinal not in state.stability.lagging_ordinals
+        and content.has_all_records(member, state.observation) is False
     ):
         return Done(kept_volume=False)
-    if goal.ordinal not in look.stability.healthy_seconds_by_ordinal:
-        behind = Reason("not_caught_up", f"member {goal.ordinal} is not yet caught up", goal.ordinal)
+    if options.ordinal not in state.stability.healthy_seconds_by_ordinal:
+        lag_reason = Reason(
+            "not_caught_up",
+            f"Member {options.ordinal} has not caught up with the leader yet.",
+            options.ordinal,
+        )
         return model.wait_or_time_out(
-            look.stability.stall, goal.step_timeout, (*own, *look.health.reasons, behind)
+            state.stability.stall, options.step_timeout, (*member_reasons, *state.health.reasons, lag_reason)
         )
 
-    proven = look.stability.healthy_seconds_by_ordinal[goal.ordinal]
-    if proven < goal.stable_seconds:
+    healthy_seconds = state.stability.healthy_seconds_by_ordinal[options.ordinal]
+    if healthy_seconds < options.stable_seconds:
         return model.wait_for_stable_window(
-            look.stability.stall, goal.step_timeout, proven, goal.stable_seconds
+            state.stability.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
     return Done(kept_volume=True)
 
 
-def list_progress_facts(look: DeadNodeState, goal: DeadNodeOptions) -> t.Iterator[model.ProgressFact]:
-    """How far it is."""
-    yield "node", is_out_of_service(look.topology.nodes.get(goal.node))
+def list_progress_facts(state: DeadNodeState, options: DeadNodeOptions) -> t.Iterator[model.ProgressFact]:
+    """Yield the facts that show how far the evacuation has come. A new fact counts as progress."""
+    yield "node", is_out_of_service(state.topology.nodes.get(options.node))
     yield from (
-        (m.ordinal, members.describe_pod_stage(m), m.pod and m.pod.node == goal.node)
-        for m in look.observation.members
+        (member.ordinal, members.describe_pod_stage(member), member.pod and member.pod.node == options.node)
+        for member in state.observation.members
     )

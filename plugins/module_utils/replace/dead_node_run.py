@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Takes a node that is off out of service, and waits until a member has left it."""
+"""Taints a powered-off node as out of service, and waits until a member has left that node."""
 
 from __future__ import annotations
 
@@ -30,156 +30,163 @@ SHUTDOWN_TAINT = {"key": OUT_OF_SERVICE_TAINT, "value": "nodeshutdown", "effect"
 
 
 class NodeEvacuation(Operation[DeadNodeState]):
-    """Of one member from a node that is off."""
+    """The operation that moves one member off a powered-off node."""
 
     final_action_types = (Done,)
     poll_interval_seconds = 1.0
     options: DeadNodeOptions
 
-    def __init__(self, job: ModuleContext, goal: DeadNodeOptions) -> None:
-        self.ctx = job
-        self.options = goal
-        self._observer = job.new_observer()
+    def __init__(self, ctx: ModuleContext, options: DeadNodeOptions) -> None:
+        self.ctx = ctx
+        self.options = options
+        self._observer = ctx.new_observer()
         self._last_wait_code = ""
 
-    def observe(self, before: Iteration[DeadNodeState] | None) -> DeadNodeState:
-        """The members, and after them the nodes: the taint stands on their newest word."""
-        job = self.ctx
-        live = require_statefulset(job.kube, job.namespace, job.name)
-        seen = self._observer.observe()
-        look = DeadNodeState(
-            seen,
-            evaluate_health(seen, self.options.health_limits),
-            read_node_layout(job.kube, live, seen),
-            live["spec"]["template"],
+    def observe(self, previous: Iteration[DeadNodeState] | None) -> DeadNodeState:
+        """Observe the members and then the nodes, so that the taint is based on the newest node status."""
+        ctx = self.ctx
+        statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+        observation = self._observer.observe()
+        state = DeadNodeState(
+            observation,
+            evaluate_health(observation, self.options.health_limits),
+            read_node_layout(ctx.kube, statefulset, observation),
+            statefulset["spec"]["template"],
         )
 
-        earlier = before.state.stability if before else Stability()
-        tracked = model.update_stability(earlier, seen, look.health)
-        roll = model.record_progress(
-            earlier,
-            tracked,
-            dead_node.list_progress_facts(look, self.options),
-            bool(before and before.did_write),
+        previous_stability = previous.state.stability if previous else Stability()
+        stability = model.update_stability(previous_stability, observation, state.health)
+        stability_with_progress = model.record_progress(
+            previous_stability,
+            stability,
+            dead_node.list_progress_facts(state, self.options),
+            bool(previous and previous.did_write),
         )
-        watched = (
-            model.extend_observed_duration(before.state.silent_seconds, seen.timestamp - before.state.at)
-            if before
+        silent_seconds = (
+            model.extend_observed_duration(
+                previous.state.silent_seconds, observation.timestamp - previous.state.at
+            )
+            if previous
             else 0.0
         )
-        return replace(look, stability=roll, silent_seconds=watched)
+        return replace(state, stability=stability_with_progress, silent_seconds=silent_seconds)
 
     def decide(self, state: DeadNodeState) -> t.Any:
-        """See ``dead``."""
+        """Return the next action of the evacuation."""
         return dead_node.decide(state, self.options)
 
     def format_progress_lines(self, state: DeadNodeState, action: t.Any) -> t.Iterator[str]:
-        """The taint, and each new thing that is waited for."""
+        """Yield a line when the node is tainted, and when the reason for waiting changes."""
         if isinstance(action, TaintNode):
-            yield f"node {self.options.node} is taken out of service"
+            yield f"adding the out-of-service taint to node {self.options.node}"
         if isinstance(action, Wait) and action.reasons[0].code != self._last_wait_code:
             self._last_wait_code = action.reasons[0].code
-            yield f"waits: {self._last_wait_code}: {action.reasons[0].message}"
+            yield f"waiting: {self._last_wait_code}: {action.reasons[0].message}"
 
     def act(self, action: TaintNode | EvictPod, state: DeadNodeState) -> bool:
-        """One write."""
+        """Taint the node or delete the member's pod."""
         if isinstance(action, TaintNode):
             self.taint_node(action.node)
         else:
-            meta = {"name": action.pod.name, "namespace": self.ctx.namespace, "uid": action.pod.uid}
-            self.ctx.kube.delete({"kind": "Pod", "metadata": meta})
+            metadata = {"name": action.pod.name, "namespace": self.ctx.namespace, "uid": action.pod.uid}
+            self.ctx.kube.delete({"kind": "Pod", "metadata": metadata})
         return True
 
     def taint_node(self, node: Object, dry_run: bool = False) -> None:
-        """:raises Conflict: the node has changed since it was read, as it does when it is back."""
+        """Add the out-of-service taint to the node.
+
+        :raises Conflict: the node has changed since it was read, for example because it is running again.
+        """
         patch = {
             "metadata": {} if dry_run else {"resourceVersion": node["metadata"]["resourceVersion"]},
             "spec": {"taints": [*(node["spec"].get("taints") or ()), SHUTDOWN_TAINT]},
         }
         self.ctx.kube.merge_patch("Node", "", self.options.node, patch, dry_run)
 
-    def wait_for_next_iteration(self, done: Iteration[DeadNodeState]) -> Iteration[DeadNodeState]:
-        """Nobody says when a node stays silent."""
-        time.sleep(0 if done.did_write else self.poll_interval_seconds)
-        return done
+    def wait_for_next_iteration(self, iteration: Iteration[DeadNodeState]) -> Iteration[DeadNodeState]:
+        """Sleep for the poll interval, except after a write. A silent node produces no event to watch for."""
+        time.sleep(0 if iteration.did_write else self.poll_interval_seconds)
+        return iteration
 
 
 class EvacuationResult(t.NamedTuple):
-    """How it has ended: a module's result, which is not the last word where the member ``needs_volume``."""
+    """The module result of an evacuation. If ``needs_new_volume`` is set, a replacement must follow."""
 
     result: Object
     needs_new_volume: bool = False
 
 
 def evacuate_member(
-    job: ModuleContext, goal: DeadNodeOptions, check_messages: t.Callable[[Observation], list[Object]]
+    ctx: ModuleContext, options: DeadNodeOptions, check_messages: t.Callable[[Observation], list[Object]]
 ) -> EvacuationResult:
-    """Have the member leave the node.
+    """Move the member off its powered-off node.
 
     :param check_messages: called before any write if the member cannot keep its volume. It returns plan
         steps about the messages that are lost, or raises Refused.
-    :raises PcError: the node lives, is another's, or the last; or it holds.
+    :raises PcError: the node is running or is not the member's node, no other node can run the member, or
+        the operation stopped.
     """
-    procedure = _EvacuationProcedure(NodeEvacuation(job, goal), check_messages)
+    procedure = _EvacuationProcedure(NodeEvacuation(ctx, options), check_messages)
     return EvacuationResult(run_procedure(procedure), procedure.needs_new_volume)
 
 
 class _EvacuationProcedure(Procedure[DeadNodeState]):
-    """One run of the loop that moves a member off a node that is switched off."""
+    """One run of the loop that moves a member off a powered-off node."""
 
     title = "the replacement"
     receipt_keys = ("member", "plan", "kept", "groups")
     always_loops = True
 
     def __init__(
-        self, departure: NodeEvacuation, check_messages: t.Callable[[Observation], list[Object]]
+        self, evacuation: NodeEvacuation, check_messages: t.Callable[[Observation], list[Object]]
     ) -> None:
-        super().__init__(RunContext(departure.ctx, "replace_member", blocks_evictions=True))
+        super().__init__(RunContext(evacuation.ctx, "replace_member", blocks_evictions=True))
         self.needs_new_volume = False
-        self._evacuation = departure
+        self._evacuation = evacuation
         self._check_message_loss = check_messages
-        goal = departure.options
-        self._node_name = goal.node
-        self._member_name = f"{departure.ctx.name}-{goal.ordinal}"
-        command = f"kubectl taint node {goal.node} {OUT_OF_SERVICE_TAINT}-"
+        options = evacuation.options
+        self._node_name = options.node
+        self._member_name = f"{evacuation.ctx.name}-{options.ordinal}"
+        command = f"kubectl taint node {options.node} {OUT_OF_SERVICE_TAINT}-"
         self._taint_reminder = (
-            f"node {goal.node} stays out of service; once it has been started anew: ``{command}``"
+            f"Node {options.node} keeps the out-of-service taint. After the node has been restarted, run"
+            f" ``{command}`` to remove the taint."
         )
 
     def plan(self) -> Plan:
         """Check that the node is really off, and dry-run its taint."""
-        departure, goal = self._evacuation, self._evacuation.options
-        state = departure.observe(None)
-        if reason := dead_node.check_preconditions(state, goal):
+        evacuation, options = self._evacuation, self._evacuation.options
+        state = evacuation.observe(None)
+        if reason := dead_node.check_preconditions(state, options):
             raise Refused(reason.code, reason.message)
         message_steps = (
-            [] if dead_node.can_keep_volume(state, goal) else self._check_message_loss(state.observation)
+            [] if dead_node.can_keep_volume(state, options) else self._check_message_loss(state.observation)
         )
-        if not is_out_of_service(node := state.topology.nodes[goal.node]):
-            departure.taint_node(node, dry_run=True)
+        if not is_out_of_service(node := state.topology.nodes[options.node]):
+            evacuation.taint_node(node, dry_run=True)
 
-        steps = dead_node.build_plan(state, goal, self._member_name)
+        steps = dead_node.build_plan(state, options, self._member_name)
         self.result |= {"member": self._member_name, "plan": steps, "groups": [], "kept": []}
         self.result["concerns"] = [self._taint_reminder]
-        summary = f"{self._member_name} {'would leave' if steps else 'has left'} node {goal.node}"
+        summary = f"Member {self._member_name} {'would leave' if steps else 'has left'} node {options.node}."
         # In a real run, the replacement that follows reports the steps about messages.
         preview = {"summary": summary, "plan": [*message_steps, *steps]}
         return Plan(bool(steps), preview, state.observation.evictions_blocked)
 
     def start(self) -> NodeEvacuation:
-        """Return the operation."""
+        """Return the evacuation for the loop to run."""
         return self._evacuation
 
-    def update_result(self, ended: LoopResult[DeadNodeState]) -> None:
-        """Remind the user of the taint."""
-        if ended.write_count:
+    def update_result(self, loop_result: LoopResult[DeadNodeState]) -> None:
+        """Remind the user to remove the taint, if this run changed anything."""
+        if loop_result.write_count:
             self.run.log(self._taint_reminder)
 
-    def describe_end(self, ended: LoopResult[DeadNodeState]) -> Ending:
-        """Name the member and the node."""
+    def describe_end(self, loop_result: LoopResult[DeadNodeState]) -> Ending:
+        """Return a successful Ending whose summary names the member and the node."""
         return Ending(
             "done",
-            f"{self._member_name} has left node {self._node_name}, and serves",
+            f"Member {self._member_name} has left node {self._node_name} and is serving.",
             event_reason=RECEIPT_NAME,
         )
 
@@ -187,6 +194,6 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
         """Return a receipt with its own name, because a replacement of the volume may follow."""
         return replace(super().build_receipt(ending, started_at, ended_at), operation=RECEIPT_NAME)
 
-    def follow_up(self, ended: LoopResult[DeadNodeState]) -> None:
-        """Remember whether the member could take its volume along."""
-        self.needs_new_volume = not ended.action.kept_volume
+    def follow_up(self, loop_result: LoopResult[DeadNodeState]) -> None:
+        """Record whether the member still needs a new volume."""
+        self.needs_new_volume = not loop_result.action.kept_volume

@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides the next action of a replacement from one observation and a goal. Pure.
+"""Chooses the next action of a volume replacement from its state and options. Pure.
 
-The old claim is deleted but held by a finalizer: a StatefulSet makes no pod while its claim is being
-deleted, so nobody starts on an empty volume while the member still has a vote. Only when it votes nowhere, or
-a seed waits for it, is the claim let go, and with it the way is free for a new one.
+The old PVC is deleted, but a finalizer keeps it in Terminating. A StatefulSet creates no pod while the pod's
+PVC is terminating, so the member cannot start with an empty volume while it is still a voter. The finalizer
+is removed only after the member has left every raft group, or once a seed volume is reserved for the member.
+The StatefulSet controller can then create a new PVC.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from ..cluster.names import (
     REPLACING_FINALIZER,
     ReplacementRecord,
 )
+from ..errors import end_sentence
 from ..operation import model, raft_membership
 from ..operation.model import Hold, Wait, build_timeout_hold
 from ..operation.raft_membership import (
@@ -52,432 +54,512 @@ from .model import (
 from .steps import build_initial_record, retire_pvc, retry_replacement, stop_pod, wait_or_time_out
 
 
-def decide(look: ReplaceState, goal: ReplaceOptions) -> Action:
-    """The next action; a write only as long as writes gain anything."""
-    action = _choose_action(look, goal)
+def decide(state: ReplaceState, options: ReplaceOptions) -> Action:
+    """Return the next action, or a Hold instead of a write if earlier writes made no progress."""
+    action = _choose_action(state, options)
     if isinstance(action, (Done, Hold, Wait)):
         return action
-    return model.check_for_stall(look.stall, goal.step_timeout + goal.stable_seconds) or action
+    return model.check_for_stall(state.stall, options.step_timeout + options.stable_seconds) or action
 
 
-def _choose_action(look: ReplaceState, goal: ReplaceOptions) -> Action:
-    case = find_target_member(look, goal)
-    if case is None:
-        code = "set_missing" if look.observation.sts is None else "ordinal_unknown"
-        return Hold.from_reasons(Reason(code, f"there is no member {goal.ordinal}"))
+def _choose_action(state: ReplaceState, options: ReplaceOptions) -> Action:
+    target = find_target_member(state, options)
+    if target is None:
+        code = "set_missing" if state.observation.sts is None else "ordinal_unknown"
+        return Hold.from_reasons(Reason(code, f"The cluster has no member with ordinal {options.ordinal}."))
 
-    membership = case.membership
-    note = case.record
-    if note is None or note.phase == PHASE_DONE:
-        return _decide_start_or_finish(look, goal, membership, note)
-    if note.ordinal != goal.ordinal:
-        return Hold.from_reasons(build_unfinished_reason(note))
-    if note.source is not None:
-        return _decide_during_write_pause(look, goal, membership, note)
-    if note.phase == PHASE_RELEASED:
-        return _decide_member_rejoin(look, goal, membership, note)
-    compared = _is_data_completeness_known(membership.member, look.observation)
+    membership = target.membership
+    record = target.record
+    if record is None or record.phase == PHASE_DONE:
+        return _decide_start_or_finish(state, options, membership, record)
+    if record.ordinal != options.ordinal:
+        return Hold.from_reasons(build_unfinished_reason(record))
+    if record.source is not None:
+        return _decide_during_write_pause(state, options, membership, record)
+    if record.phase == PHASE_RELEASED:
+        return _decide_member_rejoin(state, options, membership, record)
+    is_data_checked = _is_data_completeness_known(membership.member, state.observation)
     if (
-        note.phase == PHASE_HELD
-        and compared
-        and not goal.discard_volume
-        and (given_back := _cancel_if_member_recovered(membership, note))
+        record.phase == PHASE_HELD
+        and is_data_checked
+        and not options.discard_volume
+        and (cancel_action := _cancel_if_member_recovered(membership, record))
     ):
-        return given_back
+        return cancel_action
 
-    against = raft_membership.find_replacement_blockers(
-        membership, look.observation, look.health, goal.health_limits, keeps_vote=note.by_copy
+    blockers = raft_membership.find_replacement_blockers(
+        membership, state.observation, state.health, options.health_limits, keeps_vote=record.by_copy
     )
-    if against:
-        return wait_or_time_out(look, goal, *against)
-    if note.phase == PHASE_HELD:
-        return _decide_member_removal(look, goal, membership, note)
-    if note.phase == PHASE_SEEDED:
-        return seed.decide_seed_handover(look, goal, membership.member, note)
-    return _decide_old_pvc_release(look, goal, membership, note)
+    if blockers:
+        return wait_or_time_out(state, options, *blockers)
+    if record.phase == PHASE_HELD:
+        return _decide_member_removal(state, options, membership, record)
+    if record.phase == PHASE_SEEDED:
+        return seed.decide_seed_handover(state, options, membership.member, record)
+    return _decide_old_pvc_release(state, options, membership, record)
 
 
 class TargetMember(t.NamedTuple):
-    """What one look shows of the member that is meant."""
+    """The member to replace: its StatefulSet, its raft membership and the stored replacement record."""
 
     sts: StatefulSetView
     membership: RaftMembership
     record: ReplacementRecord | None
 
 
-def find_target_member(look: ReplaceState, goal: ReplaceOptions) -> TargetMember | None:
-    """None where the set or the member is not there."""
-    sts = look.observation.sts
-    m = members.find_member(look.observation, goal.ordinal)
-    if sts is None or m is None:
+def find_target_member(state: ReplaceState, options: ReplaceOptions) -> TargetMember | None:
+    """Return the member to replace, or None if the StatefulSet or the member does not exist."""
+    sts = state.observation.sts
+    member = members.find_member(state.observation, options.ordinal)
+    if sts is None or member is None:
         return None
-    note = names.read_replacement(sts.annotations)
-    return TargetMember(sts, build_raft_membership(m, look.observation, look.health), note)
+    record = names.read_replacement(sts.annotations)
+    return TargetMember(sts, build_raft_membership(member, state.observation, state.health), record)
 
 
-def read_replacement_record(look: ReplaceState) -> ReplacementRecord:
-    """The note that an action stands on."""
-    found = names.read_replacement(look.observation.sts.annotations) if look.observation.sts else None
-    return found or names.UNREADABLE_REPLACEMENT
+def read_replacement_record(state: ReplaceState) -> ReplacementRecord:
+    """Return the observed replacement record, or ``UNREADABLE_REPLACEMENT`` if there is no record."""
+    record = names.read_replacement(state.observation.sts.annotations) if state.observation.sts else None
+    return record or names.UNREADABLE_REPLACEMENT
 
 
-def build_unfinished_reason(note: ReplacementRecord) -> Reason:
-    """Why another member's replacement cannot begin."""
-    state = f"of member {note.ordinal} has not ended"
-    if note.ordinal < 0:
-        state = "has left a note that cannot be read"
-    return Reason("replacement_unfinished", f"a replacement that was begun {state}")
+def build_unfinished_reason(record: ReplacementRecord) -> Reason:
+    """Return the reason that an unfinished replacement prevents the replacement of another member."""
+    problem = f"the replacement of member {record.ordinal} has not finished"
+    if record.ordinal < 0:
+        problem = "an earlier replacement left an annotation on the StatefulSet that cannot be parsed"
+    return Reason("replacement_unfinished", f"Cannot start another replacement: {problem}.")
 
 
-def _is_data_completeness_known(m: Member, seen: Observation) -> bool:
-    """Is it known what it holds? A leader that lacks records seems whole while another member is away."""
-    if content.has_incomplete_snapshots(seen.snapshot_behavior) and content.check_content_identical(seen):
+def _is_data_completeness_known(member: Member, observation: Observation) -> bool:
+    """Return whether it is known if the member has all records.
+
+    A leader that is missing records appears complete while another member is down.
+    """
+    if content.has_incomplete_snapshots(observation.snapshot_behavior) and content.check_content_identical(
+        observation
+    ):
         return False
-    return content.has_all_records(m, seen) is not None
+    return content.has_all_records(member, observation) is not None
 
 
-def _cancel_if_member_recovered(membership: RaftMembership, note: ReplacementRecord) -> Action | None:
-    """For a member that serves again by itself on the claim that was set aside: nothing is lost yet."""
-    claim = membership.member.pvc
-    if claim is None or claim.uid != note.claim or claim.terminating or not membership.is_serving:
+def _cancel_if_member_recovered(membership: RaftMembership, record: ReplacementRecord) -> Action | None:
+    """Return the next action that cancels the replacement, or None if the replacement must continue.
+
+    It is cancelled if the member is serving again from its old PVC, and that PVC has not been deleted yet.
+    """
+    pvc = membership.member.pvc
+    if pvc is None or pvc.uid != record.claim or pvc.terminating or not membership.is_serving:
         return None
-    return RemoveFinalizer(claim) if REPLACING_FINALIZER in claim.finalizers else WriteNote(None)
+    return RemoveFinalizer(pvc) if REPLACING_FINALIZER in pvc.finalizers else WriteNote(None)
 
 
-def is_already_replaced(membership: RaftMembership, note: ReplacementRecord | None) -> bool:
-    """It serves from the claim that a replacement before this one has given it."""
-    m = membership.member
-    claim = m.pvc
-    if note is None or note.phase != PHASE_DONE or note.ordinal != m.ordinal:
+def is_already_replaced(membership: RaftMembership, record: ReplacementRecord | None) -> bool:
+    """Return whether the member is serving from the PVC that a finished replacement gave it."""
+    member = membership.member
+    pvc = member.pvc
+    if record is None or record.phase != PHASE_DONE or record.ordinal != member.ordinal:
         return False
-    if claim is None or claim.uid != note.claim or claim.phase != "Bound" or claim.terminating:
+    if pvc is None or pvc.uid != record.claim or pvc.phase != "Bound" or pvc.terminating:
         return False
     return membership.is_serving
 
 
 def _decide_start_or_finish(
-    look: ReplaceState, goal: ReplaceOptions, membership: RaftMembership, note: ReplacementRecord | None
+    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord | None
 ) -> Action:
-    if look.history.has_written and (note is not None or membership.is_serving):
-        return Done(was_cancelled=note is None)
+    if state.history.has_written and (record is not None or membership.is_serving):
+        return Done(was_cancelled=record is None)
 
-    if is_already_replaced(membership, note) and not goal.discard_volume:
+    if is_already_replaced(membership, record) and not options.discard_volume:
         return Done()
-    against = list_start_blockers(look, goal, membership)
-    if against:
-        return Hold(against)
-    if goal.use_seed and (first := seed.wait_for_write_rate(look)):
-        return first
-    return WriteNote(build_initial_record(membership.member, look, goal))
+    blockers = list_start_blockers(state, options, membership)
+    if blockers:
+        return Hold(blockers)
+    if options.use_seed and (wait := seed.wait_for_write_rate(state)):
+        return wait
+    return WriteNote(build_initial_record(membership.member, state, options))
 
 
 def list_start_blockers(
-    look: ReplaceState, goal: ReplaceOptions, membership: RaftMembership
+    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership
 ) -> tuple[Reason, ...]:
-    """Everything against beginning."""
-    m = membership.member
-    found = list(
+    """Return every reason why the replacement cannot start; empty if it can."""
+    member = membership.member
+    blockers = list(
         raft_membership.find_replacement_blockers(
-            membership, look.observation, look.health, goal.health_limits, keeps_vote=goal.use_seed
+            membership, state.observation, state.health, options.health_limits, keeps_vote=options.use_seed
         )
     )
-    unknown = content.has_all_records(
-        m, look.observation
-    ) is None and not raft_membership.is_waiting_for_snapshot(m, look.health)
-    if unknown and not goal.discard_volume:
-        found += [
+    is_data_unverified = content.has_all_records(
+        member, state.observation
+    ) is None and not raft_membership.is_waiting_for_snapshot(member, state.health)
+    if is_data_unverified and not options.discard_volume:
+        blockers += [
             reason
-            for reason in content.find_unverified_content(look.observation)
-            if reason.member == m.ordinal
+            for reason in content.find_unverified_content(state.observation)
+            if reason.member == member.ordinal
         ]
     else:
-        found += check_replacement_needed(membership, look.health, goal)
+        blockers += check_replacement_needed(membership, state.health, options)
 
-    if goal.use_seed:
-        found += seed.list_blockers(look, goal)
-    return tuple(found)
+    if options.use_seed:
+        blockers += seed.list_blockers(state, options)
+    return tuple(blockers)
 
 
 def check_replacement_needed(
-    membership: RaftMembership, verdict: Health, goal: ReplaceOptions
+    membership: RaftMembership, health: Health, options: ReplaceOptions
 ) -> list[Reason]:
-    """Why nothing says that the volume is lost; what is meant all the same has no reason against it."""
-    m = membership.member
-    claim = m.pvc
-    if goal.discard_volume:
+    """Return the reasons to believe that the member's volume is intact and needs no replacement.
+
+    The list is always empty if the user asked to discard the volume.
+    """
+    member = membership.member
+    pvc = member.pvc
+    if options.discard_volume:
         return []
     if not membership.is_serving:
-        return [r for r in verdict.reasons if r.member == m.ordinal and get_rule(r.code).volume_intact]
+        return [
+            reason
+            for reason in health.reasons
+            if reason.member == member.ordinal and get_rule(reason.code).volume_intact
+        ]
 
-    data = "its volume is not lost"
-    if claim is None or claim.phase == "Lost" or claim.terminating:
-        data = "it still has its data, whatever becomes of its claim"
-    text = f"member {m.ordinal} answers as a voter of every group: {data}"
-    return [Reason("nothing_to_replace", text, m.ordinal)]
+    conclusion = "its volume is not lost"
+    if pvc is None or pvc.phase == "Lost" or pvc.terminating:
+        conclusion = "it still has its data, although its PVC is missing, Lost or terminating"
+    message = (
+        f"Cannot replace member {member.ordinal}: the member responds and is a voter in every raft group, so"
+        f" {conclusion}."
+    )
+    return [Reason("nothing_to_replace", message, member.ordinal)]
 
 
 def _decide_member_removal(
-    look: ReplaceState, goal: ReplaceOptions, membership: RaftMembership, note: ReplacementRecord
+    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
-    """The claim is set aside, the pod goes, and the member leaves."""
-    claim = membership.member.pvc
+    """Return the next action to retire the PVC, delete the pod, and then leave raft or create a seed."""
+    pvc = membership.member.pvc
     pod = membership.member.pod
 
-    if claim is not None:
-        if claim.uid != note.claim:
+    if pvc is not None:
+        if pvc.uid != record.claim:
             return retry_replacement(
-                membership.member, look, goal, note, "has got another claim while it still had a vote"
+                membership.member, state, options, record, "got a different PVC while it was still a voter"
             )
-        if first := retire_pvc(claim, look):
-            return first
-        if pod is not None and names.has_collection_finalizer(claim.finalizers):
-            return stop_pod(pod, look, goal)
-        if raft_membership.is_fenced(membership.member, look.observation):
+        if pvc_action := retire_pvc(pvc, state):
+            return pvc_action
+        if pod is not None and names.has_collection_finalizer(pvc.finalizers):
+            return stop_pod(pod, state, options)
+        if raft_membership.is_fenced(membership.member, state.observation):
             return LiftFence()
 
-    if membership.voter_in_groups and not note.by_copy:
-        return _decide_raft_leave(
-            look, goal
-        )  # where nothing keeps a new pod away, it leaves before its pod does
+    if membership.voter_in_groups and not record.by_copy:
+        # If no finalizer prevents a new pod, the member leaves the raft groups before its pod is deleted.
+        return _decide_raft_leave(state, options)
     # The wait comes before the copy, which would otherwise grow too old for the raft log.
-    if waiting := message_shards.wait_for_handover(look, goal, membership.member):
-        return waiting
+    if wait := message_shards.wait_for_handover(state, options, membership.member):
+        return wait
     if membership.voter_in_groups:
-        return seed.decide_copy(look, goal, claim, note)
-    return WriteNote(note._replace(phase=PHASE_LEFT))
+        return seed.decide_copy(state, options, pvc, record)
+    return WriteNote(record._replace(phase=PHASE_LEFT))
 
 
 def _decide_during_write_pause(
-    look: ReplaceState, goal: ReplaceOptions, membership: RaftMembership, note: ReplacementRecord
+    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
-    """The source was stopped. While it is held a copy that is ready is handed over; else the hold ends."""
-    source = next((m for m in look.observation.members if m.ordinal == note.source != goal.ordinal), None)
+    """Return the next action after the source member was stopped for the copy.
+
+    While the source is blocked, a finished seed is given to the target member. Otherwise the block is ended.
+    """
+    source = next(
+        (
+            member
+            for member in state.observation.members
+            if member.ordinal == record.source != options.ordinal
+        ),
+        None,
+    )
     if source is None:
-        return WriteNote(note._replace(source=None))
+        return WriteNote(record._replace(source=None))
     if source.pod is None:
         return CreatePod(source.ordinal)
 
-    held = write_pause.is_source_blocked(look, source)
-    # Where the source stays away, the member on the copy is what brings a majority back.
-    lost = source.raft is None and look.stall.stalled_seconds >= goal.stuck_timeout
-    stopped = not members.is_ordinal_running(
-        look.observation, goal.ordinal
-    )  # no note is reason enough to stop it
-    if note.phase == PHASE_SEEDED and stopped and (held or lost):
-        return seed.decide_seed_handover(look, goal, membership.member, note)
-    if note.phase == PHASE_RELEASED:
-        first = _ensure_pvc_and_pod(look, goal, membership.member)
-        if first and (held or not isinstance(first, Wait)):
-            return first
-    if look.blocker_pod is not None and not look.blocker_pod.terminating:
+    is_source_blocked = write_pause.is_source_blocked(state, source)
+    # If the source stays down, starting the target member on the seed is what restores the majority.
+    is_source_lost = source.raft is None and state.stall.stalled_seconds >= options.stuck_timeout
+    # The record alone never justifies stopping a target member that is running.
+    is_target_stopped = not members.is_ordinal_running(state.observation, options.ordinal)
+    if record.phase == PHASE_SEEDED and is_target_stopped and (is_source_blocked or is_source_lost):
+        return seed.decide_seed_handover(state, options, membership.member, record)
+    if record.phase == PHASE_RELEASED:
+        start_action = _ensure_pvc_and_pod(state, options, membership.member)
+        if start_action and (is_source_blocked or not isinstance(start_action, Wait)):
+            return start_action
+    if state.blocker_pod is not None and not state.blocker_pod.terminating:
         return EndHold(source.ordinal)
 
-    against = raft_membership.find_replacement_blockers(
-        membership, look.observation, look.health, goal.health_limits, keeps_vote=True
+    blockers = raft_membership.find_replacement_blockers(
+        membership, state.observation, state.health, options.health_limits, keeps_vote=True
     )
-    if against or source.pod.terminating:
-        text = f"member {source.ordinal}, which was stopped to be copied, does not follow yet"
-        own = [reason for reason in look.health.reasons if reason.member == source.ordinal]
-        return wait_or_time_out(look, goal, Reason("not_caught_up", text, source.ordinal), *own, *against)
-    return WriteNote(note._replace(source=None))
-
-
-def _ensure_pvc_and_pod(look: ReplaceState, goal: ReplaceOptions, m: Member) -> Action | None:
-    """What it lacks to start in the same moment as the source."""
-    if m.pvc is None:
-        return CreatePvc()
-    if m.pvc.phase != "Bound":
+    if blockers or source.pod.terminating:
+        message = f"Member {source.ordinal} was stopped for the copy and is not following the leader yet."
+        source_reasons = [reason for reason in state.health.reasons if reason.member == source.ordinal]
         return wait_or_time_out(
-            look, goal, Reason("claim_pending", f"{m.pvc.name} waits for the copy", m.ordinal)
+            state, options, Reason("not_caught_up", message, source.ordinal), *source_reasons, *blockers
         )
-    return CreatePod(m.ordinal) if m.pod is None else None
+    return WriteNote(record._replace(source=None))
 
 
-def _decide_raft_leave(look: ReplaceState, goal: ReplaceOptions) -> Action:
-    leads = raft_membership.find_common_leader_id(look.health)
-    if leads is not None and look.stall.stalled_seconds < goal.step_timeout:
-        return LeaveRaftGroups(leads)
-    refused = look.history.last_call_error or "the leader has not answered"
-    return build_timeout_hold(look.stall.stalled_seconds, (Reason("leave_refused", refused, goal.ordinal),))
+def _ensure_pvc_and_pod(state: ReplaceState, options: ReplaceOptions, member: Member) -> Action | None:
+    """Return the next action that prepares the member to start together with the source.
+
+    Return None once the member has a bound PVC and a pod.
+    """
+    if member.pvc is None:
+        return CreatePvc()
+    if member.pvc.phase != "Bound":
+        return wait_or_time_out(
+            state,
+            options,
+            Reason(
+                "claim_pending",
+                f"PVC {member.pvc.name} is not bound to the copied volume yet.",
+                member.ordinal,
+            ),
+        )
+    return CreatePod(member.ordinal) if member.pod is None else None
+
+
+def _decide_raft_leave(state: ReplaceState, options: ReplaceOptions) -> Action:
+    leader_id = raft_membership.find_common_leader_id(state.health)
+    if leader_id is not None and state.stall.stalled_seconds < options.step_timeout:
+        return LeaveRaftGroups(leader_id)
+    error_text = state.history.last_call_error or "the raft leader has not responded"
+    message = end_sentence(f"Could not remove member {options.ordinal} from the raft groups: {error_text}")
+    return build_timeout_hold(
+        state.stall.stalled_seconds, (Reason("leave_refused", message, options.ordinal),)
+    )
 
 
 def _decide_old_pvc_release(
-    look: ReplaceState, goal: ReplaceOptions, membership: RaftMembership, note: ReplacementRecord
+    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
-    """It votes nowhere: the old pod and the old claim go, and the controller makes new ones."""
-    claim = membership.member.pvc
+    """Return the next action that removes the old pod and PVC of a member that has left the raft groups.
+
+    The StatefulSet controller then creates a new PVC and a new pod.
+    """
+    pvc = membership.member.pvc
     pod = membership.member.pod
 
-    if claim is not None and claim.uid != note.claim:
-        return WriteNote(note._replace(phase=PHASE_RELEASED))
+    if pvc is not None and pvc.uid != record.claim:
+        return WriteNote(record._replace(phase=PHASE_RELEASED))
     if membership.voter_in_groups:
-        return WriteNote(note._replace(phase=PHASE_HELD))  # it has joined again on what it had
+        return WriteNote(record._replace(phase=PHASE_HELD))  # the member rejoined with its old volume
     if pod is not None:
-        return stop_pod(pod, look, goal)
-    if claim is None:
-        return WriteNote(note._replace(phase=PHASE_RELEASED))
+        return stop_pod(pod, state, options)
+    if pvc is None:
+        return WriteNote(record._replace(phase=PHASE_RELEASED))
 
-    if first := retire_pvc(claim, look):
-        return first
-    if names.has_collection_finalizer(claim.finalizers):
-        return RemoveFinalizer(claim)
-    text = f"claim {claim.name} is being deleted and is kept by {', '.join(claim.finalizers) or 'nobody'}"
-    return wait_or_time_out(look, goal, Reason("claim_terminating", text, goal.ordinal))
+    if pvc_action := retire_pvc(pvc, state):
+        return pvc_action
+    if names.has_collection_finalizer(pvc.finalizers):
+        return RemoveFinalizer(pvc)
+    message = f"PVC {pvc.name} is still terminating (finalizers: {', '.join(pvc.finalizers) or 'none'})."
+    return wait_or_time_out(state, options, Reason("claim_terminating", message, options.ordinal))
 
 
 def _decide_member_rejoin(
-    look: ReplaceState, goal: ReplaceOptions, membership: RaftMembership, note: ReplacementRecord
+    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
-    """It joins on its new volume, catches up, and proves itself."""
-    m = membership.member
-    claim = m.pvc
-    stability = look.history.stability
-    is_behind = m.ordinal in stability.lagging_ordinals
+    """Return the next action while the member joins with its new volume, catches up and stays healthy."""
+    member = membership.member
+    pvc = member.pvc
+    stability = state.history.stability
+    is_lagging = member.ordinal in stability.lagging_ordinals
 
-    if claim is not None and claim.uid == note.claim:
-        return WriteNote(note._replace(phase=PHASE_HELD))
-    if note.seed and claim is not None and claim.volume not in ("", note.seed):
-        why = f"has got volume {claim.volume} in place of the copy {note.seed}"
-        return retry_replacement(m, look, goal, note, why)
-    if content.has_all_records(m, look.observation) is False and not is_behind:
-        return _decide_for_missing_records(m, look, goal, note)
+    if pvc is not None and pvc.uid == record.claim:
+        return WriteNote(record._replace(phase=PHASE_HELD))
+    if record.seed and pvc is not None and pvc.volume not in ("", record.seed):
+        problem = f"got PersistentVolume {pvc.volume} instead of the copied volume {record.seed}"
+        return retry_replacement(member, state, options, record, problem)
+    if content.has_all_records(member, state.observation) is False and not is_lagging:
+        return _decide_for_missing_records(member, state, options, record)
     if (
-        raft_membership.is_waiting_for_snapshot(m, look.health)
-        and look.stall.stalled_seconds >= goal.stuck_timeout
+        raft_membership.is_waiting_for_snapshot(member, state.health)
+        and state.stall.stalled_seconds >= options.stuck_timeout
     ):
-        return retry_replacement(m, look, goal, note, "has come back, and its leader does not end to fill it")
-    if first := _decide_for_stalled_join(look, goal, membership, note):
-        return first
+        return retry_replacement(
+            member,
+            state,
+            options,
+            record,
+            "has started, but the leader's raft snapshot transfer does not finish",
+        )
+    if join_action := _decide_for_stalled_join(state, options, membership, record):
+        return join_action
 
-    next_in_line = raft_membership.find_other_members_missing_records(m.ordinal, look.observation)
-    next_in_line += raft_membership.find_reasons_from_offline_members(look.observation, look.health)
-    against = [reason for reason in look.health.reasons if reason not in next_in_line]
-    if note.seed:  # a member that starts on a copy keeps its vote, so it does not join
-        against = [reason for reason in against if reason.code != "join_blocked"]
-    if against:
-        own_first = sorted(against, key=lambda r: r.member != goal.ordinal)
-        return wait_or_time_out(look, goal, *own_first)
-    if claim is None or is_behind:
-        text = f"member {m.ordinal} has joined and is not yet caught up"
-        return wait_or_time_out(look, goal, Reason("not_caught_up", text, m.ordinal))
+    # Problems of other members that can only be fixed after this replacement has ended.
+    deferred_reasons = raft_membership.find_other_members_missing_records(member.ordinal, state.observation)
+    deferred_reasons += raft_membership.find_reasons_from_offline_members(state.observation, state.health)
+    blockers = [reason for reason in state.health.reasons if reason not in deferred_reasons]
+    if record.seed:  # a member that starts on a copy keeps its vote, so it does not join
+        blockers = [reason for reason in blockers if reason.code != "join_blocked"]
+    if blockers:
+        sorted_blockers = sorted(blockers, key=lambda reason: reason.member != options.ordinal)
+        return wait_or_time_out(state, options, *sorted_blockers)
+    if pvc is None or is_lagging:
+        message = f"Member {member.ordinal} has joined but has not caught up with the leader yet."
+        return wait_or_time_out(state, options, Reason("not_caught_up", message, member.ordinal))
 
-    healthy_for = (
-        stability.healthy_seconds_by_ordinal.get(m.ordinal, 0.0)
-        if next_in_line
+    healthy_seconds = (
+        stability.healthy_seconds_by_ordinal.get(member.ordinal, 0.0)
+        if deferred_reasons
         else stability.healthy_seconds
     )
-    if healthy_for < goal.stable_seconds:
-        return model.wait_for_stable_window(look.stall, goal.step_timeout, healthy_for, goal.stable_seconds)
+    if healthy_seconds < options.stable_seconds:
+        return model.wait_for_stable_window(
+            state.stall, options.step_timeout, healthy_seconds, options.stable_seconds
+        )
 
-    proven = note._replace(claim=claim.uid, phase=PHASE_DONE, seed="", marks={})
-    return WriteNote(proven)
+    final_record = record._replace(claim=pvc.uid, phase=PHASE_DONE, seed="", marks={})
+    return WriteNote(final_record)
 
 
 def _decide_for_missing_records(
-    m: Member, look: ReplaceState, goal: ReplaceOptions, note: ReplacementRecord
+    member: Member, state: ReplaceState, options: ReplaceOptions, record: ReplacementRecord
 ) -> Action:
-    """It has started too late for the log; it goes on voting unless another copy can be made."""
-    why = "has come back, and does not hold what the others hold"
-    against = next(seed.list_blockers(look, goal), None) if goal.use_seed else None
-    if against:
+    """Return the next action for a member that started too late to catch up from the raft log.
+
+    The replacement is retried. If a new seed cannot be created, the run stops and the member stays a voter.
+    """
+    problem = "has started with its new volume, but its records differ from those of the other members"
+    blocker = next(seed.list_blockers(state, options), None) if options.use_seed else None
+    if blocker:
         return Hold.from_reasons(
-            Reason(against.code, f"member {m.ordinal} {why}; {against.message}", m.ordinal)
+            Reason(blocker.code, f"Member {member.ordinal} {problem}. {blocker.message}", member.ordinal)
         )
-    return retry_replacement(m, look, goal, note, why)
+    return retry_replacement(member, state, options, record, problem)
 
 
 def _decide_for_stalled_join(
-    look: ReplaceState, goal: ReplaceOptions, membership: RaftMembership, note: ReplacementRecord
+    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action | None:
-    """For a member whose join has stopped; one that joins by itself is given time for it."""
-    half = look.history.stalled_join_kind
-    patient = look.history.stalled_join_seconds < goal.stuck_timeout
-    if not half or raft_membership.find_replacement_blockers(
-        membership, look.observation, look.health, goal.health_limits
+    """Return the action that resolves a stalled join, or None if there is nothing to do now.
+
+    A member that can join by itself is given ``stuck_timeout`` seconds to do so.
+    """
+    stall_kind = state.history.stalled_join_kind
+    is_in_grace_period = state.history.stalled_join_seconds < options.stuck_timeout
+    if not stall_kind or raft_membership.find_replacement_blockers(
+        membership, state.observation, state.health, options.health_limits
     ):
         return None
-    if patient and (half == JOIN_OUTSIDE_CLUSTER or not goal.needs_explicit_join):
+    if is_in_grace_period and (stall_kind == JOIN_OUTSIDE_CLUSTER or not options.needs_explicit_join):
         return None
-    if half == JOIN_OUTSIDE_CLUSTER:
-        return retry_replacement(membership.member, look, goal, note, "has data, and no group knows it")
+    if stall_kind == JOIN_OUTSIDE_CLUSTER:
+        return retry_replacement(
+            membership.member,
+            state,
+            options,
+            record,
+            "has data but does not belong to any of the cluster's raft groups",
+        )
 
-    leads = raft_membership.find_common_leader_id(look.health)
-    address = raft_membership.find_raft_address(membership, look.observation)
-    if leads is None or not address or look.stall.stalled_seconds >= goal.step_timeout:
+    leader_id = raft_membership.find_common_leader_id(state.health)
+    address = raft_membership.find_raft_address(membership, state.observation)
+    if leader_id is None or not address or state.stall.stalled_seconds >= options.step_timeout:
         return None
-    return JoinRaftGroups(leads, address, as_learner=half == JOIN_AWAITING_ADMISSION)
+    return JoinRaftGroups(leader_id, address, as_learner=stall_kind == JOIN_AWAITING_ADMISSION)
 
 
 def update_run_history(
-    before: RunHistory, look: ReplaceState, goal: ReplaceOptions, wrote: bool = False, refused: str = ""
+    previous: RunHistory,
+    state: ReplaceState,
+    options: ReplaceOptions,
+    did_write: bool = False,
+    call_error: str = "",
 ) -> RunHistory:
-    """The memory after a look; ``wrote`` and ``refused`` (a call's refusal, in the leader's words) are what
-    became of the action before.
+    """Return the run's history, updated with the latest observation.
+
+    :param did_write: whether the previous action wrote something.
+    :param call_error: why the previous action's request failed; empty if it did not fail.
     """
-    stability = model.update_stability(before.stability, look.observation, look.health)
-    case = find_target_member(look, goal)
-    half = (
-        raft_membership.classify_stalled_join(case.membership, goal.health_limits, goal.needs_explicit_join)
-        if case
+    stability = model.update_stability(previous.stability, state.observation, state.health)
+    target = find_target_member(state, options)
+    stall_kind = (
+        raft_membership.classify_stalled_join(
+            target.membership, options.health_limits, options.needs_explicit_join
+        )
+        if target
         else ""
     )
-    seeds = case.record.seeds if case and case.record else 0
-    half_for = 0.0
-    if half and half == before.stalled_join_kind and not wrote and not refused:
-        passed = (
-            look.observation.timestamp - before.stability.observed_at
-            if before.stability.observed_at is not None
+    seed_count = target.record.seeds if target and target.record else 0
+    stalled_join_seconds = 0.0
+    if stall_kind and stall_kind == previous.stalled_join_kind and not did_write and not call_error:
+        elapsed_seconds = (
+            state.observation.timestamp - previous.stability.observed_at
+            if previous.stability.observed_at is not None
             else 0.0
         )
-        half_for = before.stalled_join_seconds + min(passed, model.MAX_COUNTED_GAP_SECONDS)
+        stalled_join_seconds = previous.stalled_join_seconds + min(
+            elapsed_seconds, model.MAX_COUNTED_GAP_SECONDS
+        )
 
     return RunHistory(
         stability=model.record_progress(
-            before.stability, stability, _list_progress_facts(look, goal, stability, half), wrote
+            previous.stability,
+            stability,
+            _list_progress_facts(state, options, stability, stall_kind),
+            did_write,
         ),
-        has_written=before.has_written or wrote,
-        last_call_error=refused,
-        stalled_join_kind=half,
-        stalled_join_seconds=half_for,
-        initial_seed_count=seeds if before.initial_seed_count is None else before.initial_seed_count,
+        has_written=previous.has_written or did_write,
+        last_call_error=call_error,
+        stalled_join_kind=stall_kind,
+        stalled_join_seconds=stalled_join_seconds,
+        initial_seed_count=seed_count if previous.initial_seed_count is None else previous.initial_seed_count,
     )
 
 
 def _list_progress_facts(
-    look: ReplaceState, goal: ReplaceOptions, roll: model.Stability, half: str
+    state: ReplaceState, options: ReplaceOptions, stability: model.Stability, stall_kind: str
 ) -> t.Iterator[model.ProgressFact]:
-    """How far the replacement is; each round has its own, and there are few rounds."""
-    case = find_target_member(look, goal)
-    if case is None:
+    """Yield the facts that show how far the replacement has come. A new fact counts as progress.
+
+    Each attempt has its own facts. The number of attempts is limited, so the number of facts is too.
+    """
+    target = find_target_member(state, options)
+    if target is None:
         return
 
-    membership = case.membership
-    note = case.record
-    m = membership.member
-    claim = m.pvc
-    at = (note.rounds, note.phase, note.seeds) if note else (0, "", 0)
-    old = note is not None and claim is not None and claim.uid == note.claim
+    membership = target.membership
+    record = target.record
+    member = membership.member
+    pvc = member.pvc
+    stage = (record.rounds, record.phase, record.seeds) if record else (0, "", 0)
+    has_old_pvc = record is not None and pvc is not None and pvc.uid == record.claim
 
-    state = claim and (claim.phase, claim.terminating, REPLACING_FINALIZER in claim.finalizers)
-    reclaim = look.volume.reclaim_policy if isinstance(look.volume, PersistentVolumeView) else None
+    pvc_status = pvc and (pvc.phase, pvc.terminating, REPLACING_FINALIZER in pvc.finalizers)
+    reclaim_policy = state.volume.reclaim_policy if isinstance(state.volume, PersistentVolumeView) else None
 
-    yield "claim", at, old, state
-    yield "pod", at, members.describe_pod_stage(m)
+    yield "claim", stage, has_old_pvc, pvc_status
+    yield "pod", stage, members.describe_pod_stage(member)
     yield (
         "seat",
-        at,
+        stage,
         len(membership.voter_in_groups),
         len(membership.known_to_groups),
         membership.is_serving,
-        half,
+        stall_kind,
     )
-    yield "volume", at, reclaim
-    for other in look.observation.members:
-        if note and other.ordinal == note.source:
-            yield "source", at, members.describe_pod_stage(other)
+    yield "volume", stage, reclaim_policy
+    for other in state.observation.members:
+        if record and other.ordinal == record.source:
+            yield "source", stage, members.describe_pod_stage(other)
 
-    if look.health.healthy and not roll.lagging_ordinals:
-        yield "healthy", at, roll.healthy_seconds >= goal.stable_seconds
-    left = compute_max_lag(m, look.observation, look.health)
-    if left is not None and m.ordinal in roll.lagging_ordinals:
-        yield "behind", at, left.bit_length()  # half as much is a gain, one entry is none
+    if state.health.healthy and not stability.lagging_ordinals:
+        yield "healthy", stage, stability.healthy_seconds >= options.stable_seconds
+    lag = compute_max_lag(member, state.observation, state.health)
+    if lag is not None and member.ordinal in stability.lagging_ordinals:
+        yield "behind", stage, lag.bit_length()  # halving the lag counts as progress; one entry less does not

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a replacement protects the member's message shards. Pure."""
+"""Checks that protect a member's message shards while its volume is replaced. Pure."""
 
 from __future__ import annotations
 
@@ -12,56 +12,75 @@ from ..operation.model import Hold, Wait
 from ..server.shards import format_topics
 from .model import ReplaceOptions, ReplaceState
 
-# The server's heartbeat timeout is 30 s. It starts again after an election, which takes up to 40 s.
+# The server's heartbeat timeout is 30 s. That timer restarts after an election, which takes up to 40 s.
 HANDOVER_TIMEOUT_SECONDS = 120.0
 
 NO_REPAIR_MESSAGE = (
-    "No repair keeps these shards, because the server stores raft data and messages in one database. The"
-    " volume is intact: read the messages through a broker first if you need them."
+    "The member cannot be repaired without losing these shards, because the server stores raft data and"
+    " messages in one database. The volume is intact: if you need the messages, read them through a broker"
+    " first."
 )
 
 
-def can_stay_stopped(m: Member) -> bool:
+def can_stay_stopped(member: Member) -> bool:
     """Return whether a finalizer on the member's PVC can keep a new pod from starting."""
-    return m.pvc is not None and (not m.pvc.terminating or names.has_collection_finalizer(m.pvc.finalizers))
+    return member.pvc is not None and (
+        not member.pvc.terminating or names.has_collection_finalizer(member.pvc.finalizers)
+    )
 
 
-def check_message_loss(loss: MessageLoss, m: Member, seen: Observation, goal: ReplaceOptions) -> list[Reason]:
-    """Return the reason to refuse the replacement, or nothing."""
-    name = seen.sts.name if seen.sts else ""
+def check_message_loss(
+    loss: MessageLoss, member: Member, observation: Observation, options: ReplaceOptions
+) -> list[Reason]:
+    """Return a reason if the replacement would lose messages and the user has not accepted that."""
+    statefulset_name = observation.sts.name if observation.sts else ""
     remark = (
         NO_REPAIR_MESSAGE
-        if loss.only_copy_topics and m.raft and content.has_all_records(m, seen) is False
+        if loss.only_copy_topics and member.raft and content.has_all_records(member, observation) is False
         else ""
     )
-    confirmed = [m.ordinal] if goal.discard_messages else []
-    return shard_loss.check_confirmation(loss, name, confirmed, f"replace {name}-{m.ordinal}", remark)
+    confirmed_ordinals = [member.ordinal] if options.discard_messages else []
+    return shard_loss.check_confirmation(
+        loss, statefulset_name, confirmed_ordinals, f"replace {statefulset_name}-{member.ordinal}", remark
+    )
 
 
-def build_plan_steps(loss: MessageLoss, name: str) -> list[Object]:
-    """Return the plan's step about the loss, or nothing. :param name: the StatefulSet's."""
+def build_plan_steps(loss: MessageLoss, statefulset_name: str) -> list[Object]:
+    """Return the plan step that reports the lost messages; empty if no messages are lost."""
     if not loss:
         return []
-    pod = shard_loss.format_pods(name, loss.ordinals)
-    why = shard_loss.describe_loss(loss, name)
-    return [{"step": "discard_messages", "object": pod, "why": why, "topics": loss.topics}]
+    pod_names = shard_loss.format_pods(statefulset_name, loss.ordinals)
+    description = shard_loss.describe_loss(loss, statefulset_name)
+    return [{"step": "discard_messages", "object": pod_names, "why": description, "topics": loss.topics}]
 
 
-def wait_for_handover(state: ReplaceState, goal: ReplaceOptions, m: Member) -> Wait | Hold | None:
-    """Keep the stopped member down until other replicas lead its shards. None: the replacement may go on."""
+def wait_for_handover(state: ReplaceState, options: ReplaceOptions, member: Member) -> Wait | Hold | None:
+    """Keep the stopped member down until other replicas lead its shards.
+
+    Return None if the replacement may continue.
+    """
     if state.shard_placement is None:
-        text = f"no member lists the shards, so member {m.ordinal} may still lead some"
-    elif pending := shard_loss.find_pending_handovers(state.shard_placement, m.id):
-        topics = format_topics(shard.topic for shard in pending)
-        text = f"member {m.ordinal} stays stopped until other replicas lead its shards of {topics}"
+        message = (
+            f"No member can list the message shards, so member {member.ordinal} may still lead some of them."
+        )
+    elif pending_shards := shard_loss.find_pending_handovers(state.shard_placement, member.id):
+        topics = format_topics(shard.topic for shard in pending_shards)
+        message = (
+            f"Member {member.ordinal} stays stopped until other replicas lead its message shards of {topics}."
+        )
     else:
         return None
 
     # The wait ends before the step timeout, so that a confirmed run has time left for its next write.
-    if state.stall.stalled_seconds < min(HANDOVER_TIMEOUT_SECONDS, 0.9 * goal.step_timeout):
-        return Wait((Reason("messages_at_risk", text, m.ordinal),))
-    if goal.discard_messages:
+    if state.stall.stalled_seconds < min(HANDOVER_TIMEOUT_SECONDS, 0.9 * options.step_timeout):
+        return Wait((Reason("messages_at_risk", message, member.ordinal),))
+    if options.discard_messages:
         return None
-    pod = shard_loss.format_pods(state.observation.sts.name if state.observation.sts else "", [m.ordinal])
-    advice = f"Run again to wait longer. To let the followers truncate, set pc_discard_messages={pod}"
-    return Hold.from_reasons(Reason("messages_at_risk", f"{text}. {advice}", m.ordinal))
+    pod_name = shard_loss.format_pods(
+        state.observation.sts.name if state.observation.sts else "", [member.ordinal]
+    )
+    advice = (
+        f"Run the playbook again to wait longer, or set pc_discard_messages={pod_name} to accept that the"
+        " followers truncate their copies of the messages."
+    )
+    return Hold.from_reasons(Reason("messages_at_risk", f"{message} {advice}", member.ordinal))

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Frozen data of a replacement: its goal, a look with what looks before have left, and the actions. No method
-here decides.
+"""Immutable data of a volume replacement: its options, its state and its actions. No decisions are made here.
+
+The *target member* is the member whose volume is replaced. A *seed* is a volume cloned from a healthy member,
+which is called the *source*. The *replacement record* is the StatefulSet annotation that stores the progress.
 """
 
 from __future__ import annotations
@@ -21,18 +23,18 @@ from ..volumes.model import PersistentVolumeView
 
 @dataclass(frozen=True)
 class ReplaceOptions(Timing):
-    """Which member, and how patiently; times in seconds."""
+    """The member to replace, how to fill its new volume, and the timeouts in seconds."""
 
     ordinal: int
-    discard_volume: bool = False  # it is meant although the member serves
-    needs_explicit_join: bool = False  # a new member waits until it is taken in, and asks nobody
-    use_seed: bool = False  # where it begins: with a copy of a whole voter's volume, and its vote kept
-    source_ordinal: int | None = None  # the ordinal of that voter; None: whoever fits best
-    reconnect_seconds: float = 0.0  # for which its leader may not find it when it is back
-    max_write_pause_seconds: int = 0  # for which writes may stand still, once
-    restart_downtime_ms: int = 0  # of a member that restarts, as the profile has it
-    server_syncs_writes: bool = True  # the disk of a member that serves has all that it has acknowledged
-    file_copy_bytes: int | None = None  # to be copied file by file, at most; None: there are snapshots
+    discard_volume: bool = False  # replace the volume even if the member is serving
+    needs_explicit_join: bool = False  # a new member does not ask to join, but waits until it is added
+    use_seed: bool = False  # a replacement that starts now uses a seed, and the member stays a voter
+    source_ordinal: int | None = None  # the member to clone for the seed; None chooses the best one
+    reconnect_seconds: float = 0.0  # how long the leader may be unable to reach a restarted member
+    max_write_pause_seconds: int = 0  # how long writes may be paused; only one pause is allowed
+    restart_downtime_ms: int = 0  # how long a restarting member is down, according to the profile
+    server_syncs_writes: bool = True  # a running member's disk contains every write that it acknowledged
+    file_copy_bytes: int | None = None  # upper bound for a file-by-file copy; None if VolumeSnapshots work
     namespace: str = ""
     health_limits: HealthLimits = field(default_factory=HealthLimits)
     discard_messages: bool = False  # the user accepts the loss of messages stored on this member
@@ -40,28 +42,29 @@ class ReplaceOptions(Timing):
 
 @dataclass(frozen=True)
 class RunHistory:
-    """What looks before this one have left."""
+    """The information that a replacement carries from one observation to the next."""
 
     stability: model.Stability = field(default_factory=model.Stability)
     has_written: bool = False  # this run has changed something
-    last_call_error: str = ""  # the leader's words, where it has refused the last call
-    stalled_join_kind: str = ""  # how the join has stopped
+    last_call_error: str = ""  # why the last request failed; empty if it succeeded
+    stalled_join_kind: str = ""  # the result of ``classify_stalled_join``; empty if the join has not stalled
     stalled_join_seconds: float = 0.0
-    initial_seed_count: int | None = None  # how many copies there had been when this run began
+    initial_seed_count: int | None = None  # how many seeds had been created before this run started
 
 
 @dataclass(frozen=True)
 class ReplaceState:
-    """One look, judged, and the memory after it; ``volume`` stands behind the member's claim, ``seed`` is the
-    one with the copy, ``hold`` the pod that keeps the copy's source from starting.
+    """The state of a replacement: the latest observation, its health result and the history of this run.
+
+    A volume field is None if the PersistentVolume does not exist, and a Reason if it could not be read.
     """
 
     observation: Observation
     health: Health
-    volume: PersistentVolumeView | Reason | None
+    volume: PersistentVolumeView | Reason | None  # the volume of the target member's PVC
     history: RunHistory = RunHistory()
     seed_volume: PersistentVolumeView | Reason | None = None
-    blocker_pod: Pod | None = None
+    blocker_pod: Pod | None = None  # the pod that prevents the stopped source from starting
     # Read only while the member is stopped and still has its old PVC. None: no member lists the shards.
     shard_placement: ShardPlacement | None = NO_SHARDS
 
@@ -72,20 +75,23 @@ class ReplaceState:
 
     @property
     def stall(self) -> model.StallTracker:
-        """How long nothing was gained."""
+        """The time and the number of writes since the replacement last made progress."""
         return self.history.stability.stall
 
 
 @dataclass(frozen=True)
 class WriteNote:
-    """Write the note, or take it away; the controller looks at the set anew whenever it changes."""
+    """Write the replacement record to the StatefulSet, or remove the annotation if ``record`` is None.
+
+    Each change also makes the StatefulSet controller reconcile the StatefulSet again.
+    """
 
     record: ReplacementRecord | None
 
 
 @dataclass(frozen=True)
 class RetainVolume:
-    """Let the volume outlive its claim."""
+    """Set a PersistentVolume's reclaim policy to Retain, so that the volume outlives its PVC."""
 
     name: str
     volume: PersistentVolumeView
@@ -93,67 +99,70 @@ class RetainVolume:
 
 @dataclass(frozen=True)
 class AddFinalizer:
-    """Have the claim stay while it is being deleted."""
+    """Add the finalizer that keeps the PVC in Terminating after it is deleted."""
 
     pvc: Pvc
 
 
 @dataclass(frozen=True)
 class DeleteClaim:
-    """Delete the claim: from now on no new pod can start on it."""
+    """Delete the member's PVC, so that no new pod can start with it."""
 
     pvc: Pvc
 
 
 @dataclass(frozen=True)
 class Stop:
-    """Delete the pod."""
+    """Delete the target member's pod."""
 
     pod: Pod
 
 
 @dataclass(frozen=True)
 class LeaveRaftGroups:
-    """Have the leader take the member out of every group."""
+    """Ask the leader to remove the target member from every raft group."""
 
     leader_id: int
 
 
 @dataclass(frozen=True)
 class CopyVolume:
-    """Make a volume of a whole voter's, prove it, and note it; many writes."""
+    """Clone a healthy voter's volume, verify the clone and record it as the seed. This takes many writes."""
 
     source: Member
-    max_stop_seconds: int = 0  # for which the source is stopped at most; 0: it serves on
+    max_stop_seconds: int = 0  # the longest time for which the source is stopped; 0 if it keeps running
 
 
 @dataclass(frozen=True)
 class CreatePod:
-    """Make a member's pod, which the controller would not while a lower ordinal is not Ready."""
+    """Create a member's pod directly.
+
+    The StatefulSet controller does not create the pod while a pod with a lower ordinal is not Ready.
+    """
 
     ordinal: int
 
 
 @dataclass(frozen=True)
 class CreatePvc:
-    """Make the claim that the copy waits for."""
+    """Create the PVC for which the seed volume is reserved."""
 
 
 @dataclass(frozen=True)
 class EndHold:
-    """Delete the pod that holds members: they start at once."""
+    """Delete the blocker pod, so that the blocked members start immediately."""
 
     source_ordinal: int
 
 
 @dataclass(frozen=True)
 class LiftFence:
-    """Delete the pod that has fenced the member: it reads the claim that is to go."""
+    """Delete the fence pod that keeps the member stopped, because that pod mounts the old PVC."""
 
 
 @dataclass(frozen=True)
 class HandOver:
-    """Have the copy wait for the member's next claim."""
+    """Reserve the seed volume for the member's next PVC."""
 
     volume_name: str
     pvc: str
@@ -161,7 +170,7 @@ class HandOver:
 
 @dataclass(frozen=True)
 class DiscardCopy:
-    """Remove a copy that nobody will start on, and write ``note``."""
+    """Delete a seed volume that no member will use, then write ``record`` to the StatefulSet."""
 
     volume_name: str
     pvc: str
@@ -170,14 +179,17 @@ class DiscardCopy:
 
 @dataclass(frozen=True)
 class RemoveFinalizer:
-    """Hold the claim no longer."""
+    """Remove the finalizer that keeps a deleted PVC in Terminating."""
 
     pvc: Pvc
 
 
 @dataclass(frozen=True)
 class JoinRaftGroups:
-    """Have the leader finish the member's own join; or (new) make a learner of one that no group knows."""
+    """Ask the leader to complete the member's join.
+
+    With ``as_learner``, ask the leader instead to add a member that no raft group knows yet as a learner.
+    """
 
     leader_id: int
     address: str
@@ -186,7 +198,10 @@ class JoinRaftGroups:
 
 @dataclass(frozen=True)
 class Done:
-    """It serves from a new volume; or (undone) from the one that it had, which was never given up."""
+    """The final action: the member is serving from a new volume.
+
+    With ``was_cancelled``, the member is serving from its original volume, which was never released.
+    """
 
     was_cancelled: bool = False
 

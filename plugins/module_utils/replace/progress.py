@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a running replacement says: one plain line for each step and whenever the member gets into another
-state. Pure.
+"""The progress lines of a replacement: one for each step, and one for each change of the member's state.
+
+This file also summarizes the raft groups for the module's result. Pure.
 """
 
 from __future__ import annotations
@@ -39,151 +40,166 @@ from .model import (
 
 @dataclass(frozen=True)
 class LoggedProgress:
-    """What was said last, so that only news is said; ``since`` is when the first step was taken."""
+    """The progress that was logged last, which is kept so that no line is repeated."""
 
     last_line: str = ""
     member_phase: str = ""
-    started_at: float | None = None
+    started_at: float | None = None  # Unix time of the first step
 
 
-# What is said of an action that has no words of its own.
+# The progress lines of the actions whose description needs no details.
 ACTION_DESCRIPTIONS: t.Mapping[type, str] = {
-    AddFinalizer: "its claim is held: no new pod can start on it",
-    DeleteClaim: "its claim is deleted, and stays until the member has left",
-    Stop: "its pod is stopped",
-    DiscardCopy: "the copy has grown too old for the log: another is made",
-    HandOver: "the copy waits for its next claim",
-    LiftFence: "its fence is lifted",
-    EndHold: "nobody is held any longer",
+    AddFinalizer: "adding a finalizer to the PVC, to block new pods once the PVC is deleted",
+    DeleteClaim: "deleting the PVC, which stays in Terminating until the member can get a new volume",
+    Stop: "deleting the pod to stop the member",
+    DiscardCopy: "discarding the copied volume, which is too old for the raft log; a new copy follows",
+    HandOver: "reserving the copied volume for the member's new PVC",
+    LiftFence: "deleting the fence pod that kept the member stopped",
+    EndHold: "allowing the stopped members to start",
 }
 
 
 def build_progress_lines(
-    told: LoggedProgress, look: ReplaceState, goal: ReplaceOptions, action: Action
+    logged: LoggedProgress, state: ReplaceState, options: ReplaceOptions, action: Action
 ) -> tuple[LoggedProgress, list[str]]:
-    """The lines to say now, and what has been said after them."""
-    case = decide.find_target_member(look, goal)
-    if case is None:
-        return told, []
+    """Return the updated LoggedProgress and the new lines to log."""
+    target = decide.find_target_member(state, options)
+    if target is None:
+        return logged, []
 
-    step = _describe_action(action, look, goal)
-    since = told.started_at
-    if since is None and step:
-        since = look.observation.timestamp
+    action_line = _describe_action(action, state, options)
+    started_at = logged.started_at
+    if started_at is None and action_line:
+        started_at = state.observation.timestamp
 
-    line = step
+    line = action_line
     phase = ""
-    if case.record and case.record.phase == PHASE_RELEASED and not step:
-        m = case.membership.member
-        phase, detail = member_progress.describe_member_state(
-            m, case.sts, look.health, look.history.stability, look.observation
+    if target.record and target.record.phase == PHASE_RELEASED and not action_line:
+        member = target.membership.member
+        phase, phase_line = member_progress.describe_member_state(
+            member, target.sts, state.health, state.history.stability, state.observation
         )
-        line = detail if phase != told.member_phase else ""
+        line = phase_line if phase != logged.member_phase else ""
 
     lines = []
-    if line and line != told.last_line:
-        passed = member_progress.format_elapsed_time(
-            look.observation.timestamp - since if since is not None else 0
+    if line and line != logged.last_line:
+        elapsed = member_progress.format_elapsed_time(
+            state.observation.timestamp - started_at if started_at is not None else 0
         )
-        lines.append(f"{case.sts.name}-{goal.ordinal}  {line}, {passed}")
+        lines.append(f"{target.sts.name}-{options.ordinal}  {line}, {elapsed}")
 
-    whole = _format_wait_line(action, bool(phase))
-    if whole and whole != told.last_line:
-        lines.append(whole)
-    return LoggedProgress(whole or line or told.last_line, phase or told.member_phase, since), lines
+    wait_line = _format_wait_line(action, bool(phase))
+    if wait_line and wait_line != logged.last_line:
+        lines.append(wait_line)
+    return LoggedProgress(
+        wait_line or line or logged.last_line, phase or logged.member_phase, started_at
+    ), lines
 
 
-def _describe_action(action: Action, look: ReplaceState, goal: ReplaceOptions) -> str:
-    """What is done now."""
+def _describe_action(action: Action, state: ReplaceState, options: ReplaceOptions) -> str:
+    """Return the progress text for an action, or an empty string if the action is not logged."""
     if isinstance(action, WriteNote):
-        return _describe_phase_change(action, look)
+        return _describe_phase_change(action, state)
     if isinstance(action, LeaveRaftGroups):
-        return f"leaves {_describe_leader_call(action.leader_id, look)}"
+        return f"removing the member from the raft groups {_describe_leader_call(action.leader_id, state)}"
     if isinstance(action, JoinRaftGroups):
-        how = "is made a voter" if goal.needs_explicit_join else "its join has stopped: finished"
+        join_step = (
+            "promoting the member to voter"
+            if options.needs_explicit_join
+            else "completing the member's stalled join"
+        )
         if action.as_learner:
-            how = "is made a learner"
-        return f"{how} {_describe_leader_call(action.leader_id, look)}"
+            join_step = "adding the member as a raft learner"
+        return f"{join_step} {_describe_leader_call(action.leader_id, state)}"
     if isinstance(action, CopyVolume):
-        stops = ", which stops for it: writes stand still" if action.max_stop_seconds else ""
-        return f"gets a copy of the volume of member {action.source.ordinal}{stops}"
+        pause_notice = (
+            "; that member is stopped for the copy, so writes pause" if action.max_stop_seconds else ""
+        )
+        return f"copying the volume of member {action.source.ordinal}{pause_notice}"
     if isinstance(action, CreatePod):
-        return f"the pod of member {action.ordinal} is made"
+        return f"creating the pod of member {action.ordinal}"
     if isinstance(action, RetainVolume):
-        return f"its volume {action.name} is to be kept"
+        return f"setting the reclaim policy of PersistentVolume {action.name} to Retain"
     if isinstance(action, RemoveFinalizer):
         return (
-            "its old claim goes"
-            if _is_old_pvc_obsolete(look)
-            else "it is back by itself: its claim is held no longer"
+            "removing the finalizer, so that Kubernetes can delete the old PVC"
+            if _is_old_pvc_obsolete(state)
+            else "member recovered by itself; removing the finalizer from its PVC"
         )
     return ACTION_DESCRIPTIONS.get(type(action), "")
 
 
-def _describe_leader_call(leader: int, look: ReplaceState) -> str:
-    """Which pod is asked, and how it has refused the last time."""
-    name = f"raft id {leader}"
-    for m in look.observation.members:
-        if look.observation.sts and m.id == leader:
-            name = f"{look.observation.sts.name}-{m.ordinal}"
-    refused = f": {look.history.last_call_error}" if look.history.last_call_error else ""
-    return f"through {name}{refused}"
+def _describe_leader_call(leader_id: int, state: ReplaceState) -> str:
+    """Return text that names the leader's pod, followed by the error of the previous request, if any."""
+    leader_name = f"with raft ID {leader_id}"
+    for member in state.observation.members:
+        if state.observation.sts and member.id == leader_id:
+            leader_name = f"{state.observation.sts.name}-{member.ordinal}"
+    last_error = (
+        f" (the last request failed: {state.history.last_call_error})"
+        if state.history.last_call_error
+        else ""
+    )
+    return f"through the leader {leader_name}{last_error}"
 
 
-def _is_old_pvc_obsolete(look: ReplaceState) -> bool:
-    note = names.read_replacement(look.observation.sts.annotations) if look.observation.sts else None
-    return note is not None and note.phase in (PHASE_LEFT, PHASE_SEEDED)
+def _is_old_pvc_obsolete(state: ReplaceState) -> bool:
+    record = names.read_replacement(state.observation.sts.annotations) if state.observation.sts else None
+    return record is not None and record.phase in (PHASE_LEFT, PHASE_SEEDED)
 
 
-def _describe_phase_change(action: WriteNote, look: ReplaceState) -> str:
-    note = action.record
-    if note is None:
-        return "is what it was: nothing was given up"
-    if note.source is None and decide.read_replacement_record(look).source is not None:
-        return "a majority follows again"
-    if note.phase == PHASE_RELEASED:
-        return "a new claim and a new pod are made"
+def _describe_phase_change(action: WriteNote, state: ReplaceState) -> str:
+    record = action.record
+    if record is None:
+        return "replacement is cancelled; the member keeps its original volume"
+    if record.source is None and decide.read_replacement_record(state).source is not None:
+        return "write pause is over; a majority follows the leader again"
+    if record.phase == PHASE_RELEASED:
+        return "old PVC is gone; a new PVC and a new pod are being created"
 
-    groups = ", ".join(f"{group.name} {list(group.voters)}" for group in look.health.groups)
-    if note.phase == PHASE_LEFT:
-        return f"votes nowhere any more; voters are {groups}"
-    if note.phase == PHASE_DONE:
-        return f"serves from its new volume; voters are {groups}"
-    volume = f" (volume {note.volumes[-1]})" if note.volumes else ""
-    return f"its claim{volume} is set aside"
+    voters_by_group = ", ".join(f"{group.name} {list(group.voters)}" for group in state.health.groups)
+    if record.phase == PHASE_LEFT:
+        return f"member has left all raft groups; raft IDs of the voters: {voters_by_group}"
+    if record.phase == PHASE_DONE:
+        return f"member is serving from its new volume; raft IDs of the voters: {voters_by_group}"
+    volume_suffix = f" (PersistentVolume {record.volumes[-1]})" if record.volumes else ""
+    return f"starting to replace the member's PVC{volume_suffix}"
 
 
-def _format_wait_line(action: Action, told: bool) -> str:
-    """Why nothing is done now, where the member's own line does not say it."""
+def _format_wait_line(action: Action, has_member_line: bool) -> str:
+    """Return the line that says why the run waits or has stopped, or an empty string.
+
+    A wait is not logged if the member's own progress line already explains it.
+    """
     if not isinstance(action, (Hold, Wait)):
         return ""
-    first = action.reasons[0]
+    reason = action.reasons[0]
     if isinstance(action, Hold):
-        return f"holds: {first.code}: {first.message}"
-    quiet = told or "replace" in get_rule(first.code).silent_in_operations
-    return "" if quiet else f"waits: {first.code}: {first.message}"
+        return f"stopped: {reason.code}: {reason.message}"
+    is_silent = has_member_line or "replace" in get_rule(reason.code).silent_in_operations
+    return "" if is_silent else f"waiting: {reason.code}: {reason.message}"
 
 
-def summarize_raft_groups(look: ReplaceState, goal: ReplaceOptions) -> list[dict[str, t.Any]]:
-    """Every group as its leader sees it, and what the member is in it."""
-    case = decide.find_target_member(look, goal)
-    if case is None:
+def summarize_raft_groups(state: ReplaceState, options: ReplaceOptions) -> list[dict[str, t.Any]]:
+    """Return each raft group's leader and voters, and the role of the replaced member in that group."""
+    target = decide.find_target_member(state, options)
+    if target is None:
         return []
     return [
         {
             "group": group.name,
             "leader": group.leader,
             "voters": list(group.voters),
-            "member": _get_raft_role(group.name, case.membership),
+            "member": _get_raft_role(group.name, target.membership),
         }
-        for group in look.health.groups
+        for group in state.health.groups
     ]
 
 
-def _get_raft_role(group: str, membership: RaftMembership) -> str:
-    """What the member is in a group; unknown where nobody leads it."""
-    if group in membership.voter_in_groups:
+def _get_raft_role(group_name: str, membership: RaftMembership) -> str:
+    """Return the member's role in a raft group, or "unknown" if the group has no leader."""
+    if group_name in membership.voter_in_groups:
         return "voter"
-    if group in membership.known_to_groups:
+    if group_name in membership.known_to_groups:
         return "learner"
-    return "none" if group in membership.leader_statuses else "unknown"
+    return "none" if group_name in membership.leader_statuses else "unknown"

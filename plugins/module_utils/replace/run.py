@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One run of a replacement: its plan, what it refuses, its loop, and its result."""
+"""Runs a volume replacement: plans it, checks its preconditions, runs the loop and builds the result."""
 
 from __future__ import annotations
 
@@ -32,34 +32,38 @@ from .progress import summarize_raft_groups
 
 
 def build_replace_options(
-    job: ModuleContext, ordinal: int, discard_volume: bool, source: int | None = None
+    ctx: ModuleContext, ordinal: int, discard_volume: bool, source: int | None = None
 ) -> ReplaceOptions:
-    """The goal that the options of ``SEED_SPEC`` mean for a member."""
-    times, profile = read_step_options(job), job.profile
+    """Return the options for replacing one member, from the module options in ``SEED_SPEC``.
+
+    :param source: the ordinal of the member whose volume is copied; None chooses the best one.
+    """
+    step_options, profile = read_step_options(ctx), ctx.profile
     return ReplaceOptions(
         ordinal,
         discard_volume,
-        stable_seconds=times.stable_seconds,
-        step_timeout=times.step_timeout,
-        stuck_timeout=times.stuck_timeout,
+        stable_seconds=step_options.stable_seconds,
+        step_timeout=step_options.step_timeout,
+        stuck_timeout=step_options.stuck_timeout,
         needs_explicit_join=bool(profile.add_learner_path),
-        namespace=job.namespace,
-        health_limits=times.health_limits,
-        max_write_pause_seconds=job.params["pause_writes"],
+        namespace=ctx.namespace,
+        health_limits=step_options.health_limits,
+        max_write_pause_seconds=ctx.params["pause_writes"],
         restart_downtime_ms=profile.restart_downtime_ms,
         server_syncs_writes=not profile.disk_flush_delay_seconds,
         source_ordinal=source,
         reconnect_seconds=profile.reconnect_seconds,
-        discard_messages=ordinal in parse_discard_messages(job),
+        discard_messages=ordinal in parse_discard_messages(ctx),
     )
 
 
-def replace_member(job: ModuleContext, goal: ReplaceOptions, fill: str) -> dict[str, t.Any]:
-    """The result of ``pc_replace_member``.
+def replace_member(ctx: ModuleContext, options: ReplaceOptions, fill_mode: str) -> dict[str, t.Any]:
+    """Replace a member's volume, and return the result of ``pc_replace_member``.
 
-    :param fill: one of ``seed.FILLS``. :raises PcError: it was refused, or holds.
+    :param fill_mode: one of ``seed.FILL_MODES``.
+    :raises PcError: a precondition failed, or the replacement stopped.
     """
-    return run_procedure(_ReplaceProcedure(job, goal, fill))
+    return run_procedure(_ReplaceProcedure(ctx, options, fill_mode))
 
 
 class _ReplaceProcedure(Procedure[ReplaceState]):
@@ -68,14 +72,14 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
     title = "the replacement"
     receipt_keys = ("member", "plan", "kept", "groups")
 
-    def __init__(self, job: ModuleContext, goal: ReplaceOptions, fill: str) -> None:
-        run = RunContext(job, "replace_member", blocks_evictions=True)
+    def __init__(self, ctx: ModuleContext, options: ReplaceOptions, fill_mode: str) -> None:
+        run = RunContext(ctx, "replace_member", blocks_evictions=True)
         super().__init__(run)
-        self._ctx = job
-        self._member_name = f"{job.name}-{goal.ordinal}"
-        self._statefulset = job.kube.get("StatefulSet", job.name, job.namespace)
+        self._ctx = ctx
+        self._member_name = f"{ctx.name}-{options.ordinal}"
+        self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
         self._replacement = Replacement(
-            job.kube, run.observer, build_volume_copier(run, self._statefulset), goal, fill
+            ctx.kube, run.observer, build_volume_copier(run, self._statefulset), options, fill_mode
         )
         self._message_loss_refusals: list[Refused] = []
         self._earlier_retained_volumes: list[str] = []
@@ -86,39 +90,43 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
     @property
     def _options(self) -> ReplaceOptions:
-        """The first observation completes the goal, so read this only after ``_first``."""
+        """The current options. Read ``_initial_state`` first, because observing fills in some options."""
         return self._replacement.options
 
     def plan(self) -> Plan:
         """List the steps that are left, and the messages that they would lose."""
-        state, name = self._initial_state, self._ctx.name
+        state, statefulset_name = self._initial_state, self._ctx.name
         steps = checks.build_plan(state, self._options)
         loss = MessageLoss()
         if steps:
             loss, self._message_loss_refusals = _assess_message_loss(
                 self.run.observer, state.observation, self._options
             )
-        steps = [*message_shards.build_plan_steps(loss, name), *steps]
+        steps = [*message_shards.build_plan_steps(loss, statefulset_name), *steps]
 
         volumes = self._earlier_retained_volumes = _find_earlier_retained_volumes(
             self._ctx, state, self._options
         )
         if volumes and steps:
             self.run.log(
-                f"{self._member_name}  {len(volumes)} of its volumes are set aside already: {', '.join(volumes)}"
+                f"{self._member_name}  earlier runs retained {len(volumes)} of this member's"
+                f" PersistentVolumes: {', '.join(volumes)}"
             )
         self.result |= {
             "member": self._member_name,
             "plan": steps,
-            "concerns": shard_loss.format_plan_lines(loss, name),
+            "concerns": shard_loss.format_plan_lines(loss, statefulset_name),
             **_report_groups_and_volumes(state, self._options, volumes),
         }
-        finished = checks.is_finished(state, self._options)
-        summary = f"{self._member_name} {'is whole' if finished else 'would be replaced'}"
-        return Plan(not finished, {"summary": summary}, state.observation.evictions_blocked)
+        is_finished = checks.is_finished(state, self._options)
+        summary = (
+            f"The volume of member {self._member_name}"
+            f" {'has already been replaced' if is_finished else 'would be replaced'}."
+        )
+        return Plan(not is_finished, {"summary": summary}, state.observation.evictions_blocked)
 
     def check(self) -> None:
-        """Check the preconditions, dry-run the writes, and show which messages are lost."""
+        """Check the preconditions, dry-run the writes, and log which messages are lost."""
         raise_first(
             [
                 *checks.check_preconditions(self._initial_state, self._options, self._statefulset),
@@ -130,7 +138,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
             self.run.log(line)
 
     def start(self) -> Replacement:
-        """Return the replacement."""
+        """Return the replacement for the loop to run."""
         return self._replacement
 
     def clean_up(self) -> None:
@@ -138,104 +146,145 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         if not self.run.lease_lost_to:
             self._replacement.end_write_pause()
 
-    def update_result(self, ended: LoopResult[ReplaceState]) -> None:
+    def update_result(self, loop_result: LoopResult[ReplaceState]) -> None:
         """Report the member's raft groups and the volumes that were retained."""
-        self.result |= _report_groups_and_volumes(ended.state, self._options, self._earlier_retained_volumes)
+        self.result |= _report_groups_and_volumes(
+            loop_result.state, self._options, self._earlier_retained_volumes
+        )
 
-    def describe_end(self, ended: LoopResult[ReplaceState]) -> Ending:
-        """Name the member and the retained volumes."""
-        return Ending("undone" if ended.action.was_cancelled else "done", self._format_summary())
+    def describe_end(self, loop_result: LoopResult[ReplaceState]) -> Ending:
+        """Return an Ending whose summary names the member and the retained volumes."""
+        return Ending("undone" if loop_result.action.was_cancelled else "done", self._format_summary())
 
     def _format_summary(self) -> str:
-        retained = "".join(f"; volume {each['volume']} is kept" for each in self.result["kept"])
-        return f"{self._member_name} serves{retained}"
+        retained = "".join(
+            f" PersistentVolume {entry['volume']} is retained." for entry in self.result["kept"]
+        )
+        return f"Member {self._member_name} is serving.{retained}"
 
-    def follow_up(self, ended: LoopResult[ReplaceState]) -> None:
+    def follow_up(self, loop_result: LoopResult[ReplaceState]) -> None:
         """Annotate the new PVC, and fail if another member is still missing records."""
-        if ended.write_count:
+        if loop_result.write_count:
             self.add_concerns(data_annotations_act.try_annotate_new_pvcs(self._ctx.new_observer()))
-        for other in raft_membership.find_other_members_missing_records(
-            self._options.ordinal, ended.state.observation
+        for reason in raft_membership.find_other_members_missing_records(
+            self._options.ordinal, loop_result.state.observation
         ):
-            hint = f"run ``replace_member`` for that one now: ``pc_ordinal={other.member}``"
-            raise Refused(other.code, f"{self._format_summary()}; but {other.message}", hint)
+            hint = f"Run the ``replace_member`` playbook again now, with ``pc_ordinal={reason.member}``."
+            message = (
+                f"{self._format_summary()} However, another member also needs a new volume: {reason.message}"
+            )
+            raise Refused(reason.code, message, hint)
 
 
 def _observe_with_write_rate(replacement: Replacement) -> ReplaceState:
-    """The look that a plan stands on: how a copy is made hangs on how fast is written."""
-    look = replacement.observe_once(RunHistory())
-    goal = replacement.options
-    urgent = decide.read_replacement_record(look).source is not None
-    if goal.use_seed and seed.wait_for_write_rate(look) and not urgent and not checks.is_finished(look, goal):
+    """Return the state on which the plan is based.
+
+    Measure the write rate first if a seed is used, because the rate determines how the volume is copied.
+    """
+    state = replacement.observe_once(RunHistory())
+    options = replacement.options
+    is_source_stopped = decide.read_replacement_record(state).source is not None
+    if (
+        options.use_seed
+        and seed.wait_for_write_rate(state)
+        and not is_source_stopped
+        and not checks.is_finished(state, options)
+    ):
         time.sleep(MIN_RATE_SAMPLE_SECONDS)
-        look = replacement.observe_once(look.history)
-        replacement.write_rate = look.history.stability.write_rate
-    return look
+        state = replacement.observe_once(state.history)
+        replacement.write_rate = state.history.stability.write_rate
+    return state
 
 
 def _assess_message_loss(
-    observer: Observer, seen: Observation, goal: ReplaceOptions
+    observer: Observer, observation: Observation, options: ReplaceOptions
 ) -> tuple[MessageLoss, list[Refused]]:
-    """Return which messages the replacement loses, and the refusal if the user has not confirmed that.
+    """Return which messages the replacement loses, and an error if the user has not accepted that loss.
 
-    A replacement that has already begun is not refused: the member is stopped by then, so it can no longer
+    A replacement that has already started gets no error: the member is stopped by then, so it can no longer
     report which of its shards are empty.
     """
-    m = find_member(seen, goal.ordinal)
-    note = names.read_unfinished_replacement(seen.sts.annotations) if seen.sts else None
-    if m is None or (note and (note.ordinal != goal.ordinal or note.phase == names.PHASE_RELEASED)):
+    member = find_member(observation, options.ordinal)
+    record = names.read_unfinished_replacement(observation.sts.annotations) if observation.sts else None
+    if member is None or (
+        record and (record.ordinal != options.ordinal or record.phase == names.PHASE_RELEASED)
+    ):
         return MessageLoss(), []
-    loss = find_message_loss(observer, seen, m)
-    reasons = [] if note else message_shards.check_message_loss(loss, m, seen, goal)
+    loss = find_message_loss(observer, observation, member)
+    reasons = [] if record else message_shards.check_message_loss(loss, member, observation, options)
     return loss, [Refused(reason.code, reason.message) for reason in reasons]
 
 
-def _find_earlier_retained_volumes(job: ModuleContext, look: ReplaceState, goal: ReplaceOptions) -> list[str]:
-    """Volumes that replacements before have set aside: those that a note names, and those that still name the
-    member's claim.
+def _find_earlier_retained_volumes(
+    ctx: ModuleContext, state: ReplaceState, options: ReplaceOptions
+) -> list[str]:
+    """Return the names of the member's PersistentVolumes that earlier runs retained.
+
+    These are the volumes in the replacement record, and old volumes whose claimRef names the member's PVC.
     """
-    sts, m = look.observation.sts, find_member(look.observation, goal.ordinal)
-    note = names.read_unfinished_replacement(sts.annotations) if sts else None
-    ours = m.pvc.volume if m and m.pvc else ""
+    sts, member = state.observation.sts, find_member(state.observation, options.ordinal)
+    record = names.read_unfinished_replacement(sts.annotations) if sts else None
+    current_volume = member.pvc.volume if member and member.pvc else ""
     template = sts.pvc_template if sts else names.DEFAULT_PVC_TEMPLATE
-    name = names.format_pvc_name(job.name, goal.ordinal, template)
-    left = destroy.find_retained_volumes(job.kube, job.namespace, job.name, (template,))
-    found = [volume for volume, claim in left.items() if claim == name and volume != ours]
-    return list(dict.fromkeys([*found, *(note.volumes if note and note.ordinal == goal.ordinal else ())]))
+    member_pvc_name = names.format_pvc_name(ctx.name, options.ordinal, template)
+    pvc_by_volume = destroy.find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, (template,))
+    old_volumes = [
+        volume
+        for volume, pvc_name in pvc_by_volume.items()
+        if pvc_name == member_pvc_name and volume != current_volume
+    ]
+    return list(
+        dict.fromkeys(
+            [*old_volumes, *(record.volumes if record and record.ordinal == options.ordinal else ())]
+        )
+    )
 
 
-def _report_groups_and_volumes(look: ReplaceState, goal: ReplaceOptions, before: list[str]) -> Object:
-    sts = look.observation.sts
+def _report_groups_and_volumes(
+    state: ReplaceState, options: ReplaceOptions, earlier_volumes: list[str]
+) -> Object:
+    sts = state.observation.sts
     return {
-        "groups": summarize_raft_groups(look, goal),
+        "groups": summarize_raft_groups(state, options),
         "kept": checks.list_retained_volumes(
-            names.read_replacement(sts.annotations) if sts else None, before
+            names.read_replacement(sts.annotations) if sts else None, earlier_volumes
         ),
     }
 
 
-def replace_member_on_dead_node(job: ModuleContext, goal: ReplaceOptions, fill: str) -> dict[str, t.Any]:
-    """The result of ``pc_replace_member`` with ``node_off``: a new volume only where its own will not do."""
-    wanted = dead_node.DeadNodeOptions(
-        goal.ordinal,
-        job.params["node_off"],
-        goal.health_limits,
-        goal.discard_volume,
-        stable_seconds=goal.stable_seconds,
-        step_timeout=goal.step_timeout,
+def replace_member_on_dead_node(
+    ctx: ModuleContext, options: ReplaceOptions, fill_mode: str
+) -> dict[str, t.Any]:
+    """Move a member off the node named in ``node_off``, and return the result of ``pc_replace_member``.
+
+    The member gets a new volume only if it cannot keep its own.
+    """
+    dead_node_options = dead_node.DeadNodeOptions(
+        options.ordinal,
+        ctx.params["node_off"],
+        options.health_limits,
+        options.discard_volume,
+        stable_seconds=options.stable_seconds,
+        step_timeout=options.step_timeout,
     )
-    observer = job.new_observer()
+    observer = ctx.new_observer()
 
-    def check_messages(seen: Observation) -> list[Object]:
-        loss, refusals = _assess_message_loss(observer, seen, goal)
+    def check_messages(observation: Observation) -> list[Object]:
+        loss, refusals = _assess_message_loss(observer, observation, options)
         raise_first(refusals)
-        return message_shards.build_plan_steps(loss, job.name)
+        return message_shards.build_plan_steps(loss, ctx.name)
 
-    left, needs_volume = dead_node_run.evacuate_member(job, wanted, check_messages)
-    if not needs_volume:
-        return left
+    evacuation_result, needs_new_volume = dead_node_run.evacuate_member(
+        ctx, dead_node_options, check_messages
+    )
+    if not needs_new_volume:
+        return evacuation_result
 
-    with report_changed_on_error(changed=left["changed"]):
-        done = replace_member(job, goal, fill)
-    both = {name: [*left[name], *done[name]] for name in ("plan", "concerns")}
-    return {**done, **both, "changed": left["changed"] or done["changed"]}
+    with report_changed_on_error(changed=evacuation_result["changed"]):
+        replacement_result = replace_member(ctx, options, fill_mode)
+    merged_lists = {key: [*evacuation_result[key], *replacement_result[key]] for key in ("plan", "concerns")}
+    return {
+        **replacement_result,
+        **merged_lists,
+        "changed": evacuation_result["changed"] or replacement_result["changed"],
+    }

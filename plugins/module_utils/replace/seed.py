@@ -1,12 +1,16 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A seed: the copy of a whole voter's volume on which a member starts, and keeps its vote. Pure.
+"""Decides when and how a replaced member gets a seed: a copy of a healthy voter's volume. Pure.
 
-Where a server's snapshots do not carry everything, an empty member never gets what they stand for. One that
-starts on a seed follows from the log, if that still reaches back to where the seed's ends. What a seed must
-have, so that no acknowledged write is lost by it: the member had stopped before it was made; its log reaches
-at least as far as the leader's did then; and its vote names another leader than the member, which follows
-from an entry of that leader's term.
+A member that starts on a seed stays a voter. Some server versions have incomplete raft snapshots, so an empty
+member never receives the purged entries that a snapshot replaces. A member on a seed catches up from the raft
+log instead, provided that the leader's log still reaches back to the end of the seed's log.
+
+A seed loses no acknowledged write if all of these are true:
+
+- The replaced member had stopped before the seed was created.
+- The seed's log reaches at least as far as the leader's log did at that time.
+- The seed's vote is for a leader other than the replaced member. An entry from that leader's term shows this.
 """
 
 from __future__ import annotations
@@ -18,6 +22,7 @@ from ..cluster import content, members, names
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ..copies.commit_index import choose_voter_to_copy, find_incomplete_members
+from ..errors import end_sentence
 from ..operation import raft_membership
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold, Wait
@@ -36,190 +41,231 @@ from .model import (
 )
 from .steps import stop_pod, wait_or_time_out
 
-LARGE_DATA_BYTES = 2 << 20  # bytes of records; a snapshot of 5 MB was seen that is never done
+LARGE_DATA_BYTES = 2 << 20  # total size of the records; a 5 MB raft snapshot has been seen to never finish
 
 FILL_AUTO, FILL_SEED, FILL_JOIN = FILL_MODES = "auto", "seed", "join"
 
 
-def should_use_seed(fill: str, membership: RaftMembership, seen: Observation, verdict: Health) -> bool | None:
-    """Is a member that is replaced from now on given a seed? None: if it is worth one that can be made.
+def should_use_seed(
+    fill_mode: str, membership: RaftMembership, observation: Observation, health: Health
+) -> bool | None:
+    """Return whether a replacement that starts now must use a seed.
 
-    :param fill: one of ``FILLS``; ``auto`` seeds where something speaks against an empty volume.
+    None means that the caller should use a seed if one is worthwhile and can be created.
+
+    :param fill_mode: one of ``FILL_MODES``. ``auto`` uses a seed only if an empty volume is risky.
     """
-    if fill != FILL_AUTO:
-        return fill == FILL_SEED
-    if not explain_empty_volume_risk(membership, seen, verdict):
+    if fill_mode != FILL_AUTO:
+        return fill_mode == FILL_SEED
+    if not explain_empty_volume_risk(membership, observation, health):
         return False
-    stays_hollow = (
-        content.has_purged_log(seen.members) and seen.snapshot_behavior.completeness == SNAPSHOT_EMPTY
+    would_miss_records = (
+        content.has_purged_log(observation.members)
+        and observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY
     )
-    return True if stays_hollow else None
+    return True if would_miss_records else None
 
 
-def is_choice_size_dependent(m: Member, seen: Observation, verdict: Health) -> bool:
-    """Does it hang on how much there is whether one is made? Where snapshots end, if they are small, a member
-    is back sooner that joins anew: one that keeps its vote may be cut off for minutes.
+def is_choice_size_dependent(member: Member, observation: Observation, health: Health) -> bool:
+    """Return whether the choice between a seed and an empty volume depends on the amount of data.
+
+    On servers where small raft snapshots do finish, rejoining with an empty volume is faster, because a
+    member that stays a voter may be cut off from its leader for minutes.
     """
     return (
-        seen.snapshot_behavior.completeness == SNAPSHOT_KEEPS_DELETED
-        and not raft_membership.is_waiting_for_snapshot(m, verdict)
+        observation.snapshot_behavior.completeness == SNAPSHOT_KEEPS_DELETED
+        and not raft_membership.is_waiting_for_snapshot(member, health)
     )
 
 
-def explain_empty_volume_risk(membership: RaftMembership, seen: Observation, verdict: Health) -> str:
-    """Why the others might not fill an empty volume, in words; nothing where they do."""
-    fault = (
-        EMPTY_VOLUME_RISKS.get(seen.snapshot_behavior.completeness, "")
-        if content.has_purged_log(seen.members)
+def explain_empty_volume_risk(membership: RaftMembership, observation: Observation, health: Health) -> str:
+    """Return why the other members might fail to fill an empty volume, or an empty string if they can."""
+    risk = (
+        EMPTY_VOLUME_RISKS.get(observation.snapshot_behavior.completeness, "")
+        if content.has_purged_log(observation.members)
         else ""
     )
-    if not fault and any(raft_membership.find_join_blockers(membership, verdict)):
-        return "it could neither leave nor join while different members lead the groups"
-    return fault
+    if not risk and any(raft_membership.find_join_blockers(membership, health)):
+        return "The member could neither leave nor rejoin while the raft groups have different leaders."
+    return risk
 
 
-# What becomes of an empty volume once the log no longer reaches back to its beginning.
+# What happens to an empty volume after the start of the raft log has been purged, by snapshot behaviour.
 EMPTY_VOLUME_RISKS = {
-    SNAPSHOT_EMPTY: "this server would fill an empty one with nothing but what its log still has",
-    SNAPSHOT_KEEPS_DELETED: "filling an empty one may never end on this server, since there is much",
+    SNAPSHOT_EMPTY: "On this server version, an empty volume gets only the entries still in the raft log.",
+    SNAPSHOT_KEEPS_DELETED: "On this server version, a large raft snapshot may never fill an empty volume.",
 }
 
 
-def list_blockers(look: ReplaceState, goal: ReplaceOptions) -> t.Iterator[Reason]:
-    """Why no seed could be made once the member has stopped."""
+def list_blockers(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+    """Yield the reasons why a seed could not be created once the member has stopped."""
     yield from (
-        check_requested_source(look, goal)
-        if goal.source_ordinal is not None
-        else _check_healthy_source_exists(look, goal)
+        check_requested_source(state, options)
+        if options.source_ordinal is not None
+        else _check_healthy_source_exists(state, options)
     )
-    yield from write_pause.list_blockers(look, goal)
+    yield from write_pause.list_blockers(state, options)
 
 
-def wait_for_write_rate(look: ReplaceState) -> Wait | None:
-    """What is waited for before anybody says how a copy is made."""
+def wait_for_write_rate(state: ReplaceState) -> Wait | None:
+    """Return a Wait if the copy method depends on the write rate and the rate is not measured yet."""
     if (
-        content.has_incomplete_snapshots(look.observation.snapshot_behavior)
-        and not look.history.stability.write_rate.entries_per_second
+        content.has_incomplete_snapshots(state.observation.snapshot_behavior)
+        and not state.history.stability.write_rate.entries_per_second
     ):
-        return Wait((Reason("not_stable", "how fast is written is being measured"),))
+        return Wait((Reason("not_stable", "The cluster's write rate is being measured."),))
     return None
 
 
-def check_requested_source(look: ReplaceState, goal: ReplaceOptions) -> t.Iterator[Reason]:
-    """Why the member that a person has named is none to copy. One that is only behind catches up."""
-    others = _exclude_member(look.observation, goal.ordinal)
-    known = [m.ordinal for m in others.members]
-    if goal.source_ordinal is not None and goal.source_ordinal not in known:
-        text = (
-            f"there is no other member {goal.source_ordinal} to copy; there are {', '.join(map(str, known))}"
+def check_requested_source(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+    """Yield the reasons why the member that the user chose cannot be the source of the seed.
+
+    Raft lag is not a reason, because a lagging member catches up.
+    """
+    without_target = _exclude_member(state.observation, options.ordinal)
+    other_ordinals = [member.ordinal for member in without_target.members]
+    if options.source_ordinal is not None and options.source_ordinal not in other_ordinals:
+        message = (
+            f"Cannot copy the volume of member {options.source_ordinal}: the source must be one of the other"
+            f" members ({', '.join(map(str, other_ordinals))})."
         )
-        yield Reason("ordinal_unknown", text, goal.source_ordinal)
+        yield Reason("ordinal_unknown", message, options.source_ordinal)
 
-    incomplete = find_incomplete_members(others, goal.source_ordinal)
-    if goal.source_ordinal in incomplete:
-        yield incomplete[goal.source_ordinal]
+    incomplete_members = find_incomplete_members(without_target, options.source_ordinal)
+    if options.source_ordinal in incomplete_members:
+        yield incomplete_members[options.source_ordinal]
 
 
-def _check_healthy_source_exists(look: ReplaceState, goal: ReplaceOptions) -> t.Iterator[Reason]:
-    others = _exclude_member(look.observation, goal.ordinal)
-    disputed = content.find_ambiguous_surplus(others)
-    if disputed:
-        yield disputed
+def _check_healthy_source_exists(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+    without_target = _exclude_member(state.observation, options.ordinal)
+    ambiguity = content.find_ambiguous_surplus(without_target)
+    if ambiguity:
+        yield ambiguity
 
-    incomplete = find_incomplete_members(others)
-    stay = [m for m in others.members if not (m.pvc and m.pvc.terminating)]
-    whole = [m for m in stay if m.raft and m.ordinal not in incomplete]
-    if not whole:
-        none = Reason("no_voter_fit", "no other member answers whose volume could be copied")
-        yield next(iter(incomplete.values()), none)
+    incomplete_members = find_incomplete_members(without_target)
+    remaining_members = [
+        member for member in without_target.members if not (member.pvc and member.pvc.terminating)
+    ]
+    healthy_members = [
+        member for member in remaining_members if member.raft and member.ordinal not in incomplete_members
+    ]
+    if not healthy_members:
+        no_source = Reason(
+            "no_voter_fit",
+            f"Cannot copy a volume for member {options.ordinal}: no other member with a usable volume is"
+            " responding.",
+        )
+        yield next(iter(incomplete_members.values()), no_source)
 
 
 def decide_copy(
-    look: ReplaceState, goal: ReplaceOptions, claim: Pvc | None, note: ReplacementRecord
+    state: ReplaceState, options: ReplaceOptions, pvc: Pvc | None, record: ReplacementRecord
 ) -> Action:
-    """It has stopped, and nobody can start on its claim: now a copy has all that it ever acknowledged."""
-    if claim is None or not names.has_collection_finalizer(claim.finalizers):
-        text = f"nothing keeps a new pod of member {goal.ordinal} from an empty claim"
-        return wait_or_time_out(look, goal, Reason("claim_missing", text, goal.ordinal))
+    """Return the next action that creates the seed.
 
-    source = _choose_source_member(look, goal)
+    The member is stopped and its PVC blocks a new pod, so a copy made now contains every write that the
+    member ever acknowledged.
+    """
+    if pvc is None or not names.has_collection_finalizer(pvc.finalizers):
+        message = (
+            f"Cannot copy a volume for member {options.ordinal}: its PVC is missing or lacks this"
+            " collection's finalizer, so a new pod could start with an empty volume."
+        )
+        return wait_or_time_out(state, options, Reason("claim_missing", message, options.ordinal))
+
+    source = _choose_source_member(state, options)
     if isinstance(source, Reason):
-        return wait_or_time_out(look, goal, source)
-    if goal.max_write_pause_seconds and (first := wait_for_write_rate(look)):
-        return first
+        return wait_or_time_out(state, options, source)
+    if options.max_write_pause_seconds and (wait := wait_for_write_rate(state)):
+        return wait
 
-    why = _check_for_outdated_seeds(goal, note) or write_pause.explain_recommended_pause(look, goal)
-    if why is None:
-        return CopyVolume(source)
-    refused = write_pause.check_pause_allowed(look, goal, why)
-    if refused is None:
-        return _decide_copy_with_write_pause(look, goal, source)
-
-    made = note.seeds - (look.history.initial_seed_count or 0)
-    if made >= MAX_SEEDS_PER_RUN or goal.file_copy_bytes is not None:
-        return Hold.from_reasons(refused)
-    return CopyVolume(source)  # it has stopped already, and writers may be slower by then
-
-
-def _check_for_outdated_seeds(goal: ReplaceOptions, note: ReplacementRecord) -> Reason | None:
-    text = f"{note.seeds} copies were too old for the log before member {goal.ordinal} could start on one"
-    return Reason("log_window", text, goal.ordinal) if note.seeds else None
-
-
-def _decide_copy_with_write_pause(look: ReplaceState, goal: ReplaceOptions, best: Member) -> Action:
-    """A copy of the best source that would come back as it is."""
-    others = [m.ordinal for m in look.observation.members] if goal.source_ordinal is None else []
-    for ordinal in (best.ordinal, *others):
-        source = _choose_source_member(look, replace(goal, source_ordinal=ordinal))
-        if isinstance(source, Member) and not members.find_restart_obstacle(source, look.observation):
-            return CopyVolume(source, write_pause.compute_max_stop_seconds(look, goal))
-    return wait_or_time_out(
-        look,
-        goal,
-        Reason("pause_impossible", members.find_restart_obstacle(best, look.observation), best.ordinal),
+    pause_reason = _check_for_outdated_seeds(options, record) or write_pause.explain_recommended_pause(
+        state, options
     )
+    if pause_reason is None:
+        return CopyVolume(source)
+    pause_blocker = write_pause.check_pause_allowed(state, options, pause_reason)
+    if pause_blocker is None:
+        return _decide_copy_with_write_pause(state, options, source)
+
+    seeds_in_this_run = record.seeds - (state.history.initial_seed_count or 0)
+    if seeds_in_this_run >= MAX_SEEDS_PER_RUN or options.file_copy_bytes is not None:
+        return Hold.from_reasons(pause_blocker)
+    return CopyVolume(source)  # the member is already stopped, and the write rate may drop in the meantime
 
 
-def _choose_source_member(look: ReplaceState, goal: ReplaceOptions) -> Member | Reason:
-    """Whose volume to copy, or why nobody's."""
-    for group in look.health.groups:
+def _check_for_outdated_seeds(options: ReplaceOptions, record: ReplacementRecord) -> Reason | None:
+    message = (
+        f"Every volume copy so far ({record.seeds} in total) became too old to catch up from the raft log"
+        f" before member {options.ordinal} could start on it."
+    )
+    return Reason("log_window", message, options.ordinal) if record.seeds else None
+
+
+def _decide_copy_with_write_pause(
+    state: ReplaceState, options: ReplaceOptions, preferred_source: Member
+) -> Action:
+    """Return the action that stops and copies the best source that can restart unchanged.
+
+    If no source can, return a Wait, or a Hold after the timeout.
+    """
+    fallback_ordinals = (
+        [member.ordinal for member in state.observation.members] if options.source_ordinal is None else []
+    )
+    for ordinal in (preferred_source.ordinal, *fallback_ordinals):
+        source = _choose_source_member(state, replace(options, source_ordinal=ordinal))
+        if isinstance(source, Member) and not members.find_restart_obstacle(source, state.observation):
+            return CopyVolume(source, write_pause.compute_max_stop_seconds(state, options))
+    obstacle = members.find_restart_obstacle(preferred_source, state.observation)
+    message = end_sentence(f"Cannot stop member {preferred_source.ordinal} to copy its volume: {obstacle}")
+    return wait_or_time_out(state, options, Reason("pause_impossible", message, preferred_source.ordinal))
+
+
+def _choose_source_member(state: ReplaceState, options: ReplaceOptions) -> Member | Reason:
+    """Return the member whose volume to copy, or the Reason why no member is suitable."""
+    for group in state.health.groups:
         if not group.writes_possible:
-            text = f"no majority follows a leader of {group.name} yet"
-            return Reason("no_leader", text, group=group.name)
+            message = f"Raft group {group.name} does not yet have a leader that a majority follows."
+            return Reason("no_leader", message, group=group.name)
     return choose_voter_to_copy(
-        _exclude_member(look.observation, goal.ordinal), look.health, goal.health_limits, goal.source_ordinal
+        _exclude_member(state.observation, options.ordinal),
+        state.health,
+        options.health_limits,
+        options.source_ordinal,
     )
 
 
 def decide_seed_handover(
-    look: ReplaceState, goal: ReplaceOptions, m: Member, note: ReplacementRecord
+    state: ReplaceState, options: ReplaceOptions, member: Member, record: ReplacementRecord
 ) -> Action:
-    """The seed waits for the claim that the controller makes next; then the old claim may go."""
-    claim = m.pvc
-    volume = look.seed_volume
-    if claim is None or claim.uid != note.claim:
-        return WriteNote(note._replace(phase=PHASE_RELEASED))
-    if m.pod is not None:
-        return stop_pod(m.pod, look, goal)
+    """Return the next action that reserves the seed for the member's next PVC and releases the old PVC."""
+    pvc = member.pvc
+    volume = state.seed_volume
+    if pvc is None or pvc.uid != record.claim:
+        return WriteNote(record._replace(phase=PHASE_RELEASED))
+    if member.pod is not None:
+        return stop_pod(member.pod, state, options)
     if isinstance(volume, Reason):
-        return wait_or_time_out(look, goal, volume)
+        return wait_or_time_out(state, options, volume)
 
-    without = note._replace(phase=PHASE_HELD, seed="", marks={})
+    record_without_seed = record._replace(phase=PHASE_HELD, seed="", marks={})
     if volume is None:
-        return WriteNote(without)
-    if note.source is None and content.would_miss_log_window(
-        look.observation, look.health, look.history.stability.write_rate, note.marks
+        return WriteNote(record_without_seed)
+    if record.source is None and content.would_miss_log_window(
+        state.observation, state.health, state.history.stability.write_rate, record.marks
     ):
-        return DiscardCopy(note.seed, claim.name, without)
+        return DiscardCopy(record.seed, pvc.name, record_without_seed)
 
-    waits = (volume.pvc_namespace, volume.pvc, volume.pvc_uid) == (goal.namespace, claim.name, "")
-    if not waits or volume.reclaim_policy != "Retain":
-        return HandOver(note.seed, claim.name)
+    is_reserved = (volume.pvc_namespace, volume.pvc, volume.pvc_uid) == (options.namespace, pvc.name, "")
+    if not is_reserved or volume.reclaim_policy != "Retain":
+        return HandOver(record.seed, pvc.name)
     if volume.phase != "Available":
-        text = f"volume {note.seed}, the copy, is {volume.phase}"
-        return wait_or_time_out(look, goal, Reason("claim_pending", text, goal.ordinal))
-    return RemoveFinalizer(claim)
+        message = f"The copied PersistentVolume {record.seed} is {volume.phase}, not Available."
+        return wait_or_time_out(state, options, Reason("claim_pending", message, options.ordinal))
+    return RemoveFinalizer(pvc)
 
 
-def _exclude_member(seen: Observation, ordinal: int) -> Observation:
-    return replace(seen, members=tuple(m for m in seen.members if m.ordinal != ordinal))
+def _exclude_member(observation: Observation, ordinal: int) -> Observation:
+    return replace(
+        observation, members=tuple(member for member in observation.members if member.ordinal != ordinal)
+    )

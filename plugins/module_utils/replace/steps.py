@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps that every replacement shares, whatever the new volume starts with: it begins, sets the claim aside,
-stops the pod, waits. Pure.
+"""Steps that every replacement needs, with or without a seed: start, retire the PVC, stop the pod, wait.
+
+All functions are pure.
 """
 
 from __future__ import annotations
@@ -30,80 +31,105 @@ from .model import (
 
 
 def build_initial_record(
-    m: Member, look: ReplaceState, goal: ReplaceOptions, before: ReplacementRecord | None = None
+    member: Member, state: ReplaceState, options: ReplaceOptions, previous: ReplacementRecord | None = None
 ) -> ReplacementRecord:
-    """The note with which a replacement begins, or begins anew with the claim that the member has now."""
-    volumes = list(before.volumes) if before else []
-    if m.pvc and m.pvc.volume and look.volume is not None:
-        volumes.append(m.pvc.volume)
+    """Return the record that starts a replacement of the member's current PVC.
+
+    :param previous: the record of the previous attempt, if this is a retry.
+    """
+    volumes = list(previous.volumes) if previous else []
+    if member.pvc and member.pvc.volume and state.volume is not None:
+        volumes.append(member.pvc.volume)
 
     return ReplacementRecord(
-        ordinal=m.ordinal,
-        claim=m.pvc.uid if m.pvc else "",
+        ordinal=member.ordinal,
+        claim=member.pvc.uid if member.pvc else "",
         volumes=tuple(dict.fromkeys(volumes)),
         phase=PHASE_HELD,
-        rounds=before.rounds + 1 if before else 1,
-        by_copy=goal.use_seed,
-        node=m.pod.node if m.pod else "",
-        seeds=before.seeds if before else 0,
+        rounds=previous.rounds + 1 if previous else 1,
+        by_copy=options.use_seed,
+        node=member.pod.node if member.pod else "",
+        seeds=previous.seeds if previous else 0,
     )
 
 
 def build_record_patch(
-    sts: StatefulSetView, note: ReplacementRecord | None, members: t.Iterable[Member]
+    sts: StatefulSetView, record: ReplacementRecord | None, members: t.Iterable[Member]
 ) -> Object:
-    """The merge patch that writes the note, and records the claim from which a replaced member serves."""
-    patch = names.build_replacement_patch(sts.resource_version, note)
-    if note is not None and note.phase == PHASE_DONE:
-        replaced = [m.pvc for m in members if m.pvc and m.pvc.uid == note.claim]
-        own = pvc_findings.collect_pvc_bindings(replaced)
-        patch["metadata"]["annotations"] |= pvc_findings.build_pvc_record_annotation(sts.annotations, own)
+    """Return the StatefulSet patch that writes the replacement record.
+
+    When the replacement is done, the patch also records the member's new PVC.
+    """
+    patch = names.build_replacement_patch(sts.resource_version, record)
+    if record is not None and record.phase == PHASE_DONE:
+        new_pvcs = [member.pvc for member in members if member.pvc and member.pvc.uid == record.claim]
+        bindings = pvc_findings.collect_pvc_bindings(new_pvcs)
+        patch["metadata"]["annotations"] |= pvc_findings.build_pvc_record_annotation(
+            sts.annotations, bindings
+        )
     return patch
 
 
 def retry_replacement(
-    m: Member, look: ReplaceState, goal: ReplaceOptions, note: ReplacementRecord, why: str
+    member: Member, state: ReplaceState, options: ReplaceOptions, record: ReplacementRecord, problem: str
 ) -> Action:
-    """Begin with the claim that it has now, unless that was tried: each time costs a volume."""
-    if note.rounds < model.MAX_PLAN_ATTEMPTS:
-        again = build_initial_record(m, look, goal, note)
-        unused = isinstance(look.seed_volume, PersistentVolumeView) and not look.seed_volume.pvc_uid
-        if not unused:
-            return WriteNote(again)
-        claim = m.pvc.name if m.pvc else ""
-        return DiscardCopy(note.seed, claim, again)
+    """Return the action that restarts the replacement with the member's current PVC.
 
-    text = f"member {m.ordinal} {why}, and the replacement has begun {note.rounds} times already"
-    if note.volumes:
-        text += f"; set aside: {', '.join(note.volumes)}"
-    return Hold.from_reasons(Reason("begun_anew", text, m.ordinal))
+    Return a Hold once all attempts are used, because each attempt leaves a retained volume behind.
+
+    :param problem: what went wrong, worded to follow "Member N".
+    """
+    if record.rounds < model.MAX_PLAN_ATTEMPTS:
+        new_record = build_initial_record(member, state, options, record)
+        has_unused_seed = (
+            isinstance(state.seed_volume, PersistentVolumeView) and not state.seed_volume.pvc_uid
+        )
+        if not has_unused_seed:
+            return WriteNote(new_record)
+        pvc_name = member.pvc.name if member.pvc else ""
+        return DiscardCopy(record.seed, pvc_name, new_record)
+
+    message = (
+        f"Member {member.ordinal} {problem}. The replacement has already been attempted {record.rounds}"
+        " times."
+    )
+    if record.volumes:
+        message += f" These PersistentVolumes are retained: {', '.join(record.volumes)}."
+    return Hold.from_reasons(Reason("begun_anew", message, member.ordinal))
 
 
-def retire_pvc(claim: Pvc, look: ReplaceState) -> Action | None:
-    """Its volume stays, and no pod can start on the claim; None where that is so as far as it can be."""
-    if isinstance(look.volume, Reason):
-        return Hold.from_reasons(look.volume)
-    if look.volume is not None and look.volume.reclaim_policy != "Retain":
-        return RetainVolume(claim.volume, look.volume)
-    if claim.terminating:  # a claim that somebody else has deleted takes no finalizer any more
+def retire_pvc(pvc: Pvc, state: ReplaceState) -> Action | None:
+    """Return the next action that retains the PVC's volume and puts the PVC into Terminating.
+
+    No new pod can start with a terminating PVC. Return None once nothing more can be done.
+    """
+    if isinstance(state.volume, Reason):
+        return Hold.from_reasons(state.volume)
+    if state.volume is not None and state.volume.reclaim_policy != "Retain":
+        return RetainVolume(pvc.volume, state.volume)
+    if pvc.terminating:  # if another client deleted the PVC, it is too late to add a finalizer
         return None
-    return DeleteClaim(claim) if REPLACING_FINALIZER in claim.finalizers else AddFinalizer(claim)
+    return DeleteClaim(pvc) if REPLACING_FINALIZER in pvc.finalizers else AddFinalizer(pvc)
 
 
-def stop_pod(pod: Pod, look: ReplaceState, goal: ReplaceOptions) -> Action:
+def stop_pod(pod: Pod, state: ReplaceState, options: ReplaceOptions) -> Action:
+    """Return the action that deletes the pod, or that waits for it if it is already terminating."""
     if not pod.terminating:
         return Stop(pod)
     return wait_or_time_out(
-        look, goal, Reason("pod_terminating", f"{pod.name} is being deleted", goal.ordinal)
+        state, options, Reason("pod_terminating", f"Pod {pod.name} is still terminating.", options.ordinal)
     )
 
 
-def wait_or_time_out(look: ReplaceState, goal: ReplaceOptions, *reasons: Reason) -> Action:
-    """Wait, but less long for what only another operation or somebody's decision puts right."""
-    lasting_first = sorted(reasons, key=lambda r: not get_rule(r.code).needs_intervention)
+def wait_or_time_out(state: ReplaceState, options: ReplaceOptions, *reasons: Reason) -> Action:
+    """Return a Wait for these reasons, or a Hold after a timeout.
+
+    Problems that only an administrator or another operation can fix use the shorter ``stuck_timeout``.
+    """
+    sorted_reasons = sorted(reasons, key=lambda reason: not get_rule(reason.code).needs_intervention)
     if (
-        look.stall.stalled_seconds >= goal.stuck_timeout
-        and get_rule(lasting_first[0].code).needs_intervention
+        state.stall.stalled_seconds >= options.stuck_timeout
+        and get_rule(sorted_reasons[0].code).needs_intervention
     ):
-        return Hold(tuple(lasting_first))
-    return model.wait_or_time_out(look.stall, goal.step_timeout, reasons)
+        return Hold(tuple(sorted_reasons))
+    return model.wait_or_time_out(state.stall, options.step_timeout, reasons)

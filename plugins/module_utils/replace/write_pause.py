@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When the source of a seed is stopped, for how long, and what speaks against it. Pure.
+"""Decides whether, and for how long, to stop the source member while its volume is copied. Pure.
 
-With two of three members away nobody can write: the copy does not grow older, and no file of it is open. Both
-start together afterwards, so that neither falls out of the log.
+With two of three members down, the cluster accepts no writes. The copy therefore does not become outdated,
+and no file is open while it is copied. Both members start together afterwards, so that neither falls behind
+by more than the raft log retains.
 """
 
 from __future__ import annotations
@@ -15,134 +16,168 @@ from dataclasses import replace
 from ..cluster import content, members
 from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
-from ..errors import Refused
+from ..errors import Refused, end_sentence
 from ..operation import downtime_estimates
 from ..operation.downtime_estimates import SEED_AGE_SECONDS
 from .model import ReplaceOptions, ReplaceState
 
-REQUIRED_MEMBER_COUNT = 3  # of more, two are not enough to stop writes
-# A pod that proves or makes the copy, and the members' own; between them the volumes' controllers work.
+REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, stopping two members does not stop writes
+# First the pod that creates or verifies the copy starts, then the members' pods. The storage controllers need
+# ``VOLUME_SETUP_SECONDS`` in between.
 POD_STARTS_PER_PAUSE = 2
 VOLUME_SETUP_SECONDS = 4.0
-COPY_BYTES_PER_SECOND = 60 << 20  # read and written on one node, at the 125 MiB/s of a cloud's usual disk
-SAFETY_FACTOR = 2.5  # a pause that ends before the copy does has stopped writes for nothing
+COPY_BYTES_PER_SECOND = 60 << 20  # one node reads and writes, sharing a typical cloud disk's 125 MiB/s
+SAFETY_FACTOR = 2.5  # generous, because a pause that ends before the copy does is wasted
 
 
 class PauseEstimate(t.NamedTuple):
-    """Seconds without writes."""
+    """An estimate of how long writes are paused."""
 
     expected_seconds: float
-    max_seconds: int  # what is asked for
-    restart_seconds: float  # of these, from the end of the hold until the members follow
+    max_seconds: int  # the value of ``pc_pause_writes`` to suggest to the user
+    restart_seconds: float  # the last part of the pause, from unblocking until the members follow a leader
 
 
-def estimate_pause(look: ReplaceState, goal: ReplaceOptions) -> PauseEstimate:
-    """What a copy of a stopped source costs here."""
-    start = _estimate_restart_ms(look, goal) / 1000
-    copying = (goal.file_copy_bytes or 0) / COPY_BYTES_PER_SECOND
-    expected = POD_STARTS_PER_PAUSE * start + VOLUME_SETUP_SECONDS + copying
-    return PauseEstimate(expected, math.ceil(SAFETY_FACTOR * expected), start)
+def estimate_pause(state: ReplaceState, options: ReplaceOptions) -> PauseEstimate:
+    """Estimate how long writes are paused while a stopped source member is copied."""
+    restart_seconds = _estimate_restart_ms(state, options) / 1000
+    copy_seconds = (options.file_copy_bytes or 0) / COPY_BYTES_PER_SECOND
+    expected_seconds = POD_STARTS_PER_PAUSE * restart_seconds + VOLUME_SETUP_SECONDS + copy_seconds
+    return PauseEstimate(expected_seconds, math.ceil(SAFETY_FACTOR * expected_seconds), restart_seconds)
 
 
-def _estimate_restart_ms(look: ReplaceState, goal: ReplaceOptions) -> int:
-    """By the others' pods: that of the member itself goes on the way, and must not change what was told."""
-    pods = [m.pod for m in look.observation.members if m.ordinal != goal.ordinal]
-    return downtime_estimates.estimate_restart_downtime_ms(goal.restart_downtime_ms, pods)
+def _estimate_restart_ms(state: ReplaceState, options: ReplaceOptions) -> int:
+    """Estimate a member's restart time from the pods of the other members.
+
+    The replaced member's pod is ignored, so that deleting it does not change the estimate that the user saw.
+    """
+    pods = [member.pod for member in state.observation.members if member.ordinal != options.ordinal]
+    return downtime_estimates.estimate_restart_downtime_ms(options.restart_downtime_ms, pods)
 
 
-def explain_required_pause(look: ReplaceState, goal: ReplaceOptions) -> Reason | None:
-    """Why the source cannot be copied while it serves."""
-    if goal.file_copy_bytes is not None:
-        size = math.ceil(goal.file_copy_bytes / (1 << 20))
-        text = f"the storage has no VolumeSnapshotClass, so up to {size} MiB are copied file by file"
-        return Reason("no_snapshot_class", text, goal.ordinal)
-    return _check_write_rate(look, goal, SEED_AGE_SECONDS)
+def explain_required_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
+    """Return why the source member cannot be copied while it is running, or None if it can."""
+    if options.file_copy_bytes is not None:
+        size_mib = math.ceil(options.file_copy_bytes / (1 << 20))
+        message = (
+            f"The storage has no VolumeSnapshotClass, so up to {size_mib} MiB must be copied file by file."
+        )
+        return Reason("no_snapshot_class", message, options.ordinal)
+    return _check_write_rate(state, options, SEED_AGE_SECONDS)
 
 
-def list_blockers(look: ReplaceState, goal: ReplaceOptions) -> t.Iterator[Reason]:
-    """That a pause is needed, where it may not be."""
-    why = explain_required_pause(look, goal)
-    if why and (against := check_pause_allowed(look, goal, why)):
-        yield against
+def list_blockers(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+    """Yield a reason if the copy requires a write pause that is impossible or not allowed."""
+    pause_reason = explain_required_pause(state, options)
+    if pause_reason and (blocker := check_pause_allowed(state, options, pause_reason)):
+        yield blocker
 
 
-def explain_recommended_pause(look: ReplaceState, goal: ReplaceOptions) -> Reason | None:
-    """The same, or why a copy of one that serves may fail its proof."""
-    unsynced = Reason("copy_short", "this server does not sync its files while it serves", goal.ordinal)
-    return explain_required_pause(look, goal) or (None if goal.server_syncs_writes else unsynced)
+def explain_recommended_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
+    """Return why a write pause is required or advisable, or None if it is neither.
+
+    A pause is advisable if a copy of a running member may fail verification.
+    """
+    unsynced_reason = Reason(
+        "copy_short",
+        "This server version does not sync its files to disk while it is running.",
+        options.ordinal,
+    )
+    return explain_required_pause(state, options) or (
+        None if options.server_syncs_writes else unsynced_reason
+    )
 
 
-def explain_planned_pause(look: ReplaceState, goal: ReplaceOptions) -> Reason | None:
-    """Why writes will stand still; None where they go on."""
-    why = explain_recommended_pause(look, goal)
-    return why if why and not check_pause_allowed(look, goal, why) else None
+def explain_planned_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
+    """Return why writes will be paused, or None if they will continue."""
+    pause_reason = explain_recommended_pause(state, options)
+    return pause_reason if pause_reason and not check_pause_allowed(state, options, pause_reason) else None
 
 
-def _check_write_rate(look: ReplaceState, goal: ReplaceOptions, seconds: float) -> Reason | None:
-    absence = seconds + goal.reconnect_seconds
+def _check_write_rate(state: ReplaceState, options: ReplaceOptions, downtime_seconds: float) -> Reason | None:
+    total_downtime_seconds = downtime_seconds + options.reconnect_seconds
     return content.check_write_rate(
-        look.history.stability.write_rate, look.observation.snapshot_behavior, goal.ordinal, absence
+        state.history.stability.write_rate,
+        state.observation.snapshot_behavior,
+        options.ordinal,
+        total_downtime_seconds,
     )
 
 
-def check_pause_allowed(look: ReplaceState, goal: ReplaceOptions, why: Reason) -> Reason | None:
-    """``why`` a pause is needed, with what speaks against it; None where it may be."""
-    against = _explain_impossible_pause(look, goal)
-    if against:
-        return replace(why, message=f"{why.message}; no other member can be stopped for it: {against}")
+def check_pause_allowed(state: ReplaceState, options: ReplaceOptions, pause_reason: Reason) -> Reason | None:
+    """Return None if writes may be paused. Otherwise return ``pause_reason``, extended with why they may not.
 
-    pause = estimate_pause(look, goal)
-    if (
-        goal.max_write_pause_seconds >= pause.expected_seconds
-    ):  # the hold ends in time, whatever becomes of the copy
+    :param pause_reason: why the pause is needed.
+    """
+    obstacle = _explain_impossible_pause(state, options)
+    if obstacle:
+        explanation = end_sentence(f"No other member can be stopped to copy its volume: {obstacle}")
+        return replace(pause_reason, message=f"{pause_reason.message} {explanation}")
+
+    estimate = estimate_pause(state, options)
+    # The expected time is enough, because the blocker pod expires in time even if the copy does not finish.
+    if options.max_write_pause_seconds >= estimate.expected_seconds:
         return None
-    way_out = (
-        f"another member can be stopped and copied if writes may stand still, for some {pause.expected_seconds:.0f} s"
-        f" and {pause.max_seconds} s at most (pc_pause_writes={pause.max_seconds})"
+    advice = (
+        f"Set pc_pause_writes={estimate.max_seconds} to stop another member while its volume is copied. This"
+        f" pauses writes for about {estimate.expected_seconds:.0f} s, and for {estimate.max_seconds} s at"
+        " most."
     )
-    return replace(why, message=f"{why.message}; {way_out}")
+    return replace(pause_reason, message=f"{pause_reason.message} {advice}")
 
 
-def _explain_impossible_pause(look: ReplaceState, goal: ReplaceOptions) -> str:
-    if len(look.observation.members) != REQUIRED_MEMBER_COUNT:
-        return f"that is done where there are {REQUIRED_MEMBER_COUNT}"
+def _explain_impossible_pause(state: ReplaceState, options: ReplaceOptions) -> str:
+    if len(state.observation.members) != REQUIRED_MEMBER_COUNT:
+        return f"a write pause needs a cluster of exactly {REQUIRED_MEMBER_COUNT} members"
     if _check_write_rate(
-        look,
-        goal,
-        downtime_estimates.compute_downtime_limits(_estimate_restart_ms(look, goal)).writable_seconds,
+        state,
+        options,
+        downtime_estimates.compute_downtime_limits(_estimate_restart_ms(state, options)).writable_seconds,
     ):
-        return "whoever is back later than the other would miss more than the log keeps"
+        return "at this write rate, the member that restarts last would miss more than the raft log retains"
 
-    others = [m for m in look.observation.members if m.ordinal != goal.ordinal]
-    said = [
-        find_restart_obstacle(m, look.observation) for m in others if goal.source_ordinal in (None, m.ordinal)
+    other_members = [member for member in state.observation.members if member.ordinal != options.ordinal]
+    obstacles = [
+        find_restart_obstacle(member, state.observation)
+        for member in other_members
+        if options.source_ordinal in (None, member.ordinal)
     ]
-    return "; ".join(said) if all(said) else ""
+    return "; ".join(obstacles) if all(obstacles) else ""
 
 
-def require_stoppable_source_pod(source: Member, now: ReplaceState) -> Pod:
-    """The pod of a source that was chosen a while ago. :raises Refused: it may not go any more."""
-    m = members.find_member(now.observation, source.ordinal)
-    snapshots = now.observation.snapshot_behavior
+def require_stoppable_source_pod(source: Member, current_state: ReplaceState) -> Pod:
+    """Return the current pod of a source member that was chosen in an earlier observation.
+
+    :raises Refused: the member has changed since then, or can no longer be stopped safely.
+    """
+    member = members.find_member(current_state.observation, source.ordinal)
+    snapshot_behavior = current_state.observation.snapshot_behavior
     if (
-        m is None
-        or m.pod is None
-        or content.build_content_cache_key(m, snapshots) != content.build_content_cache_key(source, snapshots)
+        member is None
+        or member.pod is None
+        or content.build_content_cache_key(member, snapshot_behavior)
+        != content.build_content_cache_key(source, snapshot_behavior)
     ):
-        raise Refused("changed_meanwhile", f"member {source.ordinal} is not what it was when it was chosen")
-    if why := find_restart_obstacle(m, now.observation):
-        raise Refused("pause_impossible", why)
-    return m.pod
+        raise Refused(
+            "changed_meanwhile",
+            f"Member {source.ordinal} has changed since it was chosen as the source of the copy.",
+        )
+    if obstacle := find_restart_obstacle(member, current_state.observation):
+        raise Refused(
+            "pause_impossible",
+            end_sentence(f"Cannot stop member {source.ordinal} to copy its volume: {obstacle}"),
+        )
+    return member.pod
 
 
-def compute_max_stop_seconds(look: ReplaceState, goal: ReplaceOptions) -> int:
-    """After how long the source starts by itself, so that it follows within what was allowed."""
-    return math.floor(goal.max_write_pause_seconds - estimate_pause(look, goal).restart_seconds)
+def compute_max_stop_seconds(state: ReplaceState, options: ReplaceOptions) -> int:
+    """Return how long the source may stay blocked and still be back before the allowed pause ends."""
+    return math.floor(options.max_write_pause_seconds - estimate_pause(state, options).restart_seconds)
 
 
-def is_source_blocked(look: ReplaceState, source: Member) -> bool:
-    """Is the source still kept from starting?"""
-    hold = look.blocker_pod
-    if hold is None or hold.terminating or hold.phase in ("Failed", "Succeeded"):
+def is_source_blocked(state: ReplaceState, source: Member) -> bool:
+    """Return whether the blocker pod still prevents the source member's pod from being scheduled."""
+    blocker_pod = state.blocker_pod
+    if blocker_pod is None or blocker_pod.terminating or blocker_pod.phase in ("Failed", "Succeeded"):
         return False
     return source.pod is not None and not source.pod.node

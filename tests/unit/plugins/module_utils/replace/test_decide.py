@@ -499,7 +499,9 @@ def test_how_long_a_join_stands_still_is_remembered(mine: dict[str, RaftGroupVie
     later = update_run_history(memory, look(replace(found, timestamp=4.0)), GOAL)
     assert later.stalled_join_seconds == (4.0 if now else 0.0)
     assert (
-        update_run_history(later, look(replace(found, timestamp=8.0)), GOAL, wrote=True).stalled_join_seconds
+        update_run_history(
+            later, look(replace(found, timestamp=8.0)), GOAL, did_write=True
+        ).stalled_join_seconds
         == 0.0
     )
 
