@@ -1,3 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The playbook recover: what is left of a cluster, and the way back from it."""
+"""Diagnosis and recovery of a damaged cluster, for the ``recover`` playbook."""

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which disaster it is, by the volumes that are left, and how a majority of them is brought back. Pure.
+"""Determines which members have lost their volumes, and chooses the steps that restart the others. Pure.
 
-While a majority has its volumes, no acknowledged raft write is lost; message shards are another matter (see
-``cluster/shard_loss``). The other members are kept from starting until that majority has elected.
+A *survivor* is a member that still has its volume. While the survivors are a majority, no acknowledged raft
+write is lost, although messages in shards may be (see ``cluster/shard_loss``). The other members are blocked
+from starting until the survivors have elected a leader.
 """
 
 from __future__ import annotations
@@ -25,153 +26,175 @@ DAMAGED_VOLUME_CODES = ("wrong_id", "storage_error", "raft_stopped", "content_mi
 
 
 class VolumeDamage(t.NamedTuple):
-    """What has become of the members' volumes."""
+    """Which members have lost their volumes, and which have an intact volume that must be bound again."""
 
     ordinals: range
-    lost_members: t.Mapping[int, str]  # ordinal -> why, in words
-    released_volumes: t.Mapping[int, Object]  # ordinal -> its own volume, which its claim is not bound to
+    lost_members: t.Mapping[int, str]  # ordinal -> text that explains why the volume counts as lost
+    released_volumes: t.Mapping[int, Object]  # ordinal -> its own PersistentVolume, not bound to its PVC
 
     @property
     def surviving_ordinals(self) -> list[int]:
-        """Whose data is there."""
+        """The ordinals of the members whose data still exists."""
         return [ordinal for ordinal in self.ordinals if ordinal not in self.lost_members]
 
     @property
     def has_majority(self) -> bool:
-        """Are they enough to elect?"""
+        """Whether enough members have survived to elect a leader."""
         return 2 * len(self.surviving_ordinals) > len(self.ordinals)
 
 
-def find_member_ordinals(look: StepState, asked: int | None) -> range:
-    """Those that the cluster has, however its set is scaled now. :param asked: how many a person says."""
-    if note := sleep.read_hibernation_record(look):
-        return note.ordinals
+def find_member_ordinals(state: StepState, requested_replicas: int | None) -> range:
+    """Return the ordinals of the cluster's members, regardless of how the StatefulSet is scaled now.
+
+    :param requested_replicas: the member count that the user set; None to infer it from the cluster.
+    """
+    if hibernation_record := sleep.read_hibernation_record(state):
+        return hibernation_record.ordinals
     count = (
-        asked
-        or data_annotations.infer_member_count(look.sts.name, look.statefulset, look.pvcs)
-        or len(peers.read_configured_peers(look))
+        requested_replicas
+        or data_annotations.infer_member_count(state.sts.name, state.statefulset, state.pvcs)
+        or len(peers.read_configured_peers(state))
     )
-    return range(look.profile.first_ordinal, look.profile.first_ordinal + count)
+    return range(state.profile.first_ordinal, state.profile.first_ordinal + count)
 
 
-def read_recorded_volumes(look: StepState) -> dict[str, str]:
-    """Claim -> the volume on which its member was proven."""
+def read_recorded_volumes(state: StepState) -> dict[str, str]:
+    """Return, for each PVC name, the PersistentVolume that its member used when it was verified healthy."""
     return {
-        name: each.volume for name, each in (pvc_findings.read_pvc_record(look.sts.annotations) or {}).items()
+        pvc_name: binding.volume
+        for pvc_name, binding in (pvc_findings.read_pvc_record(state.sts.annotations) or {}).items()
     }
 
 
-def assess_damage(look: StepState, every: range, named: t.Container[int]) -> VolumeDamage:
-    """A member gets the volume back on which it was proven where it has no claim. Where it has another, or
-    one that is being deleted, it does only if there is no majority without: else a new one is fresher.
+def assess_damage(state: StepState, ordinals: range, declared_lost: t.Container[int]) -> VolumeDamage:
+    """Return which members have lost their volumes, and which can get their recorded volume back.
 
-    :param named: ordinals whose volume a person says to be lost; not believed of one that answers from it.
+    A member without a PVC always gets its recorded volume back. A member with a different or terminating PVC
+    gets it back only if there is no majority otherwise, because a new volume would get more recent data.
+
+    :param declared_lost: the ordinals whose volumes the user declared lost. This is ignored for a member that
+        responds and shows no sign of damaged data.
     """
-    lost, released, spare = {}, {}, {}
-    for ordinal in every:
-        m, claim, own = (
-            members.find_member(look.observation, ordinal),
-            look.find_pvc(ordinal),
-            _find_recorded_volume(look, ordinal),
+    lost, released, fallback_volumes = {}, {}, {}
+    for ordinal in ordinals:
+        member, pvc, recorded_volume = (
+            members.find_member(state.observation, ordinal),
+            state.find_pvc(ordinal),
+            _find_recorded_volume(state, ordinal),
         )
-        if ordinal in named and not (m and _is_responding_with_intact_data(look, m)):
-            lost[ordinal] = "it is said to be lost"
-        elif own and (
-            claim is None or (_is_pvc_for_volume(claim, own) and _read_pvc_phase(claim) == "Pending")
+        if ordinal in declared_lost and not (member and _is_responding_with_intact_data(state, member)):
+            lost[ordinal] = "the member is listed in pc_lost"
+        elif recorded_volume and (
+            pvc is None or (_is_pvc_for_volume(pvc, recorded_volume) and _read_pvc_phase(pvc) == "Pending")
         ):
-            released[ordinal] = own
-        elif why := (m and _diagnose_loss_from_raft(look, m, len(every))) or _diagnose_loss_from_pvc(
-            look, ordinal
-        ):
-            lost[ordinal] = why
-            if own and claim and not _is_pvc_for_volume(claim, own):
-                spare[ordinal] = own
+            released[ordinal] = recorded_volume
+        elif cause := (
+            member and _diagnose_loss_from_raft(state, member, len(ordinals))
+        ) or _diagnose_loss_from_pvc(state, ordinal):
+            lost[ordinal] = cause
+            if recorded_volume and pvc and not _is_pvc_for_volume(pvc, recorded_volume):
+                fallback_volumes[ordinal] = recorded_volume
 
-    found = VolumeDamage(every, lost, released)
-    if found.has_majority or can_survivors_accept_writes(look, found):
-        return found
-    return VolumeDamage(every, {o: why for o, why in lost.items() if o not in spare}, released | spare)
-
-
-def _is_responding_with_intact_data(look: StepState, m: Member) -> bool:
-    return bool(m.raft) and not any(
-        r.member == m.ordinal and r.code in DAMAGED_VOLUME_CODES for r in look.health.reasons
+    damage = VolumeDamage(ordinals, lost, released)
+    if damage.has_majority or can_survivors_accept_writes(state, damage):
+        return damage
+    return VolumeDamage(
+        ordinals,
+        {ordinal: cause for ordinal, cause in lost.items() if ordinal not in fallback_volumes},
+        released | fallback_volumes,
     )
 
 
-def _find_recorded_volume(look: StepState, ordinal: int) -> Object | None:
-    """The volume that is recorded for a member, where that is still there and its own."""
-    name = look.sts.pvc_name(ordinal)
-    live = look.objects.get((steps.PV_KIND, read_recorded_volumes(look).get(name, "")))
-    note = names.read_unfinished_replacement(look.sts.annotations)
-    if live is None or (note and note.ordinal == ordinal):
+def _is_responding_with_intact_data(state: StepState, member: Member) -> bool:
+    return bool(member.raft) and not any(
+        reason.member == member.ordinal and reason.code in DAMAGED_VOLUME_CODES
+        for reason in state.health.reasons
+    )
+
+
+def _find_recorded_volume(state: StepState, ordinal: int) -> Object | None:
+    """Return the PersistentVolume recorded for a member, or None if it is gone or no longer the member's."""
+    pvc_name = state.sts.pvc_name(ordinal)
+    raw_volume = state.objects.get((steps.PV_KIND, read_recorded_volumes(state).get(pvc_name, "")))
+    replacement = names.read_unfinished_replacement(state.sts.annotations)
+    if raw_volume is None or (replacement and replacement.ordinal == ordinal):
         return None
 
-    volume = parse_persistent_volume(live)
-    own = (volume.pvc_namespace, volume.pvc) == (look.namespace, name)
-    stays = (
-        volume.reclaim_policy == "Retain" or look.find_bound_volume(ordinal) is live
+    volume = parse_persistent_volume(raw_volume)
+    belongs_to_member = (volume.pvc_namespace, volume.pvc) == (state.namespace, pvc_name)
+    is_safe_from_deletion = (
+        volume.reclaim_policy == "Retain" or state.find_bound_volume(ordinal) is raw_volume
     ) and not volume.terminating
-    has_left = names.LEFT_RAFT_ANNOTATION in (live["metadata"].get("annotations") or {})
-    return live if own and stays and not has_left else None
+    has_left_raft = names.LEFT_RAFT_ANNOTATION in (raw_volume["metadata"].get("annotations") or {})
+    return raw_volume if belongs_to_member and is_safe_from_deletion and not has_left_raft else None
 
 
-def _is_pvc_for_volume(claim: Object, volume: Object) -> bool:
-    return claim["spec"].get("volumeName") == volume["metadata"]["name"] and not names.is_pvc_terminating(
-        claim
+def _is_pvc_for_volume(pvc: Object, volume: Object) -> bool:
+    return pvc["spec"].get("volumeName") == volume["metadata"]["name"] and not names.is_pvc_terminating(pvc)
+
+
+def _read_pvc_phase(pvc: Object) -> str:
+    return str(pvc.get("status", {}).get("phase", "Pending"))
+
+
+def _diagnose_loss_from_pvc(state: StepState, ordinal: int) -> str:
+    """Return how the member's PVC shows that its volume is lost, or an empty string if it does not."""
+    pvc = state.find_pvc(ordinal)
+    replacement = names.read_unfinished_replacement(state.sts.annotations)
+    if replacement and replacement.ordinal == ordinal:
+        return "the member's volume is already being replaced"
+    if pvc is None:
+        return "the member has no PVC"
+    if _read_pvc_phase(pvc) != "Bound":
+        return f"the member's PVC is {_read_pvc_phase(pvc)}"
+    if names.is_pvc_terminating(pvc) and not members.is_ordinal_running(state.observation, ordinal):
+        return "the member's PVC is being deleted"
+
+    bound_volume = pvc["spec"]["volumeName"]
+    recorded_volume = read_recorded_volumes(state).get(pvc["metadata"]["name"], bound_volume)
+    return (
+        ""
+        if recorded_volume == bound_volume
+        else f"the member uses PersistentVolume {bound_volume}, but was verified healthy on {recorded_volume}"
     )
 
 
-def _read_pvc_phase(claim: Object) -> str:
-    return str(claim.get("status", {}).get("phase", "Pending"))
+def _diagnose_loss_from_raft(state: StepState, member: Member, member_count: int) -> str:
+    """Return how the member's raft status shows that its volume is lost, or an empty string if it does not.
 
+    In a split brain, the original cluster is the one that lists all members as voters.
+    """
+    reasons = state.health.reasons
+    if any(reason.code == "member_empty" and reason.member == member.ordinal for reason in reasons):
+        return "the member's volume is empty"
 
-def _diagnose_loss_from_pvc(look: StepState, ordinal: int) -> str:
-    claim = look.find_pvc(ordinal)
-    note = names.read_unfinished_replacement(look.sts.annotations)
-    if note and note.ordinal == ordinal:
-        return "its volume is being replaced"
-    if claim is None:
-        return "it has no claim"
-    if _read_pvc_phase(claim) != "Bound":
-        return f"its claim is {_read_pvc_phase(claim)}"
-    if names.is_pvc_terminating(claim) and not members.is_ordinal_running(look.observation, ordinal):
-        return "its claim is being deleted"
+    def has_all_voters(candidate: Member) -> bool:
+        return all(
+            len(config) == member_count for view in (candidate.raft or {}).values() for config in view.voters
+        )
 
-    has = claim["spec"]["volumeName"]
-    had = read_recorded_volumes(look).get(claim["metadata"]["name"], has)
-    return "" if had == has else f"it stands on {has}, and was proven on {had}"
-
-
-def _diagnose_loss_from_raft(look: StepState, m: Member, count: int) -> str:
-    """Two clusters are told apart by their voters: the one that was there first knows all."""
-    reasons = look.health.reasons
-    if any(r.code == "member_empty" and r.member == m.ordinal for r in reasons):
-        return "its volume is empty"
-
-    def knows_all(each: Member) -> bool:
-        return all(len(config) == count for view in (each.raft or {}).values() for config in view.voters)
-
-    split = any(r.code == "split_brain" for r in reasons)
+    is_split_brain = any(reason.code == "split_brain" for reason in reasons)
     if (
-        split
-        and not knows_all(m)
-        and any(other.raft and knows_all(other) for other in look.observation.members)
+        is_split_brain
+        and not has_all_voters(member)
+        and any(other.raft and has_all_voters(other) for other in state.observation.members)
     ):
-        return "it has founded a cluster of its own, whose writes stay on its volume"
+        return "the member bootstrapped a separate cluster, whose writes remain only on its old volume"
     return ""
 
 
-def can_survivors_accept_writes(look: StepState, found: VolumeDamage) -> bool:
-    """Does every group take writes, with the survivors among its voters?"""
-    groups = look.health.groups
-    ids = {look.profile.member_id(ordinal) for ordinal in found.surviving_ordinals}
-    return bool(groups and ids) and all(g.writes_possible and ids <= set(g.voters) for g in groups)
+def can_survivors_accept_writes(state: StepState, damage: VolumeDamage) -> bool:
+    """Return whether every raft group accepts writes and has all survivors among its voters."""
+    groups = state.health.groups
+    survivor_ids = {state.profile.member_id(ordinal) for ordinal in damage.surviving_ordinals}
+    return bool(groups and survivor_ids) and all(
+        group.writes_possible and survivor_ids <= set(group.voters) for group in groups
+    )
 
 
-def has_unchecked_rollout(look: StepState) -> bool:
-    """Is a template on its way that has passed no gate, or a way back from one not at its end?"""
-    sts = look.sts
+def has_unchecked_rollout(state: StepState) -> bool:
+    """Return whether a pod template is rolling out without health checks, or a rollback is unfinished."""
+    sts = state.sts
     if sts.annotations.get(names.STAGED_ANNOTATION) == sts.template_hash:
         return (
             names.ROLLBACK_ANNOTATION in sts.annotations
@@ -179,224 +202,323 @@ def has_unchecked_rollout(look: StepState) -> bool:
         )
     return (
         sts.generation_observed
-        and bool(members.list_outdated_members(look.observation, sts))
+        and bool(members.list_outdated_members(state.observation, sts))
         and sts.partition < sts.replicas
     )
 
 
-def check_preconditions(look: StepState, found: VolumeDamage) -> t.Iterator[Reason]:
-    """What has to be ended first; a cluster that sleeps on all its volumes only has to wake."""
-    for reason in members.check_unfinished_operations(look.sts.annotations):
-        if reason.code != "asleep" or not (found.lost_members or found.released_volumes):
+def check_preconditions(state: StepState, damage: VolumeDamage) -> t.Iterator[Reason]:
+    """Yield the reasons why the recovery cannot start.
+
+    Hibernation is such a reason only if every volume is in place, because the cluster then only has to wake.
+    """
+    for reason in members.check_unfinished_operations(state.sts.annotations):
+        if reason.code != "asleep" or not (damage.lost_members or damage.released_volumes):
             yield reason
-    yield from look.observation.read_errors
-    yield from (r for r in look.health.reasons if r.code in ("claim_shared", "no_claim_template"))
-    if "scaled in" in look.sts.pvc_deletion_triggers and (
-        _needs_all_members_stopped(look, found) or not found.has_majority
+    yield from state.observation.read_errors
+    yield from (
+        reason for reason in state.health.reasons if reason.code in ("claim_shared", "no_claim_template")
+    )
+    if "scaled in" in state.sts.pvc_deletion_triggers and (
+        _needs_all_members_stopped(state, damage) or not damage.has_majority
     ):
         yield from pvc_findings.check_retention_policy(["scaled in"])
 
-    count, listed = len(found.ordinals), len(peers.read_configured_peers(look))
-    if not found.surviving_ordinals:
-        yield Reason("no_survivor", "no member has its volume any more")
-    if look.sts.replicas > count or listed not in (0, count):
-        text = f"{count} members are meant; the set has {look.sts.replicas}, and their configuration {listed}"
-        yield Reason("replicas_changed", text)
+    member_count, peer_count = len(damage.ordinals), len(peers.read_configured_peers(state))
+    if not damage.surviving_ordinals:
+        yield Reason("no_survivor", "Cannot recover the cluster: every member has lost its volume.")
+    if state.sts.replicas > member_count or peer_count not in (0, member_count):
+        message = (
+            f"Cannot recover the cluster with a member count of {member_count}: StatefulSet {state.sts.name}"
+            f" has replicas={state.sts.replicas}, and the server configuration lists {peer_count} members."
+        )
+        yield Reason("replicas_changed", message)
 
-    # A process that nobody reaches may still vote.
-    gone = [*found.lost_members, *found.released_volumes]
-    yield from (r for r in look.health.reasons if r.code == "node_not_ready" and r.member in gone)
+    # A server on an unreachable node may still be running and voting.
+    affected_ordinals = [*damage.lost_members, *damage.released_volumes]
     yield from (
-        _check_majority_recovery(look, found) if found.has_majority else _check_minority_recovery(look, found)
+        reason
+        for reason in state.health.reasons
+        if reason.code == "node_not_ready" and reason.member in affected_ordinals
+    )
+    yield from (
+        _check_majority_recovery(state, damage)
+        if damage.has_majority
+        else _check_minority_recovery(state, damage)
     )
 
 
-def _check_majority_recovery(look: StepState, found: VolumeDamage) -> t.Iterator[Reason]:
-    answering = [m for m in look.observation.members if m.raft and m.ordinal in found.surviving_ordinals]
-    if can_survivors_accept_writes(look, found) and 2 * len(answering) <= len(found.ordinals):
+def _check_majority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterator[Reason]:
+    responding_survivors = [
+        member
+        for member in state.observation.members
+        if member.raft and member.ordinal in damage.surviving_ordinals
+    ]
+    if can_survivors_accept_writes(state, damage) and 2 * len(responding_survivors) <= len(damage.ordinals):
         yield Reason(
-            "would_break_quorum", f"it takes writes, and would not without members {list(found.lost_members)}"
+            "would_break_quorum",
+            f"Cannot stop members {list(damage.lost_members)} to replace their volumes: the cluster accepts"
+            " writes now and would lose quorum without them.",
         )
 
-    for ordinal in found.surviving_ordinals:
-        claim, name = look.find_pvc(ordinal), look.sts.pvc_name(ordinal)
+    for ordinal in damage.surviving_ordinals:
+        pvc, pvc_name = state.find_pvc(ordinal), state.sts.pvc_name(ordinal)
         if (
-            claim
-            and not look.find_pod(ordinal)
-            and name not in read_recorded_volumes(look)
-            and not data_annotations.read_data_annotation(claim)
+            pvc
+            and not state.find_pod(ordinal)
+            and pvc_name not in read_recorded_volumes(state)
+            and not data_annotations.read_data_annotation(pvc)
         ):
-            yield Reason("claim_unknown", f"nothing says that {name} has its member's data", ordinal)
-
-
-def _check_minority_recovery(look: StepState, found: VolumeDamage) -> t.Iterator[Reason]:
-    if can_survivors_accept_writes(look, found):
-        text = f"members {list(found.lost_members)} have lost their volumes, and yet all groups take writes"
-        yield Reason("quorum_lives", text)
-    if not peers.read_configured_peers(look):
-        yield Reason("peers_unknown", f"ConfigMap {look.sts.config_map} lists no members")
-    if look.sts.current_revision != look.sts.update_revision:
-        yield Reason("revisions_differ", "an update is under way: nobody knows on which revision they start")
-
-
-def _needs_all_members_stopped(look: StepState, found: VolumeDamage) -> bool:
-    """The controller would make a claim again that is to make way; a restore wants all ordinals or none."""
-    in_the_way = any(
-        (c := look.find_pvc(o)) and not _is_pvc_for_volume(c, own)
-        for o, own in found.released_volumes.items()
-    )
-    some = 0 < look.sts.replicas < len(found.ordinals)
-    shifted = some or look.sts.first_ordinal != found.ordinals.start
-    return (in_the_way and look.sts.replicas > 0) or (shifted and not found.has_majority)
-
-
-def format_plan_lines(look: StepState, found: VolumeDamage) -> list[str]:
-    """What is done before any volume is replaced or copied."""
-    lines = [
-        f"{look.get_pod_name(ordinal)}  gets its volume {volume['metadata']['name']} back"
-        for ordinal, volume in found.released_volumes.items()
-    ]
-    if _needs_all_members_stopped(look, found):
-        lines.insert(
-            0, "all members stop; what was written to other volumes than the proven ones is given up"
-        )
-    if not found.has_majority:
-        too_few = f"too few are left to elect: it goes on from a copy of one of {found.surviving_ordinals}"
-        return [*lines, f"{too_few}, which may lack the last writes"] if lines else []
-
-    if sleep.restore_client_access(look):
-        lines.append("clients are let in again")
-    for ordinal, why in found.lost_members.items():
-        lines.append(f"{look.get_pod_name(ordinal)}  gets a new volume: {why}")
-    lines += [
-        f"{look.get_pod_name(o)}  starts on its own volume"
-        for o in found.surviving_ordinals
-        if look.find_pod(o) is None
-    ]
-    enough = f"{len(found.surviving_ordinals)} of {len(found.ordinals)} volumes are there"
-    return [f"{enough}: nothing that was acknowledged from them is lost", *lines] if lines else []
-
-
-def decide(look: StepState, found: VolumeDamage, named: t.Container[int]) -> Action:
-    """The next action. :param found: as the plan has told it."""
-    if not look.completed_writes:
-        if assess_damage(look, found.ordinals, named).lost_members.keys() != found.lost_members.keys():
-            return Hold.from_reasons(
-                Reason("changed_meanwhile", "other volumes are lost than the plan has told")
+            message = (
+                f"Cannot start member {ordinal}: no annotation on the StatefulSet or on PVC {pvc_name}"
+                " confirms that the PVC contains this member's data."
             )
-        if against := tuple(check_preconditions(look, found)):
-            return Hold(against)
+            yield Reason("claim_unknown", message, ordinal)
 
-    if _needs_all_members_stopped(look, found):
-        return steps.build_statefulset_patch(
-            look, "all members stop", {}, **sleep.build_ordinal_range_spec(found.ordinals.start, 0)
+
+def _check_minority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterator[Reason]:
+    if can_survivors_accept_writes(state, damage):
+        message = (
+            "Cannot recover from a surviving volume: every raft group still accepts writes, although members"
+            f" {list(damage.lost_members)} have lost their volumes."
         )
-    for ordinal in found.released_volumes:
-        if first := _decide_rebind_volume(look, ordinal):
-            return first
-    if not found.has_majority:
-        return Done("every volume that is left has its claim")
+        yield Reason("quorum_lives", message)
+    if not peers.read_configured_peers(state):
+        yield Reason(
+            "peers_unknown", f"Cannot recover the cluster: ConfigMap {state.sts.config_map} lists no members."
+        )
+    if state.sts.current_revision != state.sts.update_revision:
+        yield Reason(
+            "revisions_differ",
+            f"Cannot recover the cluster while a rolling update of StatefulSet {state.sts.name} is in"
+            " progress: it is unknown which revision the members would start with.",
+        )
 
-    note = names.read_unfinished_replacement(look.sts.annotations)
-    for ordinal in found.lost_members:
-        if not (note and note.ordinal == ordinal) and (aside := _decide_block_lost_member(look, ordinal)):
-            return aside
+
+def _needs_all_members_stopped(state: StepState, damage: VolumeDamage) -> bool:
+    """Return whether the StatefulSet must first be scaled to zero. That is necessary in two cases:
+
+    - A PVC must be deleted to bind the member's own volume again, and the controller would recreate the PVC.
+    - A restore will follow, and a restore requires the StatefulSet to have either all its ordinals or none.
+    """
+    has_conflicting_pvc = any(
+        (pvc := state.find_pvc(ordinal)) and not _is_pvc_for_volume(pvc, volume)
+        for ordinal, volume in damage.released_volumes.items()
+    )
+    is_partly_scaled = 0 < state.sts.replicas < len(damage.ordinals)
+    has_wrong_ordinals = is_partly_scaled or state.sts.first_ordinal != damage.ordinals.start
+    return (has_conflicting_pvc and state.sts.replicas > 0) or (
+        has_wrong_ordinals and not damage.has_majority
+    )
+
+
+def format_plan_lines(state: StepState, damage: VolumeDamage) -> list[str]:
+    """Return the plan for the steps before any volume is replaced or copied; empty if there are none."""
+    lines = [
+        f"{state.get_pod_name(ordinal)}  gets its PersistentVolume {volume['metadata']['name']} back"
+        for ordinal, volume in damage.released_volumes.items()
+    ]
+    if _needs_all_members_stopped(state, damage):
+        lines.insert(
+            0,
+            "all members are stopped and return to the volumes on which they were verified healthy; writes to"
+            " any other volumes are dropped",
+        )
+    if not damage.has_majority:
+        minority_line = (
+            "too few volumes remain to elect a leader: the cluster is restored from a copy of one of the"
+            f" members {damage.surviving_ordinals}"
+        )
+        return [*lines, f"{minority_line}, which may be missing the latest writes"] if lines else []
+
+    if sleep.restore_client_access(state):
+        lines.append("client access is restored")
+    for ordinal, cause in damage.lost_members.items():
+        lines.append(f"{state.get_pod_name(ordinal)}  gets a new volume: {cause}")
+    lines += [
+        f"{state.get_pod_name(ordinal)}  starts with its existing volume"
+        for ordinal in damage.surviving_ordinals
+        if state.find_pod(ordinal) is None
+    ]
+    volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
     return (
-        _decide_start_survivors(look, found)
-        or sleep.restore_client_access(look)
-        or Done("a majority has elected, and takes writes")
+        [f"{volume_count_text}: no raft write that their members acknowledged is lost", *lines]
+        if lines
+        else []
     )
 
 
-def _build_member_pvc(look: StepState, ordinal: int, **meta: t.Any) -> Object:
-    templates = {each["metadata"]["name"]: each for each in look.statefulset["spec"]["volumeClaimTemplates"]}
+def decide(state: StepState, damage: VolumeDamage, declared_lost: t.Container[int]) -> Action:
+    """Return the next action of the recovery.
+
+    :param damage: the damage on which the plan was based.
+    :param declared_lost: the ordinals whose volumes the user declared lost.
+    """
+    if not state.completed_writes:
+        if (
+            assess_damage(state, damage.ordinals, declared_lost).lost_members.keys()
+            != damage.lost_members.keys()
+        ):
+            return Hold.from_reasons(
+                Reason("changed_meanwhile", "The list of lost volumes has changed since the plan was made.")
+            )
+        if blockers := tuple(check_preconditions(state, damage)):
+            return Hold(blockers)
+
+    if _needs_all_members_stopped(state, damage):
+        return steps.build_statefulset_patch(
+            state,
+            "stopping all members by scaling the StatefulSet to 0",
+            {},
+            **sleep.build_ordinal_range_spec(damage.ordinals.start, 0),
+        )
+    for ordinal in damage.released_volumes:
+        if rebind_action := _decide_rebind_volume(state, ordinal):
+            return rebind_action
+    if not damage.has_majority:
+        return Done("Every surviving volume is bound to its PVC.")
+
+    replacement = names.read_unfinished_replacement(state.sts.annotations)
+    for ordinal in damage.lost_members:
+        if not (replacement and replacement.ordinal == ordinal) and (
+            block_action := _decide_block_lost_member(state, ordinal)
+        ):
+            return block_action
+    return (
+        _decide_start_survivors(state, damage)
+        or sleep.restore_client_access(state)
+        or Done("A majority of the members has elected a leader and accepts writes.")
+    )
+
+
+def _build_member_pvc(state: StepState, ordinal: int, **metadata: t.Any) -> Object:
+    templates = {
+        template["metadata"]["name"]: template
+        for template in state.statefulset["spec"]["volumeClaimTemplates"]
+    }
     return pod_specs.build_member_pvc(
-        look.statefulset, templates[look.sts.pvc_template], {"name": look.sts.pvc_name(ordinal), **meta}
+        state.statefulset,
+        templates[state.sts.pvc_template],
+        {"name": state.sts.pvc_name(ordinal), **metadata},
     )
 
 
-def _decide_retain_volume(look: StepState, ordinal: int) -> Patch | None:
-    volume = look.find_bound_volume(ordinal)
+def _decide_retain_volume(state: StepState, ordinal: int) -> Patch | None:
+    volume = state.find_bound_volume(ordinal)
     if volume is None or parse_persistent_volume(volume).reclaim_policy == "Retain":
         return None
     return Patch(
-        f"{look.get_pod_name(ordinal)}  its volume {volume['metadata']['name']} is kept",
+        f"{state.get_pod_name(ordinal)}  setting the reclaim policy of PersistentVolume"
+        f" {volume['metadata']['name']} to Retain",
         volume,
         build_reclaim_policy_patch("Retain"),
     )
 
 
-def _decide_rebind_volume(look: StepState, ordinal: int) -> Action | None:
-    """The steps by which a member gets its own volume back; None once it has it."""
-    volume, there, claim = (
-        _find_recorded_volume(look, ordinal),
-        look.find_pvc(ordinal),
-        look.sts.pvc_name(ordinal),
+def _decide_rebind_volume(state: StepState, ordinal: int) -> Action | None:
+    """Return the next action that binds a member's recorded volume to its PVC, or None once it is bound."""
+    volume, pvc, pvc_name = (
+        _find_recorded_volume(state, ordinal),
+        state.find_pvc(ordinal),
+        state.sts.pvc_name(ordinal),
     )
     if volume is None:
-        return Hold.from_reasons(Reason("changed_meanwhile", f"the volume of {claim} is gone", ordinal))
+        message = f"The PersistentVolume that was recorded for PVC {pvc_name} is no longer available."
+        return Hold.from_reasons(Reason("changed_meanwhile", message, ordinal))
 
-    name = volume["metadata"]["name"]
-    if there and not _is_pvc_for_volume(there, volume):
-        stops = steps.plan_deletion(look, look.find_pod(ordinal), f"{look.get_pod_name(ordinal)}  stops")
-        return _decide_retain_volume(look, ordinal) or stops or steps.plan_pvc_deletion(look, ordinal)
-    if there:
-        waits = Reason("claim_pending", f"{claim} is not bound to {name} yet", ordinal)
-        return None if _read_pvc_phase(there) == "Bound" else steps.wait_or_stop(look, waits)
+    volume_name = volume["metadata"]["name"]
+    if pvc and not _is_pvc_for_volume(pvc, volume):
+        pod_deletion = steps.plan_deletion(
+            state, state.find_pod(ordinal), f"{state.get_pod_name(ordinal)}  deleting the member's pod"
+        )
+        return (
+            _decide_retain_volume(state, ordinal) or pod_deletion or steps.plan_pvc_deletion(state, ordinal)
+        )
+    if pvc:
+        reason = Reason(
+            "claim_pending", f"PVC {pvc_name} is not bound to PersistentVolume {volume_name} yet.", ordinal
+        )
+        return None if _read_pvc_phase(pvc) == "Bound" else steps.wait_or_stop(state, reason)
 
     if parse_persistent_volume(volume).pvc_uid:
         return Patch(
-            f"{name} waits for {claim}", volume, build_reserve_for_pvc_patch("", look.namespace, claim)
+            f"reserving PersistentVolume {volume_name} for PVC {pvc_name}",
+            volume,
+            build_reserve_for_pvc_patch("", state.namespace, pvc_name),
         )
 
-    made = _build_member_pvc(look, ordinal)
-    return Create(f"{claim} is made for {name}", {**made, "spec": {**made["spec"], "volumeName": name}})
-
-
-def _decide_block_lost_member(look: StepState, ordinal: int) -> Action | None:
-    """The controller makes no pod for a claim that is being deleted, and our finalizer keeps it so."""
-    name, claim = look.get_pod_name(ordinal), look.find_pvc(ordinal)
-    held = f"{name}  is kept from starting"
-    if claim is None:
-        return Create(held, _build_member_pvc(look, ordinal, finalizers=[names.REPLACING_FINALIZER]))
-    if kept := _decide_retain_volume(look, ordinal):
-        return kept
-
-    finalizers = claim["metadata"].get("finalizers") or []
-    if not names.is_pvc_terminating(claim):
-        hold = {"metadata": {"finalizers": [*finalizers, names.REPLACING_FINALIZER]}}
-        return Delete(held, claim) if names.REPLACING_FINALIZER in finalizers else Patch(held, claim, hold)
-
-    stops = steps.plan_deletion(look, look.find_pod(ordinal), f"{name}  stops")
-    return stops or (
-        None if names.has_collection_finalizer(finalizers) else steps.plan_deletion(look, claim, held)
+    new_pvc = _build_member_pvc(state, ordinal)
+    return Create(
+        f"creating PVC {pvc_name} for PersistentVolume {volume_name}",
+        {**new_pvc, "spec": {**new_pvc["spec"], "volumeName": volume_name}},
     )
 
 
-def _decide_start_survivors(look: StepState, found: VolumeDamage) -> Action | None:
-    every = found.ordinals
-    for ordinal in found.surviving_ordinals:
-        if why := _diagnose_loss_from_pvc(look, ordinal):
+def _decide_block_lost_member(state: StepState, ordinal: int) -> Action | None:
+    """Return the next action that blocks a member with a lost volume from starting, or None once it is.
+
+    The StatefulSet controller creates no pod for a terminating PVC, and a finalizer keeps the PVC that way.
+    """
+    pod_name, pvc = state.get_pod_name(ordinal), state.find_pvc(ordinal)
+    description = f"{pod_name}  blocking the member from starting"
+    if pvc is None:
+        return Create(description, _build_member_pvc(state, ordinal, finalizers=[names.REPLACING_FINALIZER]))
+    if retain_patch := _decide_retain_volume(state, ordinal):
+        return retain_patch
+
+    finalizers = pvc["metadata"].get("finalizers") or []
+    if not names.is_pvc_terminating(pvc):
+        finalizer_patch = {"metadata": {"finalizers": [*finalizers, names.REPLACING_FINALIZER]}}
+        return (
+            Delete(description, pvc)
+            if names.REPLACING_FINALIZER in finalizers
+            else Patch(description, pvc, finalizer_patch)
+        )
+
+    pod_deletion = steps.plan_deletion(
+        state, state.find_pod(ordinal), f"{pod_name}  deleting the member's pod"
+    )
+    return pod_deletion or (
+        None if names.has_collection_finalizer(finalizers) else steps.plan_deletion(state, pvc, description)
+    )
+
+
+def _decide_start_survivors(state: StepState, damage: VolumeDamage) -> Action | None:
+    """Return the next action that starts the survivors, or None once they are healthy and accept writes."""
+    ordinals = damage.ordinals
+    for ordinal in damage.surviving_ordinals:
+        if cause := _diagnose_loss_from_pvc(state, ordinal):
             return Hold.from_reasons(
-                Reason("changed_meanwhile", f"member {ordinal} has lost its volume too: {why}", ordinal)
+                Reason(
+                    "changed_meanwhile",
+                    f"Member {ordinal} lost its volume during the recovery: {cause}.",
+                    ordinal,
+                )
             )
 
-    if [m.ordinal for m in look.observation.members] != list(
-        every
-    ) or names.HIBERNATION_ANNOTATION in look.sts.annotations:
-        size = sleep.build_ordinal_range_spec(every.start, len(every))
+    if [member.ordinal for member in state.observation.members] != list(
+        ordinals
+    ) or names.HIBERNATION_ANNOTATION in state.sts.annotations:
+        scale_spec = sleep.build_ordinal_range_spec(ordinals.start, len(ordinals))
         return steps.build_statefulset_patch(
-            look, f"the set has {len(every)} members again", {names.HIBERNATION_ANNOTATION: None}, **size
+            state,
+            f"scaling the StatefulSet back to {len(ordinals)} members",
+            {names.HIBERNATION_ANNOTATION: None},
+            **scale_spec,
         )
-    if first := steps.plan_next_pod_creation(look, found.surviving_ordinals):
-        return first
-    if not found.lost_members:
-        return steps.check_health_gate(look)
+    if pod_creation := steps.plan_next_pod_creation(state, damage.surviving_ordinals):
+        return pod_creation
+    if not damage.lost_members:
+        return steps.check_health_gate(state)
 
-    # What is said of the whole is said of those that are lost, too.
-    own = [r for r in look.health.reasons if r.member in found.surviving_ordinals]
-    if own or not can_survivors_accept_writes(look, found):
+    # Ignore cluster-wide health problems, because the lost members contribute to those.
+    survivor_reasons = [
+        reason for reason in state.health.reasons if reason.member in damage.surviving_ordinals
+    ]
+    if survivor_reasons or not can_survivors_accept_writes(state, damage):
         return steps.wait_or_stop(
-            look, *own, Reason("no_leader", "the members that are left are yet to elect")
+            state,
+            *survivor_reasons,
+            Reason("no_leader", "The surviving members have not elected a leader yet."),
         )
     return None

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Has the server open a copy of each surviving volume, and keeps one of them as a backup.
+"""Inspects a copy of each surviving volume by running the server on it, and saves one copy as a backup.
 
-That is drilled and restored like any other. No survivor's volume is written to.
+That backup is then tested and restored like any other. The surviving volumes themselves are never written to.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from ..cluster.model import Member, Pvc
 from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..copies import commit_index, verification
 from ..copies.verification import CopyVerifier
-from ..errors import Refused, raise_first
+from ..errors import Refused, end_sentence, raise_first
 from ..k8s.volume_specs import ReadySnapshot
 from ..operation.steps import StepState
 from ..server import versions
@@ -32,121 +32,176 @@ from .survivors import Survivor
 
 
 class ExaminedSurvivor(t.NamedTuple):
-    """A survivor, and the snapshot of it that was opened."""
+    """A surviving member, the VolumeSnapshot of its volume, and what the server found in that snapshot."""
 
     survivor: Survivor
     member: Member
     snapshot: ReadySnapshot
-    source_pvc_info: Object  # its claim, as a manifest tells it
+    source_pvc_info: Object  # the member's PVC, as the backup manifest describes it
 
 
 @dataclass(frozen=True)
 class SurvivorExaminer:
-    """Of one cluster's volumes; ``peers`` are raft id -> address, as its configuration has them."""
+    """A helper that snapshots, inspects and backs up the surviving volumes of one cluster."""
 
     backup_run: BackupRun
     state: StepState
-    peer_addresses: t.Mapping[str, str]
+    peer_addresses: t.Mapping[str, str]  # raft ID -> address, from the server configuration
 
     def dry_run(self, ordinal: int) -> str:
-        """The snapshot class for a volume. :raises Refused: there is none, or a newer server wrote it."""
-        look = self.state
-        if note := data_annotations.read_data_annotation(t.cast(Object, look.find_pvc(ordinal))):
+        """Check that a member's volume can be inspected, and return the VolumeSnapshotClass to use.
+
+        :raises Refused: there is no suitable VolumeSnapshotClass, or a newer server version wrote the data.
+        """
+        state = self.state
+        if annotation := data_annotations.read_data_annotation(t.cast(Object, state.find_pvc(ordinal))):
             raise_first(
-                list(versions.check_version_change(look.profile, [note.image], look.sts.image, False, False))
+                list(
+                    versions.check_version_change(
+                        state.profile, [annotation.image], state.sts.image, False, False
+                    )
+                )
             )
-        volume = look.find_bound_volume(ordinal)
+        volume = state.find_bound_volume(ordinal)
         driver = parse_persistent_volume(volume).driver if volume else ""
         return self.backup_run.snapshots.choose_snapshot_class(driver, self.backup_run.snapshot_class)
 
     def snapshot_and_inspect(self, ordinal: int) -> ExaminedSurvivor:
-        """:raises Refused: it cannot be copied or opened, or is of another cluster."""
-        maker, look = self.backup_run, self.state
-        m = self._find_or_build_member(ordinal)
-        claim = t.cast(Pvc, m.pvc)
+        """Snapshot a member's volume, run the server on a copy, and return what the copy contains.
 
-        settling = (
-            look.profile.disk_flush_delay_seconds
-            if members.is_ordinal_running(look.observation, ordinal)
+        :raises Refused: the volume cannot be copied or opened, or it belongs to another cluster.
+        """
+        backup, state = self.backup_run, self.state
+        member = self._find_or_build_member(ordinal)
+        pvc = t.cast(Pvc, member.pvc)
+
+        flush_delay_seconds = (
+            state.profile.disk_flush_delay_seconds
+            if members.is_ordinal_running(state.observation, ordinal)
             else 0
         )
         with verification.keep_disk_synced(
-            maker.runner, maker.ref.object_name(f"sync{ordinal}"), m, settling
+            backup.runner, backup.ref.object_name(f"sync{ordinal}"), member, flush_delay_seconds
         ):
-            name = maker.ref.object_name(f"s{ordinal}")
-            taken = maker.snapshots.create_and_wait_until_ready(
-                name, claim.name, self.dry_run(ordinal), maker.ref.labels
+            snapshot_name = backup.ref.object_name(f"s{ordinal}")
+            snapshot = backup.snapshots.create_and_wait_until_ready(
+                snapshot_name, pvc.name, self.dry_run(ordinal), backup.ref.labels
             )
 
-        like = plan.describe_source_pvc(m, claim, taken.driver, taken.handle)
+        source_pvc_info = plan.describe_source_pvc(member, pvc, snapshot.driver, snapshot.handle)
         survivor = self._inspect_volume_copy(
-            ordinal, maker.create_temporary_pvc(f"twin{ordinal}", like, taken.name, taken.restore_size_bytes)
+            ordinal,
+            backup.create_temporary_pvc(
+                f"twin{ordinal}", source_pvc_info, snapshot.name, snapshot.restore_size_bytes
+            ),
         )
-        if why := survivors.describe_membership_mismatch(survivor, self.peer_addresses):
-            raise Refused("survivor_foreign", f"the volume of member {ordinal} is not this cluster's: {why}")
+        if mismatch := survivors.describe_membership_mismatch(survivor, self.peer_addresses):
+            raise Refused(
+                "survivor_foreign",
+                f"The volume of member {ordinal} does not belong to this cluster: {mismatch}.",
+            )
 
-        for group, view in (m.raft or {}).items():
-            copied = survivor.raft_groups.get(group)
-            if copied is None or (copied.last_log or 0) < (view.applied or 0):
-                raise Refused("copy_short", f"{group}: the copy lacks what member {ordinal} has applied")
-        return ExaminedSurvivor(survivor, m, taken, like)
+        for group_name, running_status in (member.raft or {}).items():
+            copy_status = survivor.raft_groups.get(group_name)
+            if copy_status is None or (copy_status.last_log or 0) < (running_status.applied or 0):
+                raise Refused(
+                    "copy_short",
+                    f"The copy of the volume of member {ordinal} is missing entries of raft group"
+                    f" {group_name} that the member has already applied.",
+                )
+        return ExaminedSurvivor(survivor, member, snapshot, source_pvc_info)
 
     def _find_or_build_member(self, ordinal: int) -> Member:
-        """Also one that the set does not have now."""
-        look = self.state
-        claim = views.parse_pvc(t.cast(Object, look.find_pvc(ordinal)), ordinal)
-        silent = CONTAINER_NOT_STARTED, CONTAINER_NOT_STARTED, None, CONTAINER_NOT_STARTED
-        stopped = Member(ordinal, look.profile.member_id(ordinal), None, claim, *silent)
-        return members.find_member(look.observation, ordinal) or stopped
+        """Return the observed member, or a stopped one if the ordinal is outside the StatefulSet's range."""
+        state = self.state
+        pvc = views.parse_pvc(t.cast(Object, state.find_pvc(ordinal)), ordinal)
+        probe_results = CONTAINER_NOT_STARTED, CONTAINER_NOT_STARTED, None, CONTAINER_NOT_STARTED
+        stopped_member = Member(ordinal, state.profile.member_id(ordinal), None, pvc, *probe_results)
+        return members.find_member(state.observation, ordinal) or stopped_member
 
-    def _inspect_volume_copy(self, ordinal: int, claim: str) -> Survivor:
-        maker, observer = self.backup_run, self.backup_run.raft_monitor.observer
-        listed: list[RecordLists | str] = []
+    def _inspect_volume_copy(self, ordinal: int, pvc_name: str) -> Survivor:
+        backup, observer = self.backup_run, self.backup_run.raft_monitor.observer
+        record_lists: list[RecordLists | str] = []
 
-        def ask(pod: str) -> None:
-            listed.append(read_member_records(maker.kube, observer.namespace, pod, observer.profile))
+        def read_records(pod_name: str) -> None:
+            record_lists.append(
+                read_member_records(backup.kube, observer.namespace, pod_name, observer.profile)
+            )
 
-        opener = CopyVerifier(observer, maker.ref.labels, maker.waiter)
-        known = {"": {"nodes": self.peer_addresses}}
-        said = opener.run_server_on_copy(
-            self.state.statefulset, ordinal, claim, maker.ref.object_name(f"open{ordinal}"), known, ask
+        verifier = CopyVerifier(observer, backup.ref.labels, backup.waiter)
+        configured_groups = {"": {"nodes": self.peer_addresses}}
+        groups_or_error = verifier.run_server_on_copy(
+            self.state.statefulset,
+            ordinal,
+            pvc_name,
+            backup.ref.object_name(f"open{ordinal}"),
+            configured_groups,
+            read_records,
         )
-        maker.delete_temporary_pvc(claim)
-        if isinstance(said, str):
-            raise Refused("not_opened", f"the copy of member {ordinal} could not be opened: {said}")
-        if missing := sorted(set(observer.profile.raft_groups) - said.keys()):
-            raise Refused("copy_short", f"the copy of member {ordinal} does not run {', '.join(missing)}")
+        backup.delete_temporary_pvc(pvc_name)
+        if isinstance(groups_or_error, str):
+            message = (
+                f"The server could not open the copy of the volume of member {ordinal}: {groups_or_error}"
+            )
+            raise Refused("not_opened", end_sentence(message))
+        if missing_groups := sorted(set(observer.profile.raft_groups) - groups_or_error.keys()):
+            raise Refused(
+                "copy_short",
+                f"These raft groups did not start on the copy of the volume of member {ordinal}:"
+                f" {', '.join(missing_groups)}.",
+            )
 
-        (records,) = listed
-        return Survivor(ordinal, said, None if isinstance(records, str) else build_record_digest(records))
+        (records,) = record_lists
+        return Survivor(
+            ordinal, groups_or_error, None if isinstance(records, str) else build_record_digest(records)
+        )
 
-    def save_as_backup(self, examined: ExaminedSurvivor, every: range) -> str:
-        """Make a signed backup of it; returns its id. :param every: the cluster's ordinals."""
-        maker, (survivor, m, taken, like) = self.backup_run, examined
-        untouched = maker.create_temporary_pvc("source", like, taken.name, taken.restore_size_bytes)
-        files = maker.list_and_check_files(untouched, None)
-        data = maker.store_copy(CopySource(untouched, files, like["claim"], volume_snapshot=taken))
+    def save_as_backup(self, examined: ExaminedSurvivor, ordinals: range) -> str:
+        """Save a survivor's snapshot as a signed backup, and return the backup's ID.
 
-        ends = {name: view.last_log or 0 for name, view in survivor.raft_groups.items()}
-        then = self.state.observation, self.state.health
-        live = self.state.statefulset
-        whole = {**live, "spec": {**live["spec"], "replicas": len(every), "ordinals": {"start": every.start}}}
-        facts = {"data": data, "source": like, **self._build_manifest_fields(survivor)}
-        paper = build_manifest(maker, whole, CopyContext(m, ends, then, then, taken), files, facts)
+        :param ordinals: the ordinals of all the cluster's members.
+        """
+        backup, (survivor, member, snapshot, source_pvc_info) = self.backup_run, examined
+        unmodified_pvc = backup.create_temporary_pvc(
+            "source", source_pvc_info, snapshot.name, snapshot.restore_size_bytes
+        )
+        files = backup.list_and_check_files(unmodified_pvc, None)
+        stored_data = backup.store_copy(
+            CopySource(unmodified_pvc, files, source_pvc_info["claim"], volume_snapshot=snapshot)
+        )
 
-        maker.signing_keys = maker.signing_keys or maker.store.create_signing_key()
-        seal = manifests.sign_manifest(paper, maker.signing_keys[0])
-        maker.waiter.check()
-        maker.method.store_manifest(maker.runner, maker.ref, paper, seal)
-        maker.store.write_manifest(paper, seal, finished=True)
-        return maker.id
+        log_ends = {group_name: view.last_log or 0 for group_name, view in survivor.raft_groups.items()}
+        cluster_status = self.state.observation, self.state.health
+        statefulset = self.state.statefulset
+        full_statefulset = {
+            **statefulset,
+            "spec": {**statefulset["spec"], "replicas": len(ordinals), "ordinals": {"start": ordinals.start}},
+        }
+        fields = {"data": stored_data, "source": source_pvc_info, **self._build_manifest_fields(survivor)}
+        manifest = build_manifest(
+            backup,
+            full_statefulset,
+            CopyContext(member, log_ends, cluster_status, cluster_status, snapshot),
+            files,
+            fields,
+        )
+
+        backup.signing_keys = backup.signing_keys or backup.store.create_signing_key()
+        signature = manifests.sign_manifest(manifest, backup.signing_keys[0])
+        backup.waiter.check()
+        backup.method.store_manifest(backup.runner, backup.ref, manifest, signature)
+        backup.store.write_manifest(manifest, signature, finished=True)
+        return backup.id
 
     def _build_manifest_fields(self, survivor: Survivor) -> Object:
-        """What a manifest has of leaders elsewhere; nobody could write a canary."""
-        group = self.state.profile.kv_raft_group
-        view, groups = survivor.raft_groups[group], survivors.build_manifest_groups(survivor)
-        held = {
-            "group": group,
+        """Return the manifest fields that a normal backup reads from the raft leaders.
+
+        ``canary`` is None, because a cluster without quorum cannot accept the write probe.
+        """
+        group_name = self.state.profile.kv_raft_group
+        view, groups = survivor.raft_groups[group_name], survivors.build_manifest_groups(survivor)
+        content = {
+            "group": group_name,
             "unapplied": commit_index.count_unapplied_entries(view, view.last_log or 0),
             "records": survivor.record_digest,
         }
@@ -156,5 +211,5 @@ class SurvivorExaminer:
             "groups": groups,
             "after": groups,
             "canary": None,
-            "content": None if survivor.record_digest is None else held,
+            "content": None if survivor.record_digest is None else content,
         }

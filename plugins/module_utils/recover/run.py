@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One recovery: finds out what is left, says it, and with the operator's word does its own part.
+"""Runs a recovery: finds out what is left of the cluster, reports a plan, and carries it out if confirmed.
 
-Where another playbook has the rest, the result names it as ``then``.
+If other playbooks must finish the recovery, the result lists them under ``then``.
 """
 
 from __future__ import annotations
@@ -51,110 +51,171 @@ SURVIVOR_BACKUP_OPTIONS = BackupOptions(
 RESULT_DEFAULTS: Object = {"then": [], "id": "", "entries": []}
 
 
-def recover_cluster(job: ModuleContext) -> Object:
-    """The result of ``pc_recover``. :raises PcError: it is refused, or holds."""
-    if job.params["replicas"] is not None:
-        settings.require_odd_replicas(job.params["replicas"])
+def recover_cluster(ctx: ModuleContext) -> Object:
+    """Plan or carry out a recovery, and return the result of ``pc_recover``.
 
-    parse_discard_messages(job)  # a wrong name fails before anything is changed
+    :raises PcError: a precondition failed, or the recovery stopped.
+    """
+    if ctx.params["replicas"] is not None:
+        settings.require_odd_replicas(ctx.params["replicas"])
 
-    # Without the word it is a plan, for which copies may be opened.
-    looking = replace(job, check_mode=not is_confirmed(job) or job.check_mode)
-    if backup := _find_unfinished_survivor_restore(looking):
-        done = _report_plan_and_next_playbooks(
-            looking, [f"the restore of a survivor's copy, {backup}, goes on"], "restore", id=backup
+    parse_discard_messages(ctx)  # a wrong name fails before anything is changed
+
+    # An unconfirmed run only plans. Unlike real check mode, it may create and inspect volume copies for that.
+    effective_ctx = replace(ctx, check_mode=not is_confirmed(ctx) or ctx.check_mode)
+    if backup_id := _find_unfinished_survivor_restore(effective_ctx):
+        result = _report_plan_and_next_playbooks(
+            effective_ctx,
+            [f"the unfinished restore of backup {backup_id}, a copy of a surviving volume, is resumed"],
+            "restore",
+            id=backup_id,
         )
-    elif not looking.kube.exists("StatefulSet", job.name, job.namespace):
-        done = _recover_without_statefulset(looking)
+    elif not effective_ctx.kube.exists("StatefulSet", ctx.name, ctx.namespace):
+        result = _recover_without_statefulset(effective_ctx)
     else:
-        done = Recovery(looking).recover(may_copy=not job.check_mode)
+        result = Recovery(effective_ctx).recover(may_copy=not ctx.check_mode)
 
-    if looking.check_mode and done["plan"]:
-        summary = f"nothing was changed; to do it, type pc_confirm={job.name}"
-        job.progress.log(summary)
-        done |= {"changed": job.check_mode, "state": "planned", "summary": summary, "then": []}
-    return {**RESULT_DEFAULTS, **done}
+    if effective_ctx.check_mode and result["plan"]:
+        summary = f"Nothing was changed. Set pc_confirm={ctx.name} to carry out this plan."
+        ctx.progress.log(summary)
+        result |= {"changed": ctx.check_mode, "state": "planned", "summary": summary, "then": []}
+    return {**RESULT_DEFAULTS, **result}
 
 
 def _report_plan_and_next_playbooks(
-    job: ModuleContext, plan: list[str], *then: str, **facts: t.Any
+    ctx: ModuleContext, plan: list[str], *next_playbooks: str, **extra_results: t.Any
 ) -> Object:
-    job.progress.log_changes([f"plan: {line}" for line in plan])
-    return {"changed": False, "state": "done", "summary": plan[0], "plan": plan, "then": list(then), **facts}
-
-
-def _find_unfinished_survivor_restore(job: ModuleContext) -> str:
-    """The survivor's copy whose restore has not ended. :raises Refused: that of another backup has not."""
-    backup = names.get_unfinished_restore_backup(
-        job.kube.get("ConfigMap", names.restore_config_map_name(job.name), job.namespace)
-    )
-    papers = BackupStore(job.kube, job.namespace, job.name).list_configmap_backups() if backup else []
-    if backup and not any(each.id == backup and SURVIVOR_KEY in each.manifest for each in papers):
-        raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
-    return backup
-
-
-def _recover_without_statefulset(job: ModuleContext) -> Object:
-    """Volumes whose claims are gone wait for new ones, and a deployment meets them."""
-    kube = job.kube
-    claims = {each["metadata"]["name"]: each for each in kube.list_objects(PVC_KIND, job.namespace).items}
-    count = job.params["replicas"] or data_annotations.infer_member_count(job.name, None, claims.values())
-    where = settings.ClusterSpec(job.namespace, job.name, count or settings.DEFAULT_REPLICAS, "", job.profile)
-    volumes = kube.list_objects(PV_KIND).items
-    left = leftover_volumes.find_leftover_volumes(where, claims, volumes)
-    raise_first(list(_check_for_ambiguous_volumes(where, claims, volumes, is_member_count_known=bool(count))))
-
-    waiting = {claim: each._replace(awaits_new_pvc=True) for claim, each in left.items()}
-    if not any(
-        each["spec"].get("volumeName") for each in leftover_volumes.list_reusable_pvcs(where, claims, waiting)
-    ):
-        raise Refused("no_survivor", f"{job.namespace}/{job.name} has no StatefulSet, and no volume is left")
-    raise_first(leftover_volumes.check_leftover_storage(where, claims, waiting))
-
-    freed = {claim: each.pv_name for claim, each in left.items() if not each.awaits_new_pvc}
-    plan = ["the StatefulSet is gone: it is deployed on the volumes that are left"]
-    plan += [f"{claim} gets its volume {volume} back" for claim, volume in freed.items()]
-    bound = {
-        c["metadata"]["name"]
-        for c in leftover_volumes.list_reusable_pvcs(where, claims, waiting)
-        if c["spec"].get("volumeName")
+    ctx.progress.log_changes([f"plan: {line}" for line in plan])
+    return {
+        "changed": False,
+        "state": "done",
+        "summary": plan[0],
+        "plan": plan,
+        "then": list(next_playbooks),
+        **extra_results,
     }
-    lost = [job.profile.first_ordinal + index for index, name in enumerate(where.pvcs) if name not in bound]
-    if lost and stores_messages(job.profile):
-        plan += shard_loss.format_plan_lines(shard_loss.MessageLoss(tuple(lost), unknown=True), job.name)
-    for claim, volume in freed.items():
-        patch = {"spec": build_reserve_for_pvc_patch("", job.namespace, claim)["spec"]}
-        patch_owned_pv(
-            kube, volume, patch, make_claim_ref_matcher(ClaimRef(job.namespace, claim)), job.check_mode
+
+
+def _find_unfinished_survivor_restore(ctx: ModuleContext) -> str:
+    """Return the ID of the survivor backup whose restore is unfinished, or an empty string if there is none.
+
+    :raises Refused: the restore of an ordinary backup is unfinished.
+    """
+    backup_id = names.get_unfinished_restore_backup(
+        ctx.kube.get("ConfigMap", names.restore_config_map_name(ctx.name), ctx.namespace)
+    )
+    backups = BackupStore(ctx.kube, ctx.namespace, ctx.name).list_configmap_backups() if backup_id else []
+    if backup_id and not any(
+        backup.id == backup_id and SURVIVOR_KEY in backup.manifest for backup in backups
+    ):
+        raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
+    return backup_id
+
+
+def _recover_without_statefulset(ctx: ModuleContext) -> Object:
+    """Reserve each volume whose PVC is gone for a new PVC, which the ``deploy`` playbook then creates."""
+    kube = ctx.kube
+    pvcs = {pvc["metadata"]["name"]: pvc for pvc in kube.list_objects(PVC_KIND, ctx.namespace).items}
+    member_count = ctx.params["replicas"] or data_annotations.infer_member_count(
+        ctx.name, None, pvcs.values()
+    )
+    spec = settings.ClusterSpec(
+        ctx.namespace, ctx.name, member_count or settings.DEFAULT_REPLICAS, "", ctx.profile
+    )
+    volumes = kube.list_objects(PV_KIND).items
+    leftovers = leftover_volumes.find_leftover_volumes(spec, pvcs, volumes)
+    raise_first(
+        list(_check_for_ambiguous_volumes(spec, pvcs, volumes, is_member_count_known=bool(member_count)))
+    )
+
+    reserved_leftovers = {
+        pvc_name: leftover._replace(awaits_new_pvc=True) for pvc_name, leftover in leftovers.items()
+    }
+    if not any(
+        pvc["spec"].get("volumeName")
+        for pvc in leftover_volumes.list_reusable_pvcs(spec, pvcs, reserved_leftovers)
+    ):
+        raise Refused(
+            "no_survivor",
+            f"Cannot recover cluster {ctx.namespace}/{ctx.name}: its StatefulSet and all its volumes are"
+            " gone.",
         )
-    return _report_plan_and_next_playbooks(job, plan, "deploy", changed=bool(freed))
+    raise_first(leftover_volumes.check_leftover_storage(spec, pvcs, reserved_leftovers))
+
+    volumes_to_reserve = {
+        pvc_name: leftover.pv_name for pvc_name, leftover in leftovers.items() if not leftover.awaits_new_pvc
+    }
+    plan = ["the StatefulSet no longer exists: it is deployed again with the remaining volumes"]
+    plan += [
+        f"PVC {pvc_name} gets its PersistentVolume {volume_name} back"
+        for pvc_name, volume_name in volumes_to_reserve.items()
+    ]
+    bound_pvc_names = {
+        pvc["metadata"]["name"]
+        for pvc in leftover_volumes.list_reusable_pvcs(spec, pvcs, reserved_leftovers)
+        if pvc["spec"].get("volumeName")
+    }
+    lost_ordinals = [
+        ctx.profile.first_ordinal + index
+        for index, name in enumerate(spec.pvcs)
+        if name not in bound_pvc_names
+    ]
+    if lost_ordinals and stores_messages(ctx.profile):
+        plan += shard_loss.format_plan_lines(
+            shard_loss.MessageLoss(tuple(lost_ordinals), unknown=True), ctx.name
+        )
+    for pvc_name, volume_name in volumes_to_reserve.items():
+        patch = {"spec": build_reserve_for_pvc_patch("", ctx.namespace, pvc_name)["spec"]}
+        patch_owned_pv(
+            kube,
+            volume_name,
+            patch,
+            make_claim_ref_matcher(ClaimRef(ctx.namespace, pvc_name)),
+            ctx.check_mode,
+        )
+    return _report_plan_and_next_playbooks(ctx, plan, "deploy", changed=bool(volumes_to_reserve))
 
 
 def _check_for_ambiguous_volumes(
-    where: settings.ClusterSpec,
-    claims: t.Container[str],
+    spec: settings.ClusterSpec,
+    pvc_names: t.Container[str],
     volumes: t.Sequence[Object],
     is_member_count_known: bool,
 ) -> t.Iterator[Refused]:
-    """Without a set nothing records which volumes the members had last, or how many members there were."""
-    newest = leftover_volumes.find_leftover_volumes(where, claims, volumes)
-    taken = {each.pv_name for each in newest.values()}
-    others = [each for each in volumes if each["metadata"]["name"] not in taken]
-    one_more = replace(where, replicas=where.replicas + (not is_member_count_known))
+    """Yield an error for each PVC that left several volumes, or that suggests the cluster had more members.
 
-    for claim, older in leftover_volumes.find_leftover_volumes(one_more, claims, others).items():
-        if claim not in newest:
+    Without the StatefulSet, nothing records which volumes the members used last or how many there were.
+    """
+    newest_by_pvc = leftover_volumes.find_leftover_volumes(spec, pvc_names, volumes)
+    newest_volume_names = {leftover.pv_name for leftover in newest_by_pvc.values()}
+    other_volumes = [volume for volume in volumes if volume["metadata"]["name"] not in newest_volume_names]
+    search_spec = replace(spec, replicas=spec.replicas + (not is_member_count_known))
+
+    for pvc_name, other in leftover_volumes.find_leftover_volumes(
+        search_spec, pvc_names, other_volumes
+    ).items():
+        if pvc_name not in newest_by_pvc:
             yield Refused(
-                "replicas_changed", f"{claim} has left a volume too", "say how many: ``pc_replicas``"
+                "replicas_changed",
+                f"Cannot determine how many members the cluster had: PVC {pvc_name} also left a volume, so"
+                f" there may have been more than {spec.replicas}.",
+                "Set ``pc_replicas`` to the number of members that the cluster had.",
             )
-        elif not newest[claim].awaits_new_pvc:
-            text = f"{claim} has had {older.pv_name}, and later {newest[claim].pv_name}"
-            hint = f"choose the one with its data, and run again: ``{format_unbind_pv_command([newest[claim].pv_name])}``"
-            yield Refused("volumes_left", text, hint)
+        elif not newest_by_pvc[pvc_name].awaits_new_pvc:
+            message = (
+                f"Cannot determine which volume has the data of PVC {pvc_name}: the PVC used"
+                f" PersistentVolume {other.pv_name}, and later {newest_by_pvc[pvc_name].pv_name}."
+            )
+            command = format_unbind_pv_command([newest_by_pvc[pvc_name].pv_name])
+            hint = (
+                "Make the PersistentVolume that has the member's data available, then run the playbook again."
+                f" For the newer volume, use ``{command}``."
+            )
+            yield Refused("volumes_left", message, hint)
 
 
 class Recovery(StepwiseOperation):
-    """Of a cluster whose StatefulSet is there."""
+    """The operation that recovers a cluster whose StatefulSet still exists."""
 
     operation_name = "recover"
     required_permissions = (
@@ -165,191 +226,246 @@ class Recovery(StepwiseOperation):
     message_loss_lines: t.Sequence[str] = ()
 
     def recover(self, may_copy: bool) -> Object:
-        """A module's. :param may_copy: copies may be made and opened, also for a plan."""
-        want = self.ctx.params
-        look = self.observe_initial_state()
-        every = diagnosis.find_member_ordinals(look, want["replicas"])
-        if unknown := sorted(set(want["lost"]) - set(every)):
-            hint = f"name some of {list(every)} in ``pc_lost``"
-            raise Refused("ordinal_unknown", f"there is no member {unknown[0]}", hint)
+        """Assess the damage, plan or carry out the matching recovery, and return the module's result.
 
-        found = self.damage = diagnosis.assess_damage(look, every, want["lost"])
-        raise_first([Refused(r.code, r.message) for r in self.check_preconditions(look)])
+        :param may_copy: whether volume copies may be created and inspected, even if this run only plans.
+        """
+        params = self.ctx.params
+        state = self.observe_initial_state()
+        ordinals = diagnosis.find_member_ordinals(state, params["replicas"])
+        if unknown_ordinals := sorted(set(params["lost"]) - set(ordinals)):
+            hint = f"Use only ordinals from {list(ordinals)} in ``pc_lost``."
+            raise Refused(
+                "ordinal_unknown", f"The cluster has no member with ordinal {unknown_ordinals[0]}.", hint
+            )
+
+        damage = self.damage = diagnosis.assess_damage(state, ordinals, params["lost"])
+        raise_first([Refused(reason.code, reason.message) for reason in self.check_preconditions(state)])
         if (
-            not found.lost_members
-            and not found.released_volumes
-            and (other := self._diagnose_without_volume_loss(look))
+            not damage.lost_members
+            and not damage.released_volumes
+            and (other_result := self._diagnose_without_volume_loss(state))
         ):
-            return other
+            return other_result
 
-        if not found.has_majority and not self.describe_plan(look):
+        if not damage.has_majority and not self.describe_plan(state):
             with self.run_context:
-                return self._recover_from_survivor(look, may_copy)
+                return self._recover_from_survivor(state, may_copy)
 
-        if found.has_majority:
+        if damage.has_majority:
             self.message_loss_lines = self._describe_message_loss(
-                look, found.lost_members, shards_can_fail_over=True
+                state, damage.lost_members, shards_can_fail_over=True
             )
-        done = self.run(look, "every member has its volume, and serves")
+        result = self.run(state, "Every member has its volume and is serving.")
         if self.ctx.check_mode:
-            return done
-        with report_changed_on_error(changed=done["changed"]):
-            rest = (
-                self._replace_lost_members() if found.has_majority else Recovery(self.ctx).recover(may_copy)
+            return result
+        with report_changed_on_error(changed=result["changed"]):
+            follow_up_result = (
+                self._replace_lost_members() if damage.has_majority else Recovery(self.ctx).recover(may_copy)
             )
-        concerns = [*done["concerns"], *rest.get("concerns", ())]
-        return {**done, **rest, "concerns": concerns, "changed": done["changed"] or bool(rest)}
+        concerns = [*result["concerns"], *follow_up_result.get("concerns", ())]
+        return {
+            **result,
+            **follow_up_result,
+            "concerns": concerns,
+            "changed": result["changed"] or bool(follow_up_result),
+        }
 
     def _describe_message_loss(
-        self, look: StepState, ordinals: t.Collection[int], shards_can_fail_over: bool
+        self, state: StepState, ordinals: t.Collection[int], shards_can_fail_over: bool
     ) -> list[str]:
-        """Return the plan's line about the messages that are lost with these members' volumes, or nothing.
+        """Return plan lines about the messages that are lost with these members' volumes; empty if none are.
 
-        This never refuses: ``pc_confirm`` confirms the whole plan, including a loss that is unknown.
+        Message loss is never an error here: ``pc_confirm`` confirms the whole plan, even an unknown loss.
         """
         if not ordinals:
             return []
-        nodes = {look.profile.member_id(ordinal): ordinal for ordinal in ordinals}
-        placement = survey_shards(self.observer, look.observation, nodes, distrusted=self.damage.lost_members)
+        ordinal_by_raft_id = {state.profile.member_id(ordinal): ordinal for ordinal in ordinals}
+        placement = survey_shards(
+            self.observer, state.observation, ordinal_by_raft_id, distrusted=self.damage.lost_members
+        )
         # A member that already runs on an empty volume may have made its followers truncate.
-        stopped = not any(m.raft for m in look.observation.members if m.ordinal in ordinals)
-        has_failover = has_shard_failover(self.ctx.kube, look.profile, self.ctx.namespace, self.ctx.name)
+        are_all_stopped = not any(
+            member.raft for member in state.observation.members if member.ordinal in ordinals
+        )
+        has_failover = has_shard_failover(self.ctx.kube, state.profile, self.ctx.namespace, self.ctx.name)
         loss = shard_loss.find_replacement_loss(
-            placement, nodes, shards_can_fail_over and stopped and has_failover
+            placement, ordinal_by_raft_id, shards_can_fail_over and are_all_stopped and has_failover
         )
         return shard_loss.format_plan_lines(loss, self.ctx.name)
 
-    def _diagnose_without_volume_loss(self, look: StepState) -> Object | None:
-        """What is wrong where no volume is lost; None: nothing, or members have no pods."""
-        job = self.ctx
-        if diagnosis.has_unchecked_rollout(look) and look.observation.members:
-            line = "a template was rolled out past the gates: the members go back to the one before"
-            return _report_plan_and_next_playbooks(job, [line], "rollback")
+    def _diagnose_without_volume_loss(self, state: StepState) -> Object | None:
+        """Return a result that names the playbook to fix an unchecked rollout or full volumes.
 
-        claims = StorageObserver(job.kube, job.namespace, job.name).observe()
-        if (full := sorted(decide.find_ordinals_with_full_volumes(claims))) and (
-            template := decide.find_data_pvc_template(claims)
+        Return None if nothing is wrong, or if members only need their pods started.
+
+        :raises Refused: volumes are full and no larger size is set, or recovery cannot fix the problem.
+        """
+        ctx = self.ctx
+        if diagnosis.has_unchecked_rollout(state) and state.observation.members:
+            line = (
+                "a pod template was rolled out without health checks: the members return to the previous one"
+            )
+            return _report_plan_and_next_playbooks(ctx, [line], "rollback")
+
+        storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
+        if (full_ordinals := sorted(decide.find_ordinals_with_full_volumes(storage))) and (
+            template := decide.find_data_pvc_template(storage)
         ):
-            text = f"the volumes of members {full} are full"
+            problem = f"the volumes of members {full_ordinals} are full"
             if parse_quantity(
-                option_validation.validate_size("size", job.params["size"] or template.size)
+                option_validation.validate_size("size", ctx.params["size"] or template.size)
             ) <= parse_quantity(template.size):
-                raise Refused("volume_full", text, f"name more than {template.size}: ``pc_storage_size``")
+                raise Refused(
+                    "volume_full",
+                    f"Cannot recover the cluster without a larger volume size: {problem}.",
+                    f"Set ``pc_storage_size`` to more than {template.size}.",
+                )
             return _report_plan_and_next_playbooks(
-                job, [f"{text}: all grow to {job.params['size']}"], "expand"
+                ctx, [f"{problem}: all volumes are expanded to {ctx.params['size']}"], "expand"
             )
 
-        if look.health.reasons and not self.describe_plan(look):
-            first = look.health.reasons[0]
+        if state.health.reasons and not self.describe_plan(state):
+            reason = state.health.reasons[0]
             raise Refused(
-                "nothing_to_recover", f"no volume is seen to be lost; {first.code}: {first.message}"
+                "nothing_to_recover",
+                "Cannot recover the cluster, because no volume appears to be lost. The health check reports"
+                f" {reason.code}: {reason.message}",
             )
         return None
 
     def _replace_lost_members(self) -> Object:
-        """Each lost member's new volume; one that was begun first."""
-        job, kept, concerns = self.ctx, list[Object](), list[str]()
-        begun = names.read_unfinished_replacement(self.observe(None).sts.annotations)
-        for ordinal in sorted(
-            self.damage.lost_members, key=lambda each: not (begun and begun.ordinal == each)
-        ):
-            goal = replace(build_replace_options(job, ordinal, discard_volume=True), discard_messages=True)
-            replaced = run_with_gather_if_needed(
-                job, [ordinal], functools.partial(replace_member, job, goal, FILL_AUTO)
-            )
-            kept += replaced.get("kept", [])
-            concerns += replaced.get("concerns", [])
-        summary = "every member has a volume, and serves"
-        return {"kept": kept, "concerns": concerns, "summary": summary} if self.damage.lost_members else {}
+        """Give each lost member a new volume, starting with an unfinished replacement if there is one.
 
-    def _recover_from_survivor(self, look: StepState, may_copy: bool) -> Object:
-        """Too few volumes are left to elect."""
-        job, found = self.ctx, self.damage
-        left = self._list_candidate_survivors()
-        store = BackupStore(job.kube, job.namespace, job.name)
-        keys = store.read_signing_keys(job.params["signing_key_file"])
-        maker = build_backup_run(self.run_context, SURVIVOR_BACKUP_OPTIONS, store, keys)
-        examiner = SurvivorExaminer(maker, look, peers.read_configured_peers(look))
-        for ordinal in left:
+        Return the values to add to the module's result; empty if no member has lost its volume.
+        """
+        ctx, retained_volumes, concerns = self.ctx, list[Object](), list[str]()
+        unfinished = names.read_unfinished_replacement(self.observe(None).sts.annotations)
+        for ordinal in sorted(
+            self.damage.lost_members,
+            key=lambda lost_ordinal: not (unfinished and unfinished.ordinal == lost_ordinal),
+        ):
+            options = replace(build_replace_options(ctx, ordinal, discard_volume=True), discard_messages=True)
+            result = run_with_gather_if_needed(
+                ctx, [ordinal], functools.partial(replace_member, ctx, options, FILL_AUTO)
+            )
+            retained_volumes += result.get("kept", [])
+            concerns += result.get("concerns", [])
+        summary = "Every member has a volume and is serving."
+        return (
+            {"kept": retained_volumes, "concerns": concerns, "summary": summary}
+            if self.damage.lost_members
+            else {}
+        )
+
+    def _recover_from_survivor(self, state: StepState, may_copy: bool) -> Object:
+        """Save the best surviving volume as a backup, for a cluster with too few volumes to elect a leader.
+
+        The ``drill`` and ``restore`` playbooks then finish the recovery. In check mode no backup is saved.
+        """
+        ctx, damage = self.ctx, self.damage
+        candidates = self._list_candidate_survivors()
+        store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
+        signing_keys = store.read_signing_keys(ctx.params["signing_key_file"])
+        backup_run = build_backup_run(self.run_context, SURVIVOR_BACKUP_OPTIONS, store, signing_keys)
+        examiner = SurvivorExaminer(backup_run, state, peers.read_configured_peers(state))
+        for ordinal in candidates:
             examiner.dry_run(ordinal)
 
-        plan = [
-            f"{len(found.surviving_ordinals)} of {len(found.ordinals)} volumes are there: too few to elect"
-        ]
-        plan += [f"{look.get_pod_name(ordinal)}  {why}" for ordinal, why in found.lost_members.items()]
-        way = "a survivor's copy is rehearsed apart, then goes to every member; volumes of before are kept"
+        volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
+        plan = [f"{volume_count_text}: too few to elect a leader"]
+        plan += [f"{state.get_pod_name(ordinal)}  {cause}" for ordinal, cause in damage.lost_members.items()]
+        restore_line = (
+            "a copy of a surviving volume is tested in isolation, then restored to every member; the old"
+            " volumes are retained"
+        )
         if not may_copy:
-            overwritten = [each for each in found.ordinals if [each] != left]  # any survivor may be chosen
-            plan += self._describe_message_loss(look, overwritten, shards_can_fail_over=False)
+            # With several candidates, any of them may be chosen, so any of them may be overwritten.
+            overwritten_ordinals = [ordinal for ordinal in damage.ordinals if [ordinal] != candidates]
+            plan += self._describe_message_loss(state, overwritten_ordinals, shards_can_fail_over=False)
             return _report_plan_and_next_playbooks(
-                job, [*plan, way, "without --check it opens copies, and tells what is lost"]
+                ctx,
+                [
+                    *plan,
+                    restore_line,
+                    "a run without --check inspects copies of the volumes and reports which data is lost",
+                ],
             )
 
         self.run_context.take_lease()
-        maker.snapshots.delete_with_storage(store.list_leftover_objects(keys))
-        backup = next(
+        backup_run.snapshots.delete_with_storage(store.list_leftover_objects(signing_keys))
+        latest_manifest = next(
             (
-                b.manifest
-                for b in store.list_backups(keys)
-                if not catalog.find_problem_code(b, keys) and not b.is_data_lost
+                backup.manifest
+                for backup in store.list_backups(signing_keys)
+                if not catalog.find_problem_code(backup, signing_keys) and not backup.is_data_lost
             ),
             None,
         )
         try:
-            examined = {ordinal: examiner.snapshot_and_inspect(ordinal) for ordinal in left}
-            all_of = [each.survivor for each in examined.values()]
-            named = job.params["survivor"] is not None
-            best = all_of[0] if named else survivors.choose_most_complete(all_of, backup, look.profile)
-            plan += [
-                *map(survivors.describe_survivor, all_of),
-                *survivors.format_plan_lines(best, backup, look.profile),
-                way,
-            ]
-            overwritten = [each for each in found.ordinals if each != best.ordinal]
-            plan += self._describe_message_loss(look, overwritten, shards_can_fail_over=False)
-            done = _report_plan_and_next_playbooks(
-                job, plan, "drill", "restore", entries=survivors.summarize_log_indexes(best, backup)
+            examined = {ordinal: examiner.snapshot_and_inspect(ordinal) for ordinal in candidates}
+            all_survivors = [examination.survivor for examination in examined.values()]
+            is_chosen_by_user = ctx.params["survivor"] is not None
+            best = (
+                all_survivors[0]
+                if is_chosen_by_user
+                else survivors.choose_most_complete(all_survivors, latest_manifest, state.profile)
             )
-            if job.check_mode:
-                return done
+            plan += [
+                *map(survivors.describe_survivor, all_survivors),
+                *survivors.format_plan_lines(best, latest_manifest, state.profile),
+                restore_line,
+            ]
+            overwritten_ordinals = [ordinal for ordinal in damage.ordinals if ordinal != best.ordinal]
+            plan += self._describe_message_loss(state, overwritten_ordinals, shards_can_fail_over=False)
+            result = _report_plan_and_next_playbooks(
+                ctx, plan, "drill", "restore", entries=survivors.summarize_log_indexes(best, latest_manifest)
+            )
+            if ctx.check_mode:
+                return result
             return {
-                **done,
+                **result,
                 "changed": True,
-                "id": examiner.save_as_backup(examined[best.ordinal], found.ordinals),
+                "id": examiner.save_as_backup(examined[best.ordinal], damage.ordinals),
             }
         finally:
-            maker.delete_temporary_objects()
+            backup_run.delete_temporary_objects()
 
     def _list_candidate_survivors(self) -> list[int]:
-        """Whose volumes are opened. :raises Refused: one is named that has none."""
-        left, named = self.damage.surviving_ordinals, self.ctx.params["survivor"]
-        if named is not None and named not in left:
-            raise Refused(
-                "ordinal_unknown", f"member {named} is no survivor", f"name one of {left}: ``pc_survivor``"
-            )
-        return left if named is None else [named]
+        """Return the ordinals whose volumes to inspect: all survivors, or only the one that the user chose.
 
-    def read_extra_objects(self, look: StepState) -> t.Iterator[Object | None]:
-        """Every volume that a member has or had, the configuration, and the network policy."""
-        kube, sts = self.ctx.kube, look.sts
-        claims = names.filter_cluster_pvcs(look.pvcs, sts.name, look.statefulset, ())
-        named = {
-            *diagnosis.read_recorded_volumes(look).values(),
-            *(each["spec"].get("volumeName") for each in claims),
+        :raises Refused: the member that the user chose has no surviving volume.
+        """
+        surviving_ordinals, chosen_ordinal = self.damage.surviving_ordinals, self.ctx.params["survivor"]
+        if chosen_ordinal is not None and chosen_ordinal not in surviving_ordinals:
+            raise Refused(
+                "ordinal_unknown",
+                f"Cannot recover from member {chosen_ordinal}: it has no surviving volume.",
+                f"Set ``pc_survivor`` to one of the ordinals {surviving_ordinals}.",
+            )
+        return surviving_ordinals if chosen_ordinal is None else [chosen_ordinal]
+
+    def read_extra_objects(self, state: StepState) -> t.Iterator[Object | None]:
+        """Read the members' current and recorded PersistentVolumes, the NetworkPolicy and the ConfigMap."""
+        kube, sts = self.ctx.kube, state.sts
+        pvcs = names.filter_cluster_pvcs(state.pvcs, sts.name, state.statefulset, ())
+        volume_names = {
+            *diagnosis.read_recorded_volumes(state).values(),
+            *(pvc["spec"].get("volumeName") for pvc in pvcs),
         }
-        yield from (kube.get(PV_KIND, name) for name in named if name)
+        yield from (kube.get(PV_KIND, name) for name in volume_names if name)
         yield kube.get("NetworkPolicy", sts.name, self.ctx.namespace)
         if sts.config_map:
             yield kube.get("ConfigMap", sts.config_map, self.ctx.namespace)
 
-    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
-        """See ``states``."""
-        return diagnosis.check_preconditions(look, self.damage)
+    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+        """Return the reasons why the recovery cannot start; empty if it can."""
+        return diagnosis.check_preconditions(state, self.damage)
 
-    def describe_plan(self, look: StepState) -> list[str]:
-        """See ``states``."""
-        return [*diagnosis.format_plan_lines(look, self.damage), *self.message_loss_lines]
+    def describe_plan(self, state: StepState) -> list[str]:
+        """Return lines that describe the remaining steps and the messages that are lost."""
+        return [*diagnosis.format_plan_lines(state, self.damage), *self.message_loss_lines]
 
-    def choose_next_action(self, look: StepState) -> Action:
-        """See ``states``."""
-        return diagnosis.decide(look, self.damage, self.ctx.params["lost"])
+    def choose_next_action(self, state: StepState) -> Action:
+        """Return the next action of the recovery."""
+        return diagnosis.decide(state, self.damage, self.ctx.params["lost"])

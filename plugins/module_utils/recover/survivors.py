@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which of too few surviving volumes a cluster goes on from, and what that may lose. Pure.
+"""Chooses the surviving volume from which to restore a cluster without quorum, and reports the loss. Pure.
 
-What a member has applied was committed. What it has in its log alone may have been, and is kept. What others
-had beyond that, no survivor can tell.
+Entries that a member has applied were committed. Entries that are only in its log may have been committed,
+and are kept. A survivor cannot show whether the lost members had any later entries.
 """
 
 from __future__ import annotations
@@ -20,145 +20,193 @@ from ..server.profiles import INTERNAL_KEY_PREFIX, SNAPSHOT_EMPTY, Profile
 
 
 class Survivor(t.NamedTuple):
-    """What the server finds in the copy of a member's volume."""
+    """The raft state and the records that the server found in a copy of a surviving member's volume."""
 
     ordinal: int
     raft_groups: t.Mapping[str, RaftGroupView]
-    record_digest: RecordDigest | None  # None: it does not list them
+    record_digest: RecordDigest | None  # None if the server could not list its records
 
     @property
     def record_count(self) -> int:
-        """How many records it lists."""
+        """The number of records on the volume; 0 if they could not be listed."""
         return count_records_in_digest(self.record_digest or {})
 
 
-def describe_membership_mismatch(survivor: Survivor, peers: t.Mapping[str, str]) -> str:
-    """Why it is no member of this cluster, in words. :param peers: raft id -> address, as configured."""
-    for name, view in sorted(survivor.raft_groups.items()):
+def describe_membership_mismatch(survivor: Survivor, peer_addresses: t.Mapping[str, str]) -> str:
+    """Return why the survivor's data does not belong to this cluster, or an empty string if it does.
+
+    :param peer_addresses: raft ID -> address, from the server configuration.
+    """
+    for group_name, view in sorted(survivor.raft_groups.items()):
         if view.last_log is None or len(view.voters) != 1:
-            return f"{name} has no log, or no settled voters"
-        known = {str(voter): view.nodes.get(voter, "") for voter in view.voters[0]}
-        if known != dict(peers):
-            return f"{name} knows the voters {', '.join(sorted(known.values()))}"
+            return f"raft group {group_name} on the volume has no log, or no settled list of voters"
+        voter_addresses = {str(voter): view.nodes.get(voter, "") for voter in view.voters[0]}
+        if voter_addresses != dict(peer_addresses):
+            return (
+                f"raft group {group_name} on the volume has voters that differ from the configured members"
+                f" ({', '.join(sorted(voter_addresses.values()))})"
+            )
     return ""
 
 
-def _has_all_log_entries_of(one: RaftGroupView, other: RaftGroupView) -> bool:
-    """Has it all that the other one has? A longer log may be a deposed leader's, and no server tells in
-    which term entries were written that it has not applied.
+def _has_all_log_entries_of(candidate: RaftGroupView, other: RaftGroupView) -> bool:
+    """Return whether the candidate's raft log is known to contain every entry of the other log.
+
+    Length alone is not enough. A longer log may come from a deposed leader, and the server does not report
+    the term of entries that it has not applied.
     """
-    if one.last_log != other.last_log and (other.last_log or 0) > (one.applied or 0):
+    if candidate.last_log != other.last_log and (other.last_log or 0) > (candidate.applied or 0):
         return False
-    older = (one.applied_term or 0) < (other.applied_term or 0)
-    return (one.last_log or 0) >= (other.last_log or 0) and not older
+    has_older_term = (candidate.applied_term or 0) < (other.applied_term or 0)
+    return (candidate.last_log or 0) >= (other.last_log or 0) and not has_older_term
 
 
-def _has_all_data_of(one: Survivor, other: Survivor, group: str) -> bool:
-    if one.raft_groups.keys() != other.raft_groups.keys():
+def _has_all_data_of(candidate: Survivor, other: Survivor, kv_group: str) -> bool:
+    if candidate.raft_groups.keys() != other.raft_groups.keys():
         return False
     if not all(
-        _has_all_log_entries_of(view, other.raft_groups[name]) for name, view in one.raft_groups.items()
+        _has_all_log_entries_of(view, other.raft_groups[name]) for name, view in candidate.raft_groups.items()
     ):
         return False
-    if one.record_digest is None or other.record_digest is None:
+    if candidate.record_digest is None or other.record_digest is None:
         return True
 
-    apart = abs((one.raft_groups[group].applied or 0) - (other.raft_groups[group].applied or 0))
-    theirs = {
-        initial: told for initial, told in other.record_digest.items() if initial != INTERNAL_KEY_PREFIX
+    applied_gap = abs(
+        (candidate.raft_groups[kv_group].applied or 0) - (other.raft_groups[kv_group].applied or 0)
+    )
+    other_digest = {
+        prefix: digest for prefix, digest in other.record_digest.items() if prefix != INTERNAL_KEY_PREFIX
     }
-    return count_missing_keys(theirs, one.record_digest, no_writes_since=not apart) <= apart
+    return (
+        count_missing_keys(other_digest, candidate.record_digest, no_writes_since=not applied_gap)
+        <= applied_gap
+    )
 
 
 def choose_most_complete(
-    survivors: t.Sequence[Survivor], backup: Object | None, profile: Profile
+    survivors: t.Sequence[Survivor], manifest: Object | None, profile: Profile
 ) -> Survivor:
-    """The one that has all that any has. :param backup: the manifest of the newest that counts.
+    """Return the survivor that has all the data of every other survivor.
 
-    :raises Refused: none has, or it is worse than that backup.
+    :param manifest: the manifest of the newest usable backup; None if there is no such backup.
+    :raises Refused: no survivor has all the data, or the best one is incomplete or older than the backup.
     """
-    group = profile.kv_raft_group
-    complete = [one for one in survivors if all(_has_all_data_of(one, other, group) for other in survivors)]
+    kv_group = profile.kv_raft_group
+    complete_survivors = [
+        candidate
+        for candidate in survivors
+        if all(_has_all_data_of(candidate, other, kv_group) for other in survivors)
+    ]
     # Equal logs do not mean equal sessions and offsets: a snapshot install may have skipped some.
-    best = max(complete, key=lambda one: one.record_count, default=None)
+    best = max(complete_survivors, key=lambda survivor: survivor.record_count, default=None)
     if best is None:
-        told = "; ".join(map(describe_survivor, survivors))
-        raise Refused("two_histories", f"no survivor has all that the others have: {told}")
+        descriptions = "; ".join(map(describe_survivor, survivors))
+        raise Refused(
+            "two_histories",
+            "Cannot choose a surviving member to recover from, because none has all the data of the others:"
+            f" {descriptions}.",
+        )
 
-    if why := _describe_missing_data(best, backup, profile):
-        raise Refused("survivor_lacks", f"member {best.ordinal} {why}")
+    if problem := _describe_missing_data(best, manifest, profile):
+        raise Refused("survivor_lacks", f"Cannot recover from member {best.ordinal}: {problem}.")
     return best
 
 
-def _describe_missing_data(survivor: Survivor, backup: Object | None, profile: Profile) -> str:
-    for name, view in sorted(survivor.raft_groups.items()):
+def _describe_missing_data(survivor: Survivor, manifest: Object | None, profile: Profile) -> str:
+    """Return a clause that says which data the survivor is known to be missing, or an empty string."""
+    for group_name, view in sorted(survivor.raft_groups.items()):
         if profile.raft_snapshots.completeness == SNAPSHOT_EMPTY and has_installed_leader_snapshot(
             view, profile.raft_snapshots
         ):
-            return f"was filled by a snapshot in {name}, which brings nothing on this server"
-        if backup and (view.last_log or 0) < (fence := backup["fence"].get(name, 0)):
-            return f"ends at entry {view.last_log} of {name}, and backup {backup['id']} has {fence}"
+            return (
+                f"its raft group {group_name} was filled from a raft snapshot, which carries no data on this"
+                " server version"
+            )
+        if manifest and (view.last_log or 0) < (backup_index := manifest["fence"].get(group_name, 0)):
+            return (
+                f"its log of raft group {group_name} ends at entry {view.last_log}, but backup"
+                f" {manifest['id']} reaches entry {backup_index}"
+            )
 
-    if not backup or survivor.record_digest is None or not read_record_digest(backup):
+    if not manifest or survivor.record_digest is None or not read_record_digest(manifest):
         return ""
-    # Each entry between the two deletes one record at most.
-    then = backup["opened"][profile.kv_raft_group]["applied"] or 0
-    between = abs((survivor.raft_groups[profile.kv_raft_group].applied or 0) - then)
-    missing = count_missing_keys(read_record_digest(backup), survivor.record_digest, no_writes_since=False)
-    return f"lacks {missing} or more records of backup {backup['id']}" if missing > between else ""
+    # Each raft entry between the backup and the survivor can have deleted at most one record.
+    backup_applied = manifest["opened"][profile.kv_raft_group]["applied"] or 0
+    applied_gap = abs((survivor.raft_groups[profile.kv_raft_group].applied or 0) - backup_applied)
+    missing_count = count_missing_keys(
+        read_record_digest(manifest), survivor.record_digest, no_writes_since=False
+    )
+    return (
+        f"it is missing at least {missing_count} of the records in backup {manifest['id']}"
+        if missing_count > applied_gap
+        else ""
+    )
 
 
 def describe_survivor(survivor: Survivor) -> str:
-    """What is on its volume, for people."""
-    logs = "; ".join(
-        f"{name} term {view.applied_term}, applied {view.applied}, log to {view.last_log}"
-        for name, view in sorted(survivor.raft_groups.items())
+    """Return one line with the raft log positions and the record count of a survivor's volume."""
+    log_positions = ", ".join(
+        f"raft group {group_name} (term {view.applied_term}, applied index {view.applied}, last log index"
+        f" {view.last_log})"
+        for group_name, view in sorted(survivor.raft_groups.items())
     )
-    records = "records unknown" if survivor.record_digest is None else f"{survivor.record_count} records"
-    return f"member {survivor.ordinal}: {logs}; {records}"
+    records = (
+        "an unknown number of records"
+        if survivor.record_digest is None
+        else f"{survivor.record_count} records"
+    )
+    return f"member {survivor.ordinal} has {records} and {log_positions}"
 
 
-def summarize_log_indexes(survivor: Survivor, backup: Object | None) -> list[Object]:
-    """For each group: up to which entry all was committed, and where its log and the backup's end."""
+def summarize_log_indexes(survivor: Survivor, manifest: Object | None) -> list[Object]:
+    """Return each raft group's last committed index, last log index, and commit index in the backup."""
     return [
         {
-            "group": name,
+            "group": group_name,
             "committed": view.applied or 0,
             "last": view.last_log or 0,
-            "backup": backup["fence"].get(name, 0) if backup else None,
+            "backup": manifest["fence"].get(group_name, 0) if manifest else None,
         }
-        for name, view in sorted(survivor.raft_groups.items())
+        for group_name, view in sorted(survivor.raft_groups.items())
     ]
 
 
-def format_plan_lines(survivor: Survivor, backup: Object | None, profile: Profile) -> list[str]:
-    """What going on from it keeps and loses."""
-    told = [f"the cluster goes on from member {survivor.ordinal}" + ("" if backup else "; no backup counts")]
-    if why := _describe_missing_data(survivor, backup, profile):
-        told.append(f"it was named, although it {why}")
-    for row in summarize_log_indexes(survivor, backup):
-        committed, last = row["committed"], row["last"]
-        parts = [f"entries to {committed} were committed"]
+def format_plan_lines(survivor: Survivor, manifest: Object | None, profile: Profile) -> list[str]:
+    """Return plan lines that say which raft entries are kept and lost by recovering from this survivor."""
+    lines = [
+        f"the cluster is recovered from member {survivor.ordinal}"
+        + ("" if manifest else "; there is no usable backup to compare it with")
+    ]
+    if problem := _describe_missing_data(survivor, manifest, profile):
+        lines.append(f"pc_survivor selects member {survivor.ordinal}, although {problem}")
+    for indexes in summarize_log_indexes(survivor, manifest):
+        committed, last = indexes["committed"], indexes["last"]
+        parts = [f"entries up to {committed} were committed"]
         if last > committed:
-            parts.append(f"{committed + 1} to {last} may have been, and are kept")
-        parts.append(f"any from {last + 1} on are lost")
-        if backup:
-            parts.append(f"{last - row['backup']:+} beside backup {backup['id']}")
-        told.append(f"{row['group']}: {'; '.join(parts)}")
-    return told
+            parts.append(f"entries {committed + 1} to {last} may have been committed and are kept")
+        parts.append(f"any entries from {last + 1} onwards are lost")
+        if manifest:
+            parts.append(
+                f"the log has {last - indexes['backup']:+} entries compared with backup {manifest['id']}"
+            )
+        lines.append(f"raft group {indexes['group']}: {'; '.join(parts)}")
+    return lines
 
 
 def build_manifest_groups(survivor: Survivor) -> Object:
-    """Every group as a manifest tells it. A copy that runs alone raises its term: that of its log counts."""
+    """Return the survivor's raft groups in the format of a backup manifest.
+
+    The term comes from the log, because a server that runs alone on a copy keeps raising its current term.
+    """
     return {
-        name: {
+        group_name: {
             "leader": None,
             "term": view.applied_term or 0,
             "committed": view.applied,
             "last_log": view.last_log,
             "voters": [sorted(config) for config in view.voters],
-            "nodes": {str(number): address for number, address in sorted(view.nodes.items())},
+            "nodes": {str(raft_id): address for raft_id, address in sorted(view.nodes.items())},
             "members": {},
         }
-        for name, view in sorted(survivor.raft_groups.items())
+        for group_name, view in sorted(survivor.raft_groups.items())
     }
