@@ -312,4 +312,4 @@ def test_a_pause_that_cannot_help_is_not_offered() -> None:
     too_fast, cut_off, offered = (next(iter(seed.list_blockers(writing(rate), goal))) for rate, goal in cases)
     assert "pc_pause_writes" in offered.message
     assert "pc_pause_writes" not in too_fast.message + cut_off.message
-    assert too_fast.message.rpartition("; ")[2] == cut_off.message.rpartition("; ")[2]
+    assert too_fast.message.rpartition(". ")[2] == cut_off.message.rpartition(". ")[2]
