@@ -28,7 +28,7 @@ def list_message_texts() -> t.Iterator[MessageText]:
     for path in sorted(set(PLUGINS.rglob("*.py")) - set(PLUGINS.glob("doc_fragments/*.py"))):
         for text in _find_strings(ast.parse(path.read_text())):
             words = _render_string(text)
-            if " " in words.strip():
+            if " " in words.strip() and "{%" not in words:  # a Jinja template is not a message
                 yield MessageText(str(path.relative_to(PLUGINS)), words)
 
 

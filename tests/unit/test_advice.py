@@ -74,7 +74,7 @@ DYNAMIC_NAMES = {PLACEHOLDER, f"pc_{PLACEHOLDER}", f'{PLACEHOLDER}: ""'}
 
 QUOTED = re.compile(r"``([^`]+)``")
 SNAKE = re.compile(r"(?<![\w./{<-])[a-z]+(?:_[a-z0-9]+)+(?![\w./-])")
-SETTING = re.compile(r"(?<![\w.])(\w+)(?:: |=)(?=([^\s,;)`]+))")
+SETTING = re.compile(r"(?<![\w.])(\w+)(?:: |=)(?=([^\s,;)`]*[^\s,;)`.]))")
 
 
 def read_option_specs() -> dict[str, dict[str, t.Any]]:

@@ -26,7 +26,7 @@ TRANSIENT_REJECTION_PATTERN = re.compile(r"exceeded quota|error looking up servi
 HINT_BY_ERROR_TEXT = {
     "must specify": "Set requests and limits for the mover pods in ``pc_mover_resources``.",
     "usage per Container": "Set ``pc_mover_resources`` to values that the namespace's LimitRange allows.",
-    "is suspended": "Set ``kueue.x-k8s.io/queue-name`` in ``pc_labels`` to the namespace's Kueue queue.",
+    "is suspended": "Set kueue.x-k8s.io/queue-name in ``pc_labels`` to the namespace's Kueue queue.",
     "pod_image": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that the nodes can pull.",
     "StartError": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that contain restic and rclone.",
     "OOMKilled": "Raise the memory limit of the mover pods in ``pc_mover_resources``.",

@@ -185,7 +185,7 @@ def _check_pvc_retention_policy(storage: StorageObservation) -> t.Iterator[Refus
         yield Refused(
             "retention_delete",
             text,
-            "First set the StatefulSet's ``persistentVolumeClaimRetentionPolicy.whenDeleted`` to ``Retain``.",
+            "First set the StatefulSet's persistentVolumeClaimRetentionPolicy.whenDeleted to ``Retain``.",
         )
 
 

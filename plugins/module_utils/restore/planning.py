@@ -63,7 +63,7 @@ def validate_options(ctx: ModuleContext) -> None:
             "backup_id",
             "",
             "it must name the backup to restore.",
-            "Set ``pc_backup_id`` to ``latest``, or to an exact ID that the pc_backup_info module lists.",
+            "Set ``pc_backup_id`` to latest, or to an exact ID that the pc_backup_info module lists.",
         )
 
 

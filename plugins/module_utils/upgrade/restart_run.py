@@ -37,7 +37,7 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
             "ordinal",
             params["ordinal"],
             "it cannot be combined with nodes, because a drain selects the members by node.",
-            "Omit ``ordinal`` to drain nodes, or omit ``nodes`` to restart one member.",
+            "Omit ``pc_ordinal`` to drain nodes, or omit ``pc_node`` to restart one member.",
         )
     validate_timing_options(ctx)
 

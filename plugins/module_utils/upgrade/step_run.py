@@ -55,9 +55,9 @@ def _resolve_max_updated_members(to: str, observation: Observation, leader_last:
     ordinals = [str(member.ordinal) for member in observation.members]
     if to not in ordinals or leader_last:
         hint = (
-            "Set ``to`` to ``next`` or ``all``. An ordinal does not work when raft leaders are updated last."
+            "Use next or all. An ordinal does not work when raft leaders are updated last."
             if leader_last
-            else f"Set ``to`` to ``next``, ``all`` or one of the ordinals {', '.join(ordinals)}."
+            else f"Use next, all or one of the ordinals {', '.join(ordinals)}."
         )
         raise BadInput("to", to, "it is not a valid target for this update.", hint)
     return len(ordinals) - ordinals.index(to)
