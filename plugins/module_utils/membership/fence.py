@@ -1,8 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One member kept from starting, so that its disk can be looked at. Pure.
+"""Preconditions, plan and next action for fencing a member and for unfencing it. Pure.
 
-One pod does both: it reads the member's claim, and the scheduler places the member nowhere while it is there.
+A fenced member is stopped and blocked from starting, so that its volume can be inspected. One pod, the fence
+pod, serves both purposes: it mounts the member's PVC, and its anti-affinity keeps the member's pod from being
+scheduled on any node.
 """
 
 from __future__ import annotations
@@ -14,167 +16,227 @@ from ..cluster import content, members, names, views
 from ..cluster.model import Member, Reason
 from ..copies import jobs
 from ..copies.isolation import build_helper_pod
+from ..errors import end_sentence
 from ..operation import pod_specs, state_annotations, steps
 from ..operation.model import Hold
 from ..operation.state_annotations import StoppedMemberRecord
 from ..operation.steps import Action, Create, Done, StepState
 from .gather import build_blocked_member_record, list_groups_led_by
 
-# The first process of a container ends by no signal that it does not ask for.
+# PID 1 in a container ignores SIGTERM unless it installs a handler, so the script needs the trap.
 IDLE_SCRIPT = "trap exit TERM; while :; do sleep 1; done"
-ELECTION_WAIT_SECONDS = 80.0  # two of the longest: only a leader tells whether the log has passed a member by
+# Time for two of the longest elections. Only a leader can show whether the raft log still has the entries
+# that the fenced member needs.
+ELECTION_WAIT_SECONDS = 80.0
 
 
-def read_fence_record(look: StepState) -> StoppedMemberRecord | None:
-    """Who is fenced."""
-    return state_annotations.read_record(StoppedMemberRecord, look.sts.annotations, names.FENCED_ANNOTATION)
+def read_fence_record(state: StepState) -> StoppedMemberRecord | None:
+    """Return the record of the fenced member from the StatefulSet, or None if no member is fenced."""
+    return state_annotations.read_record(StoppedMemberRecord, state.sts.annotations, names.FENCED_ANNOTATION)
 
 
-def _get_fence_pod(look: StepState) -> Object | None:
-    return look.objects.get(("Pod", names.fence_pod_name(look.sts.name)))
+def _get_fence_pod(state: StepState) -> Object | None:
+    return state.objects.get(("Pod", names.fence_pod_name(state.sts.name)))
 
 
-def _get_scheduled_pod(look: StepState, ordinal: int) -> Object | None:
-    """The member's pod, where it has a node."""
-    pod = look.find_pod(ordinal)
+def _get_scheduled_pod(state: StepState, ordinal: int) -> Object | None:
+    """Return the member's pod, or None if it does not exist or is not assigned to a node."""
+    pod = state.find_pod(ordinal)
     return pod if pod and pod["spec"].get("nodeName") else None
 
 
-def check_preconditions(look: StepState, ordinal: int, fenced: bool) -> t.Iterator[Reason]:
-    """Why not. The member itself may be ill: that is what it is fenced for."""
-    note, m = read_fence_record(look), members.find_member(look.observation, ordinal)
-    if note and note.ordinal != ordinal:
-        yield Reason("member_fenced", f"it is member {note.ordinal} that is fenced", note.ordinal)
-    elif m is None and (fenced or note is None):
-        yield Reason("ordinal_unknown", f"there is no member {ordinal}")
-    elif m and fenced and (note is None or members.is_ordinal_running(look.observation, ordinal)):
-        yield from _check_member_can_stop(look, m)
+def check_preconditions(state: StepState, ordinal: int, should_fence: bool) -> t.Iterator[Reason]:
+    """Yield the reasons why the member cannot be fenced or unfenced.
+
+    The member itself may be unhealthy, because that is the usual reason to fence it.
+    """
+    record, member = read_fence_record(state), members.find_member(state.observation, ordinal)
+    if record and record.ordinal != ordinal:
+        message = f"Cannot fence or unfence member {ordinal} while member {record.ordinal} is fenced."
+        yield Reason("member_fenced", message, record.ordinal)
+    elif member is None and (should_fence or record is None):
+        yield Reason("ordinal_unknown", f"StatefulSet {state.sts.name} has no member with ordinal {ordinal}.")
+    elif (
+        member and should_fence and (record is None or members.is_ordinal_running(state.observation, ordinal))
+    ):
+        yield from _check_member_can_stop(state, member)
 
 
-def _check_member_can_stop(look: StepState, m: Member) -> t.Iterator[Reason]:
-    yield from steps.list_health_problems(look, [m.ordinal])
-    if m.pvc is None or m.pvc.phase != "Bound" or m.pvc.terminating:
-        yield Reason("claim_missing", f"member {m.ordinal} has no claim that would stay", m.ordinal)
-    for each in look.health.restart_safety:
-        if each.ordinal == m.ordinal and not each.is_safe:
-            yield Reason(each.code, f"member {m.ordinal} may not go: {each.reason}", m.ordinal)
+def _check_member_can_stop(state: StepState, member: Member) -> t.Iterator[Reason]:
+    yield from steps.list_health_problems(state, [member.ordinal])
+    if member.pvc is None or member.pvc.phase != "Bound" or member.pvc.terminating:
+        yield Reason(
+            "claim_missing",
+            f"Cannot fence member {member.ordinal}: PVC {state.sts.pvc_name(member.ordinal)} is missing, is"
+            " not Bound or is being deleted.",
+            member.ordinal,
+        )
+    for safety in state.health.restart_safety:
+        if safety.ordinal == member.ordinal and not safety.is_safe:
+            yield Reason(
+                safety.code,
+                f"Cannot stop member {member.ordinal}: {end_sentence(safety.reason)}",
+                member.ordinal,
+            )
 
 
-def format_inspection_hint(look: StepState, ordinal: int) -> str:
-    """What is said of a member that is fenced."""
-    shell = f"``kubectl exec -it {names.fence_pod_name(look.sts.name)} -n {look.namespace} -- sh``"
-    return f"{look.get_pod_name(ordinal)} is fenced; its files are in {jobs.SOURCE_MOUNT}: {shell}"
+def format_inspection_hint(state: StepState, ordinal: int) -> str:
+    """Return the summary for a fenced member, with the command that opens a shell on its volume."""
+    command = f"``kubectl exec -it {names.fence_pod_name(state.sts.name)} -n {state.namespace} -- sh``"
+    return (
+        f"{state.get_pod_name(ordinal)} is fenced (stopped). To inspect its files in {jobs.SOURCE_MOUNT},"
+        f" run {command}"
+    )
 
 
-def build_plan(look: StepState, ordinal: int, fenced: bool) -> list[str]:
-    """What becomes of it, and of the others."""
-    note, name = read_fence_record(look), look.get_pod_name(ordinal)
-    if not fenced:
-        unproven = any(reason.member == ordinal for reason in look.health.reasons)
-        return [f"{name}  starts again on its own volume"] if note or unproven else []
-    if note and _get_fence_pod(look) and not _get_scheduled_pod(look, ordinal):
-        return ["the others are started, and proven"] if steps.list_health_problems(look, [ordinal]) else []
+def build_plan(state: StepState, ordinal: int, should_fence: bool) -> list[str]:
+    """Return lines that describe the effect on this member and on the others; empty if nothing is to do."""
+    record, pod_name = read_fence_record(state), state.get_pod_name(ordinal)
+    if not should_fence:
+        is_unhealthy = any(reason.member == ordinal for reason in state.health.reasons)
+        return [f"{pod_name}  starts again on its existing volume"] if record or is_unhealthy else []
+    if record and _get_fence_pod(state) and not _get_scheduled_pod(state, ordinal):
+        return (
+            ["the other members are started and must pass the health check"]
+            if steps.list_health_problems(state, [ordinal])
+            else []
+        )
 
-    lines = [f"{name}  stops, and starts no more until its fence is lifted; its volume stays as it is"]
-    if groups := list_groups_led_by(look, t.cast(Member, members.find_member(look.observation, ordinal))):
-        lines.append(f"no writes to {', '.join(groups)} until the others have elected")
+    lines = [f"{pod_name}  stops and cannot start until it is unfenced; its volume is not changed"]
+    if groups := list_groups_led_by(state, t.cast(Member, members.find_member(state.observation, ordinal))):
+        lines.append(f"writes to {', '.join(groups)} stop until the other members elect a new raft leader")
     return lines
 
 
-def decide_fence(look: StepState, ordinal: int, mover: jobs.MoverConfig) -> Action:
-    """The next action."""
-    name, reader = look.get_pod_name(ordinal), _get_fence_pod(look)
-    if against := tuple(check_preconditions(look, ordinal, True)):
-        return steps.wait_or_stop(look, *against)
+def decide_fence(state: StepState, ordinal: int, mover: jobs.MoverConfig) -> Action:
+    """Return the next action to fence a member: record it, create the fence pod, delete the member's pod."""
+    pod_name, fence_pod = state.get_pod_name(ordinal), _get_fence_pod(state)
+    if blockers := tuple(check_preconditions(state, ordinal, True)):
+        return steps.wait_or_stop(state, *blockers)
 
-    m = t.cast(Member, members.find_member(look.observation, ordinal))
-    if first := _start_higher_ordinals(look, ordinal):
-        return first
-    if read_fence_record(look) is None:
-        noted = steps.build_statefulset_patch(
-            look,
-            f"{name}  is noted as fenced",
-            {names.FENCED_ANNOTATION: state_annotations.serialize_record(build_blocked_member_record(m))},
+    member = t.cast(Member, members.find_member(state.observation, ordinal))
+    if start_action := _start_higher_ordinals(state, ordinal):
+        return start_action
+    if read_fence_record(state) is None:
+        record_patch = steps.build_statefulset_patch(
+            state,
+            f"{pod_name}  recording on the StatefulSet that the member is fenced",
+            {
+                names.FENCED_ANNOTATION: state_annotations.serialize_record(
+                    build_blocked_member_record(member)
+                )
+            },
         )
-        return steps.check_health_gate(look, [ordinal]) or noted
-    if reader is None:
-        return Create(f"{name}  its volume gets a reader", _build_fence_pod(look, m, mover))
+        return steps.check_health_gate(state, [ordinal]) or record_patch
+    if fence_pod is None:
+        return Create(
+            f"{pod_name}  creating the fence pod, which mounts the member's volume",
+            _build_fence_pod(state, member, mover),
+        )
 
-    view = views.parse_pod(reader, "rclone")
-    if view.terminating or view.phase in ("Failed", "Succeeded"):
-        return t.cast(Action, steps.plan_deletion(look, reader, f"{view.name} has ended"))
-    if not view.container_running:
-        text = f"{view.name} is {view.phase} {view.message}".strip()
-        return steps.wait_or_stop(look, Reason(view.problem_code or "not_started", text))
+    pod_view = views.parse_pod(fence_pod, "rclone")
+    if pod_view.terminating or pod_view.phase in ("Failed", "Succeeded"):
+        description = f"deleting the fence pod {pod_view.name}, which has terminated"
+        return t.cast(Action, steps.plan_deletion(state, fence_pod, description))
+    if not pod_view.container_running:
+        message = (
+            f"The container of the fence pod {pod_view.name} is not running (pod phase {pod_view.phase})."
+            f" {pod_view.message}"
+        ).strip()
+        return steps.wait_or_stop(
+            state, Reason(pod_view.problem_code or "not_started", end_sentence(message))
+        )
 
-    stops = steps.plan_deletion(look, _get_scheduled_pod(look, ordinal), f"{name}  stops")
-    return stops or steps.check_health_gate(look, [ordinal]) or Done(format_inspection_hint(look, ordinal))
-
-
-def _start_higher_ordinals(look: StepState, ordinal: int) -> Action | None:
-    """The controller makes no pod above one that is not Ready."""
-    return steps.plan_next_pod_creation(
-        look, [m.ordinal for m in look.observation.members if m.ordinal > ordinal]
+    stop_action = steps.plan_deletion(
+        state, _get_scheduled_pod(state, ordinal), f"{pod_name}  stopping the member"
+    )
+    return (
+        stop_action
+        or steps.check_health_gate(state, [ordinal])
+        or Done(format_inspection_hint(state, ordinal))
     )
 
 
-def _build_fence_pod(look: StepState, m: Member, mover: jobs.MoverConfig) -> Object:
+def _start_higher_ordinals(state: StepState, ordinal: int) -> Action | None:
+    """Return the action that creates a missing pod with a higher ordinal, or None if there is none to create.
+
+    The StatefulSet controller does not create a pod while a pod with a lower ordinal is not Ready.
+    """
+    return steps.plan_next_pod_creation(
+        state, [member.ordinal for member in state.observation.members if member.ordinal > ordinal]
+    )
+
+
+def _build_fence_pod(state: StepState, member: Member, mover: jobs.MoverConfig) -> Object:
     task = jobs.MoverTask(
-        names.fence_pod_name(look.sts.name),
+        names.fence_pod_name(state.sts.name),
         "rclone",
         (IDLE_SCRIPT,),
-        node=m.pod.node if m.pod else "",
-        affinity=pod_specs.build_blocking_anti_affinity(look.statefulset, [m.ordinal]),
-        source_pvc=look.sts.pvc_name(m.ordinal),
+        node=member.pod.node if member.pod else "",
+        affinity=pod_specs.build_blocking_anti_affinity(state.statefulset, [member.ordinal]),
+        source_pvc=state.sts.pvc_name(member.ordinal),
         command=("/bin/sh", "-c"),
     )
-    made = jobs.build_job(mover, task)["spec"]["template"]
-    meta = {**made["metadata"], "name": task.name}
-    return build_helper_pod(look.statefulset, meta, {**made["spec"], "restartPolicy": "Always"})
+    template = jobs.build_job(mover, task)["spec"]["template"]
+    metadata = {**template["metadata"], "name": task.name}
+    return build_helper_pod(state.statefulset, metadata, {**template["spec"], "restartPolicy": "Always"})
 
 
-def needs_seed(look: StepState, ordinal: int) -> bool:
-    """Has the log passed it by, where a snapshot would not make up for that? Without a majority no copy is
-    made, and the member is what brings one back.
+def needs_seed(state: StepState, ordinal: int) -> bool:
+    """Return whether the fenced member must restart on a volume cloned from a healthy member.
+
+    That is the case if the raft log no longer has the entries that the member missed, and a raft snapshot
+    would not restore them. Without a quorum the result is False: no clone can be made then, and the member is
+    needed to restore the quorum.
     """
-    note, groups = read_fence_record(look), look.health.groups
-    if note is None or note.ordinal != ordinal or _get_scheduled_pod(look, ordinal):
+    record, groups = read_fence_record(state), state.health.groups
+    if record is None or record.ordinal != ordinal or _get_scheduled_pod(state, ordinal):
         return False
-    marks = {group.name: note.marks.get(group.name, 0) for group in groups}
-    return look.can_accept_writes and content.would_miss_log_window(
-        look.observation, look.health, look.stability.write_rate, marks
+    last_log_indexes = {group.name: record.marks.get(group.name, 0) for group in groups}
+    return state.can_accept_writes and content.would_miss_log_window(
+        state.observation, state.health, state.stability.write_rate, last_log_indexes
     )
 
 
-def decide_unfence(look: StepState, ordinal: int) -> Action:
-    """The next action."""
-    name, reader = look.get_pod_name(ordinal), _get_fence_pod(look)
-    if read_fence_record(look) is None:
-        back = [m.ordinal for m in look.observation.members if m.ordinal == ordinal]
-        return (
-            steps.plan_start_after_unblocking(look, back)
-            or steps.check_health_gate(look)
-            or Done(f"{name} serves again")
-        )
-
-    if first := _start_higher_ordinals(look, ordinal):
-        return first
-    if reader and not names.is_pvc_terminating(reader):
-        others = [
-            m for m in look.observation.members if m.ordinal != ordinal and m.pod and not m.pod.problem_code
+def decide_unfence(state: StepState, ordinal: int) -> Action:
+    """Return the next action to unfence a member: delete the fence pod and the record, then start it."""
+    pod_name, fence_pod = state.get_pod_name(ordinal), _get_fence_pod(state)
+    if read_fence_record(state) is None:
+        ordinals_to_start = [
+            member.ordinal for member in state.observation.members if member.ordinal == ordinal
         ]
-        electing = (
-            2 * len(others) > len(look.observation.members)
-            and look.stability.stall.stalled_seconds < ELECTION_WAIT_SECONDS
+        return (
+            steps.plan_start_after_unblocking(state, ordinals_to_start)
+            or steps.check_health_gate(state)
+            or Done(f"{pod_name} is unfenced and is serving again.")
         )
-        if electing and not look.can_accept_writes:
-            return steps.wait_or_stop(look, Reason("no_leader", "the others are yet to elect"))
-        if needs_seed(look, ordinal):
-            return Hold.from_reasons(
-                Reason("changed_meanwhile", f"member {ordinal} needs a copy by now", ordinal)
-            )
 
-    lifted = steps.build_statefulset_patch(
-        look, f"{name}  is fenced no longer", {names.FENCED_ANNOTATION: None}
+    if start_action := _start_higher_ordinals(state, ordinal):
+        return start_action
+    if fence_pod and not names.is_pvc_terminating(fence_pod):
+        other_members = [
+            member
+            for member in state.observation.members
+            if member.ordinal != ordinal and member.pod and not member.pod.problem_code
+        ]
+        is_election_expected = (
+            2 * len(other_members) > len(state.observation.members)
+            and state.stability.stall.stalled_seconds < ELECTION_WAIT_SECONDS
+        )
+        if is_election_expected and not state.can_accept_writes:
+            return steps.wait_or_stop(
+                state, Reason("no_leader", "The other members have not elected a raft leader yet.")
+            )
+        if needs_seed(state, ordinal):
+            message = (
+                f"Member {ordinal} has now missed more entries than the raft log keeps, so it needs a copy of"
+                " a healthy member's volume."
+            )
+            return Hold.from_reasons(Reason("changed_meanwhile", message, ordinal))
+
+    remove_record_patch = steps.build_statefulset_patch(
+        state,
+        f"{pod_name}  removing the fence annotation from the StatefulSet",
+        {names.FENCED_ANNOTATION: None},
     )
-    return steps.plan_deletion(look, reader, f"{name}  the reader of its volume goes") or lifted
+    return steps.plan_deletion(state, fence_pod, f"{pod_name}  deleting the fence pod") or remove_record_patch

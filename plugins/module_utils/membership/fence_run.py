@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fences a member or lifts that, from the options to the result."""
+"""The implementation of ``pc_fence``, which stops a member for inspection or lets it start again."""
 
 from __future__ import annotations
 
@@ -23,70 +23,78 @@ from ..replace.seed import FILL_SEED
 from . import fence
 
 FENCE_RISK_MESSAGE = (
-    "Those shards are unavailable while the member is fenced, and lost if the member misses more than the"
-    " raft log keeps and so needs a new volume."
+    "Those shards are unavailable while the member is fenced. They are lost if the member misses more entries"
+    " than the raft log keeps, because it then needs a new volume."
 )
 
 
 class FenceOperation(StepwiseOperation):
-    """Of one member."""
+    """The operation that fences or unfences one member."""
 
     operation_name = "fence"
     ignored_reason_codes = ("member_fenced",)
     required_permissions = (("patch", "StatefulSet"), ("create", "Pod"), ("delete", "Pod"))
     mover: MoverConfig
 
-    def __init__(self, job: ModuleContext) -> None:
-        self.ordinal: int = job.params["ordinal"]
-        self.should_fence: bool = job.params["fenced"]
+    def __init__(self, ctx: ModuleContext) -> None:
+        self.ordinal: int = ctx.params["ordinal"]
+        self.should_fence: bool = ctx.params["fenced"]
         self.operation_name = "fence" if self.should_fence else "unfence"
-        self.discard_messages_ordinals = parse_discard_messages(job)
+        self.discard_messages_ordinals = parse_discard_messages(ctx)
         self.message_loss = MessageLoss()
-        super().__init__(job)
+        super().__init__(ctx)
 
     def execute(self) -> Object:
-        """That of ``pc_fence``."""
-        job, ordinal = self.ctx, self.ordinal
-        look = self.observe_initial_state()
+        """Run the operation and return the result of ``pc_fence``.
+
+        A member that has fallen too far behind the raft log is unfenced by replacing its volume.
+        """
+        ctx, ordinal = self.ctx, self.ordinal
+        state = self.observe_initial_state()
         if self.should_fence:
-            if fence.read_fence_record(look) is None and (m := find_member(look.observation, ordinal)):
-                self.message_loss = find_message_loss(self.observer, look.observation, m)
-            self.mover = build_rclone_config(job, {}, look.statefulset["spec"]["template"]["spec"])
-            return self.run(look, fence.format_inspection_hint(look, ordinal))
+            if fence.read_fence_record(state) is None and (member := find_member(state.observation, ordinal)):
+                self.message_loss = find_message_loss(self.observer, state.observation, member)
+            self.mover = build_rclone_config(ctx, {}, state.statefulset["spec"]["template"]["spec"])
+            return self.run(state, fence.format_inspection_hint(state, ordinal))
 
-        begun = names.read_unfinished_replacement(look.sts.annotations)
-        if not fence.needs_seed(look, ordinal) and not (begun and begun.ordinal == ordinal):
-            return self.run(look, f"{look.get_pod_name(ordinal)} is not fenced")
+        replacement = names.read_unfinished_replacement(state.sts.annotations)
+        if not fence.needs_seed(state, ordinal) and not (replacement and replacement.ordinal == ordinal):
+            return self.run(state, f"{state.get_pod_name(ordinal)} is not fenced.")
 
-        line = f"{look.get_pod_name(ordinal)}  has missed more than the log keeps: it gets a copy; its volume is kept"
-        self.progress.log(f"plan: {line}")
-        replaced = replace_member(job, build_replace_options(job, ordinal, discard_volume=True), FILL_SEED)
-        lost = [step["why"] for step in replaced["plan"] if step["step"] == "discard_messages"]
-        return {**replaced, "plan": [line, *lost]}
+        plan_line = (
+            f"{state.get_pod_name(ordinal)}  has missed more entries than the raft log keeps, so it restarts"
+            " on a copy of a healthy member's volume; its old volume is retained"
+        )
+        self.progress.log(f"plan: {plan_line}")
+        result = replace_member(ctx, build_replace_options(ctx, ordinal, discard_volume=True), FILL_SEED)
+        message_loss_lines = [step["why"] for step in result["plan"] if step["step"] == "discard_messages"]
+        return {**result, "plan": [plan_line, *message_loss_lines]}
 
-    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
-        """See ``fence``."""
-        yield from fence.check_preconditions(look, self.ordinal, self.should_fence)
-        action = f"fence {look.get_pod_name(self.ordinal)}"
+    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+        """Yield the reasons why the member cannot be fenced or unfenced, such as unconfirmed message loss."""
+        yield from fence.check_preconditions(state, self.ordinal, self.should_fence)
+        action = f"fence {state.get_pod_name(self.ordinal)}"
         remark = FENCE_RISK_MESSAGE if self.message_loss.only_copy_topics else ""
         yield from shard_loss.check_confirmation(
             self.message_loss, self.ctx.name, self.discard_messages_ordinals, action, remark
         )
 
-    def describe_plan(self, look: StepState) -> list[str]:
-        """See ``fence``."""
-        risk = [f"messages are at risk: {shard_loss.describe_loss(self.message_loss, self.ctx.name)}"]
-        return fence.build_plan(look, self.ordinal, self.should_fence) + (risk if self.message_loss else [])
+    def describe_plan(self, state: StepState) -> list[str]:
+        """Return the plan, with an extra line if fencing the member puts messages at risk."""
+        risk_lines = [f"messages are at risk: {shard_loss.describe_loss(self.message_loss, self.ctx.name)}"]
+        return fence.build_plan(state, self.ordinal, self.should_fence) + (
+            risk_lines if self.message_loss else []
+        )
 
-    def choose_next_action(self, look: StepState) -> Action:
-        """See ``fence``."""
+    def choose_next_action(self, state: StepState) -> Action:
+        """Return the next action to fence or unfence the member."""
         return (
-            fence.decide_fence(look, self.ordinal, self.mover)
+            fence.decide_fence(state, self.ordinal, self.mover)
             if self.should_fence
-            else fence.decide_unfence(look, self.ordinal)
+            else fence.decide_unfence(state, self.ordinal)
         )
 
 
-def set_fence(job: ModuleContext) -> Object:
-    """Fence a member or lift its fence, and return the result of ``pc_fence``."""
-    return FenceOperation(job).execute()
+def set_fence(ctx: ModuleContext) -> Object:
+    """Fence or unfence a member, and return the result of ``pc_fence``."""
+    return FenceOperation(ctx).execute()

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Has one member lead every raft group: what is refused, planned and done next. Pure.
+"""Preconditions, plan and next action for moving the leadership of all raft groups to one member. Pure.
 
-No call moves a leader, and one that is back in time leads on. So a leader is kept from starting until the
-others have elected; whom, nobody can choose, and it may take several rounds.
+The server has no API to transfer leadership, and a leader that restarts quickly stays the leader. Each round
+therefore stops one leader, and a blocker pod keeps it from starting until the other members have held an
+election. The winner cannot be chosen, so several rounds may be needed.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from ..operation.model import Hold
 from ..operation.state_annotations import StoppedMemberRecord
 from ..operation.steps import Action, Create, Delete, Done, StepState
 
-BLOCKED_LEADER_ANNOTATION = f"{names.KEY_PREFIX}held"  # annotation of the pod that holds a leader
+BLOCKED_LEADER_ANNOTATION = f"{names.KEY_PREFIX}held"  # on the blocker pod; records which leader it blocks
 # Election results are random. Three rounds are the average, and about 1 run in 10,000 needs more than this.
 MAX_ELECTION_ROUNDS = 24
 # A process picks its election timeouts once, at its start, and never wins with long ones. So every third
@@ -32,271 +33,343 @@ MAIN_LEADER_RESTART_INTERVAL = 3
 
 
 class GatherOptions(t.NamedTuple):
-    """Who may lead, and what an election costs."""
+    """The settings of a gather operation: which members may lead, and how long an election takes."""
 
     costs: RestartCosts
-    non_leader_ordinals: frozenset[int] = frozenset()  # ordinals that are not to lead
-    unhealthy_ordinals: frozenset[int] = frozenset()  # that were not well before, and are not waited for
-    allow_write_outage: bool = False  # all writes may stop
-    completed_rounds: int = 0  # that there were already
+    non_leader_ordinals: frozenset[int] = frozenset()  # members that must not end up as the leader
+    unhealthy_ordinals: frozenset[int] = frozenset()  # members that were already unhealthy; not waited for
+    allow_write_outage: bool = False  # the user has confirmed that all writes may stop
+    completed_rounds: int = 0  # election rounds that earlier operations of this run have completed
 
 
 @dataclass(frozen=True)
 class Reseed(Done):
-    """This member would miss more than the log keeps: its round is a replacement by a copy."""
+    """A final action that asks the caller to replace a leader's volume with a clone instead of stopping it.
+
+    While stopped, the member would miss more entries than the raft log keeps.
+    """
 
     ordinal: int
 
 
-def format_blocker_pod_name(name: str) -> str:
-    """The pod that holds a leader of this StatefulSet."""
-    return f"{name}-gather-hold"
+def format_blocker_pod_name(statefulset_name: str) -> str:
+    """Return the name of the pod that blocks a stopped leader from starting."""
+    return f"{statefulset_name}-gather-hold"
 
 
-def _find_blocker_pod(look: StepState) -> tuple[Object, StoppedMemberRecord] | None:
-    live = look.objects.get(("Pod", format_blocker_pod_name(look.sts.name)))
-    note = (
+def _find_blocker_pod(state: StepState) -> tuple[Object, StoppedMemberRecord] | None:
+    """Return the blocker pod and its record of the blocked leader, or None if no leader is blocked."""
+    pod = state.objects.get(("Pod", format_blocker_pod_name(state.sts.name)))
+    record = (
         state_annotations.read_record(
-            StoppedMemberRecord, live["metadata"].get("annotations") or {}, BLOCKED_LEADER_ANNOTATION
+            StoppedMemberRecord, pod["metadata"].get("annotations") or {}, BLOCKED_LEADER_ANNOTATION
         )
-        if live
+        if pod
         else None
     )
-    return (live, note) if live and note else None
+    return (pod, record) if pod and record else None
 
 
-def find_unhealthy_ordinals(look: StepState) -> frozenset[int]:
-    """The members that are not well, and not by a hold."""
-    hold = _find_blocker_pod(look)
-    ill = {r.member for r in look.health.reasons if r.member is not None}
-    if hold:  # whoever answers beside a leader that is held may have reasons for that alone
-        ill = {m.ordinal for m in look.observation.members if not m.raft} - {hold[1].ordinal}
-    return frozenset(ill)
+def find_unhealthy_ordinals(state: StepState) -> frozenset[int]:
+    """Return the members that are unhealthy for a reason other than the blocked leader."""
+    blocker = _find_blocker_pod(state)
+    unhealthy_ordinals = {reason.member for reason in state.health.reasons if reason.member is not None}
+    if blocker:  # a member that still answers may look unhealthy only because its leader is stopped
+        unhealthy_ordinals = {member.ordinal for member in state.observation.members if not member.raft} - {
+            blocker[1].ordinal
+        }
+    return frozenset(unhealthy_ordinals)
 
 
-def list_groups_led_by(look: StepState, m: Member) -> list[str]:
-    """The groups that a member leads."""
-    return [group.name for group in look.health.groups if group.leader == m.id]
+def list_groups_led_by(state: StepState, member: Member) -> list[str]:
+    """Return the names of the raft groups that a member leads."""
+    return [group.name for group in state.health.groups if group.leader == member.id]
 
 
-def _get_round_number(look: StepState, goal: GatherOptions) -> int:
-    return goal.completed_rounds + sum(isinstance(each, Create) for each in look.completed_writes) + 1
+def _get_round_number(state: StepState, options: GatherOptions) -> int:
+    return options.completed_rounds + sum(isinstance(write, Create) for write in state.completed_writes) + 1
 
 
-def choose_leader_to_stop(look: StepState, goal: GatherOptions) -> Member | None:
-    """Who gives up its groups next; None where one leads that may."""
-    leaders = [m for m in look.observation.members if list_groups_led_by(look, m)]
-    leaders.sort(key=lambda m: (len(list_groups_led_by(look, m)), -m.ordinal))
-    if unwanted := [m for m in leaders if m.ordinal in goal.non_leader_ordinals]:
-        return unwanted[0]
+def choose_leader_to_stop(state: StepState, options: GatherOptions) -> Member | None:
+    """Return the leader to stop in the next round, or None if the only leader is allowed to lead."""
+    leaders = [member for member in state.observation.members if list_groups_led_by(state, member)]
+    leaders.sort(key=lambda member: (len(list_groups_led_by(state, member)), -member.ordinal))
+    if disallowed_leaders := [member for member in leaders if member.ordinal in options.non_leader_ordinals]:
+        return disallowed_leaders[0]
     if len(leaders) < 2:
         return None
-    return leaders[0 if _get_round_number(look, goal) % MAIN_LEADER_RESTART_INTERVAL else -1]
+    return leaders[0 if _get_round_number(state, options) % MAIN_LEADER_RESTART_INTERVAL else -1]
 
 
-def _has_quorum_without(look: StepState, m: Member) -> bool:
-    """Does every group keep a majority without it?"""
-    return any(each.is_safe for each in look.health.restart_safety if each.ordinal == m.ordinal)
+def _has_quorum_without(state: StepState, member: Member) -> bool:
+    """Return whether every raft group keeps its quorum while the member is stopped."""
+    return any(safety.is_safe for safety in state.health.restart_safety if safety.ordinal == member.ordinal)
 
 
-def estimate_write_outage_seconds(look: StepState, goal: GatherOptions, m: Member) -> float:
-    """For how long its groups take no writes; without a majority nobody is elected before it is back."""
-    costs = goal.costs
-    if _has_quorum_without(look, m):
-        return costs.estimate_election_ms(len(look.observation.members) - 1) / 1000
+def estimate_write_outage_seconds(state: StepState, options: GatherOptions, member: Member) -> float:
+    """Return how long the raft groups that a member leads accept no writes after the member stops.
+
+    If the other members have no quorum, no leader can be elected until the member has restarted.
+    """
+    costs = options.costs
+    if _has_quorum_without(state, member):
+        return costs.estimate_election_ms(len(state.observation.members) - 1) / 1000
     return (
         costs.estimate_election_ms(1) + max(costs.downtime_ms, sum(costs.election_timeout_range_ms) / 2)
     ) / 1000
 
 
-def _needs_seed_after_stop(look: StepState, goal: GatherOptions, m: Member) -> bool:
-    """A member that leads every group, or that no majority does without, misses nothing meanwhile."""
-    if not _has_quorum_without(look, m):
+def _needs_seed_after_stop(state: StepState, options: GatherOptions, member: Member) -> bool:
+    """Return whether the member would miss more entries during its round than the raft log keeps.
+
+    Nothing is written during the election if the member leads every group. Nothing is written during the
+    whole round if the member is needed for the quorum.
+    """
+    if not _has_quorum_without(state, member):
         return False
-    waits = (
-        estimate_write_outage_seconds(look, goal, m)
-        if len(list_groups_led_by(look, m)) < len(look.health.groups)
+    election_seconds = (
+        estimate_write_outage_seconds(state, options, member)
+        if len(list_groups_led_by(state, member)) < len(state.health.groups)
         else 0.0
     )
-    away = content.DOWNTIME_SAFETY_FACTOR * (waits + content.MEMBER_START_SECONDS)
+    downtime_seconds = content.DOWNTIME_SAFETY_FACTOR * (election_seconds + content.MEMBER_START_SECONDS)
     return (
         content.check_write_rate(
-            look.stability.write_rate, look.observation.snapshot_behavior, m.ordinal, away
+            state.stability.write_rate, state.observation.snapshot_behavior, member.ordinal, downtime_seconds
         )
         is not None
     )
 
 
-def find_member_to_reseed(look: StepState, goal: GatherOptions) -> Member | None:
-    """Return the member that gets a new volume in the next round, or None if that round only restarts one."""
-    m = None if _find_blocker_pod(look) else choose_leader_to_stop(look, goal)
-    return m if m and _needs_seed_after_stop(look, goal, m) else None
+def find_member_to_reseed(state: StepState, options: GatherOptions) -> Member | None:
+    """Return the member that gets a new volume in the next round, or None if no member does."""
+    member = None if _find_blocker_pod(state) else choose_leader_to_stop(state, options)
+    return member if member and _needs_seed_after_stop(state, options, member) else None
 
 
-def check_preconditions(look: StepState, goal: GatherOptions) -> list[Reason]:
-    """Why no round begins; nothing keeps anybody from ending a hold."""
-    if _find_blocker_pod(look):
+def check_preconditions(state: StepState, options: GatherOptions) -> list[Reason]:
+    """Return the reasons why no election round can start. A round in progress may always be finished."""
+    if _find_blocker_pod(state):
         return []
-    m = choose_leader_to_stop(look, goal)
-    return list(_check_leader_can_stop(look, goal, m)) if m else steps.list_health_problems(look)
+    leader = choose_leader_to_stop(state, options)
+    return (
+        list(_check_leader_can_stop(state, options, leader)) if leader else steps.list_health_problems(state)
+    )
 
 
-def _check_leader_can_stop(look: StepState, goal: GatherOptions, m: Member) -> t.Iterator[Reason]:
-    yield from steps.list_health_problems(look, goal.unhealthy_ordinals - {m.ordinal})
-    yield from content.find_content_differences(look.observation)  # whoever lacks records may be elected
-    yield from content.find_unverified_content(look.observation)
+def _check_leader_can_stop(state: StepState, options: GatherOptions, leader: Member) -> t.Iterator[Reason]:
+    yield from steps.list_health_problems(state, options.unhealthy_ordinals - {leader.ordinal})
+    # A member that is missing records could win the election.
+    yield from content.find_content_differences(state.observation)
+    yield from content.find_unverified_content(state.observation)
 
     if all(
-        other.ordinal in goal.non_leader_ordinals | goal.unhealthy_ordinals
-        for other in look.observation.members
+        member.ordinal in options.non_leader_ordinals | options.unhealthy_ordinals
+        for member in state.observation.members
     ):
-        yield Reason("too_few_voters", "no member is left that may lead")
-    if why := find_restart_obstacle(m, look.observation):
-        yield Reason("pause_impossible", why, m.ordinal)
-    elif not _has_quorum_without(look, m) and not goal.allow_write_outage:
-        seconds = estimate_write_outage_seconds(look, goal, m)
-        text = f"without member {m.ordinal} there is no majority: all writes stop for some {seconds:.0f} s"
-        yield Reason("writes_would_stop", f"{text} in each round (pc_confirm={look.sts.name})", m.ordinal)
+        yield Reason(
+            "too_few_voters",
+            "Cannot move the raft leaders: every member is either unhealthy or excluded from leading.",
+        )
+    if obstacle := find_restart_obstacle(leader, state.observation):
+        yield Reason("pause_impossible", obstacle, leader.ordinal)
+    elif not _has_quorum_without(state, leader) and not options.allow_write_outage:
+        outage_seconds = estimate_write_outage_seconds(state, options, leader)
+        message = (
+            f"Cannot stop member {leader.ordinal} without losing the quorum: all writes would stop for about"
+            f" {outage_seconds:.0f} s in each election round."
+        )
+        yield Reason(
+            "writes_would_stop",
+            f"{message} To accept that, set ``pc_confirm={state.sts.name}``.",
+            leader.ordinal,
+        )
 
 
-def build_plan(look: StepState, goal: GatherOptions) -> list[str]:
-    """The first round, and what it costs."""
-    if hold := _find_blocker_pod(look):
+def build_plan(state: StepState, options: GatherOptions) -> list[str]:
+    """Return lines that describe the first election round and its impact; empty if no round is needed."""
+    if blocker := _find_blocker_pod(state):
         return [
-            f"{look.get_pod_name(hold[1].ordinal)}  was held by a run before this one, which is gone on with"
+            (
+                f"{state.get_pod_name(blocker[1].ordinal)}  was blocked from starting by an earlier run;"
+                " this run finishes that election round"
+            )
         ]
-    m = choose_leader_to_stop(look, goal)
-    if m is None:
+    leader = choose_leader_to_stop(state, options)
+    if leader is None:
         return []
 
-    lines = [_describe_write_outage(look, goal, m)]
-    if _needs_seed_after_stop(look, goal, m):
-        lines.append("it misses more than the log keeps, and comes back on a copy; its own volume is kept")
-    rounds = f"elections are random: about 3 rounds, at most {MAX_ELECTION_ROUNDS}; each can stop writes to any raft group"
-    return [*lines, rounds]
+    lines = [_describe_write_outage(state, options, leader)]
+    if _needs_seed_after_stop(state, options, leader):
+        lines.append(
+            "the member would miss more entries than the raft log keeps, so it restarts on a copy of a"
+            " healthy member's volume; its old volume is retained"
+        )
+    rounds_line = (
+        f"election results are random: expect about 3 rounds, at most {MAX_ELECTION_ROUNDS}; each round can"
+        " stop writes to any raft group"
+    )
+    return [*lines, rounds_line]
 
 
-def _describe_write_outage(look: StepState, goal: GatherOptions, m: Member) -> str:
-    groups = ", ".join(list_groups_led_by(look, m)) if _has_quorum_without(look, m) else "all groups"
-    return f"{look.get_pod_name(m.ordinal)}  is held: no writes to {groups} for some {estimate_write_outage_seconds(look, goal, m):.0f} s"
+def _describe_write_outage(state: StepState, options: GatherOptions, leader: Member) -> str:
+    groups = (
+        ", ".join(list_groups_led_by(state, leader))
+        if _has_quorum_without(state, leader)
+        else "all raft groups"
+    )
+    return (
+        f"{state.get_pod_name(leader.ordinal)}  is stopped to force an election; writes to {groups} stop for"
+        f" about {estimate_write_outage_seconds(state, options, leader):.0f} s"
+    )
 
 
-def decide(look: StepState, goal: GatherOptions) -> Action:
-    """The next action."""
-    if hold := _find_blocker_pod(look):
-        return _decide_while_leader_blocked(look, goal, *hold)
+def decide(state: StepState, options: GatherOptions) -> Action:
+    """Return the next action: continue the current election round, start another one, or finish."""
+    if blocker := _find_blocker_pod(state):
+        return _decide_while_leader_blocked(state, options, *blocker)
 
-    present = [m.ordinal for m in look.observation.members if m.ordinal not in goal.unhealthy_ordinals]
-    if first := steps.plan_start_after_unblocking(look, present) or steps.check_health_gate(
-        look, goal.unhealthy_ordinals
-    ):
-        return first
+    expected_ordinals = [
+        member.ordinal
+        for member in state.observation.members
+        if member.ordinal not in options.unhealthy_ordinals
+    ]
+    if pending_action := steps.plan_start_after_unblocking(
+        state, expected_ordinals
+    ) or steps.check_health_gate(state, options.unhealthy_ordinals):
+        return pending_action
 
-    m = choose_leader_to_stop(look, goal)
-    if m is None:
-        leader = next(each for each in look.observation.members if list_groups_led_by(look, each))
-        return Done(f"{look.get_pod_name(leader.ordinal)} leads every group")
-    if _get_round_number(look, goal) > MAX_ELECTION_ROUNDS:
+    leader = choose_leader_to_stop(state, options)
+    if leader is None:
+        only_leader = next(
+            member for member in state.observation.members if list_groups_led_by(state, member)
+        )
+        return Done(f"{state.get_pod_name(only_leader.ordinal)} leads every raft group.")
+    if _get_round_number(state, options) > MAX_ELECTION_ROUNDS:
         return Hold.from_reasons(
-            Reason("not_gathered", f"the leaders are not together after {MAX_ELECTION_ROUNDS} rounds")
+            Reason(
+                "not_gathered",
+                f"Could not move all raft leaders to one eligible member in {MAX_ELECTION_ROUNDS}"
+                " election rounds.",
+            )
         )
-    if against := tuple(_check_leader_can_stop(look, goal, m)):
-        return Hold(against)
-    if _needs_seed_after_stop(look, goal, m):
+    if blockers := tuple(_check_leader_can_stop(state, options, leader)):
+        return Hold(blockers)
+    if _needs_seed_after_stop(state, options, leader):
         return Reseed(
-            f"round {_get_round_number(look, goal)}: {_describe_write_outage(look, goal, m)}, and gets a copy",
-            m.ordinal,
+            f"round {_get_round_number(state, options)}: {_describe_write_outage(state, options, leader)};"
+            " the member's volume is replaced with a copy",
+            leader.ordinal,
         )
-    return _start_election_round(look, goal, m)
+    return _start_election_round(state, options, leader)
 
 
-def build_blocked_member_record(m: Member) -> StoppedMemberRecord:
-    """What is noted of a member before it is held."""
-    marks = {name: view.last_log or 0 for name, view in (m.raft or {}).items()}
-    return StoppedMemberRecord(m.ordinal, m.pod.uid if m.pod else "", marks)
+def build_blocked_member_record(member: Member) -> StoppedMemberRecord:
+    """Return the record to store before a member is stopped: its ordinal, pod UID and last log indexes."""
+    last_log_indexes = {group_name: view.last_log or 0 for group_name, view in (member.raft or {}).items()}
+    return StoppedMemberRecord(member.ordinal, member.pod.uid if member.pod else "", last_log_indexes)
 
 
-def _start_election_round(look: StepState, goal: GatherOptions, m: Member) -> Create:
-    """The hold ends by itself, after a stop that takes all of its time and two elections; and before the
-    log has passed the member by.
+def _start_election_round(state: StepState, options: GatherOptions, leader: Member) -> Create:
+    """Return the action that creates the blocker pod for a leader.
+
+    The pod's deadline allows for the whole termination grace period and two elections. It is shortened if
+    necessary, so that the member restarts while the raft log still has the entries that it needs.
     """
-    grace = look.statefulset["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
-    seconds = grace + math.ceil(2 * goal.costs.estimate_election_ms(1) / 1000)
+    grace_seconds = state.statefulset["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
+    deadline_seconds = grace_seconds + math.ceil(2 * options.costs.estimate_election_ms(1) / 1000)
     if (
-        content.has_incomplete_snapshots(look.observation.snapshot_behavior)
-        and _has_quorum_without(look, m)
-        and any(rates := look.stability.write_rate.entries_per_second)
+        content.has_incomplete_snapshots(state.observation.snapshot_behavior)
+        and _has_quorum_without(state, leader)
+        and any(write_rates := state.stability.write_rate.entries_per_second)
     ):
-        still = (
-            estimate_write_outage_seconds(look, goal, m)
-            if len(list_groups_led_by(look, m)) == len(look.health.groups)
+        seconds_without_writes = (
+            estimate_write_outage_seconds(state, options, leader)
+            if len(list_groups_led_by(state, leader)) == len(state.health.groups)
             else 0.0
         )
-        within = (
-            still
-            + look.observation.snapshot_behavior.lag_threshold_entries / max(rates)
+        max_blocked_seconds = (
+            seconds_without_writes
+            + state.observation.snapshot_behavior.lag_threshold_entries / max(write_rates)
             - content.MEMBER_START_SECONDS
         )
-        seconds = min(seconds, math.ceil(within))
+        deadline_seconds = min(deadline_seconds, math.ceil(max_blocked_seconds))
 
     spec = pod_specs.build_blocker_pod_spec(
-        look.statefulset, look.profile, [m.ordinal], t.cast(Pod, m.pod), seconds
+        state.statefulset, state.profile, [leader.ordinal], t.cast(Pod, leader.pod), deadline_seconds
     )
-    meta = {
-        "name": format_blocker_pod_name(look.sts.name),
+    metadata = {
+        "name": format_blocker_pod_name(state.sts.name),
         "annotations": {
-            BLOCKED_LEADER_ANNOTATION: state_annotations.serialize_record(build_blocked_member_record(m))
+            BLOCKED_LEADER_ANNOTATION: state_annotations.serialize_record(build_blocked_member_record(leader))
         },
     }
     return Create(
-        f"round {_get_round_number(look, goal)}: {_describe_write_outage(look, goal, m)}",
-        build_helper_pod(look.statefulset, meta, spec),
+        f"round {_get_round_number(state, options)}: {_describe_write_outage(state, options, leader)}",
+        build_helper_pod(state.statefulset, metadata, spec),
     )
 
 
 def _decide_while_leader_blocked(
-    look: StepState, goal: GatherOptions, live: Object, note: StoppedMemberRecord
+    state: StepState, options: GatherOptions, blocker_pod: Object, record: StoppedMemberRecord
 ) -> Action:
-    hold = views.parse_pod(live, pod_specs.BLOCKER_CONTAINER_NAME)
-    m, pod, name = (
-        members.find_member(look.observation, note.ordinal),
-        look.find_pod(note.ordinal),
-        look.get_pod_name(note.ordinal),
+    """Return the next action of a round: stop the leader, wait for the election, delete the blocker pod."""
+    blocker_view = views.parse_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME)
+    member = members.find_member(state.observation, record.ordinal)
+    pod = state.find_pod(record.ordinal)
+    pod_name = state.get_pod_name(record.ordinal)
+    unblock_action = t.cast(
+        Action,
+        steps.plan_deletion(
+            state, blocker_pod, f"{pod_name}  deleting the pod that blocks the member from starting"
+        ),
     )
-    end = t.cast(Action, steps.plan_deletion(look, live, f"{name}  is held no longer"))
-    if m is None:
-        return end
+    if member is None:
+        return unblock_action
 
-    # The hold says whose pod may be missing, and stays until that has its next one.
+    # The blocker pod records which member's pod may be missing, so keep it until that pod is recreated.
     if pod is None:
-        return steps.plan_next_pod_creation(look, [m.ordinal]) or end
+        return steps.plan_next_pod_creation(state, [member.ordinal]) or unblock_action
     if names.is_pvc_terminating(pod):
-        return t.cast(Action, steps.plan_deletion(look, pod, ""))
-    if hold.terminating or hold.phase in ("Failed", "Succeeded"):
-        return end
+        return t.cast(Action, steps.plan_deletion(state, pod, ""))
+    if blocker_view.terminating or blocker_view.phase in ("Failed", "Succeeded"):
+        return unblock_action
 
-    if pod["metadata"]["uid"] == note.pod:
-        if not list_groups_led_by(look, m) or any(_check_leader_can_stop(look, goal, m)):
-            return end
-        if hold.problem_code != "pod_config":  # its node counts the time, and still has the member's image
-            return steps.wait_or_stop(
-                look, Reason(hold.problem_code or "not_started", f"{hold.name} is not in place")
-            )
-        return Delete(f"{name}  stops", pod)
+    if pod["metadata"]["uid"] == record.pod:
+        if not list_groups_led_by(state, member) or any(_check_leader_can_stop(state, options, member)):
+            return unblock_action
+        # The blocker pod's container fails with this error on purpose. The error shows that the kubelet is
+        # counting down the pod's deadline, and that the node still has the member's image.
+        if blocker_view.problem_code != "pod_config":
+            message = f"Pod {blocker_view.name}, which blocks {pod_name} from restarting, is not active yet."
+            return steps.wait_or_stop(state, Reason(blocker_view.problem_code or "not_started", message))
+        return Delete(f"{pod_name}  stopping the member", pod)
 
-    late = content.would_miss_log_window(look.observation, look.health, look.stability.write_rate, note.marks)
-    if pod["spec"].get("nodeName") or late or _has_lost_leadership(look, goal, m):
-        return end
-    return steps.wait_or_stop(look, Reason("no_leader", f"the others are yet to elect in place of {name}"))
+    would_fall_behind_log = content.would_miss_log_window(
+        state.observation, state.health, state.stability.write_rate, record.marks
+    )
+    if pod["spec"].get("nodeName") or would_fall_behind_log or _has_lost_leadership(state, options, member):
+        return unblock_action
+    return steps.wait_or_stop(
+        state, Reason("no_leader", f"The other members have not yet elected a leader to replace {pod_name}.")
+    )
 
 
-def _has_lost_leadership(look: StepState, goal: GatherOptions, m: Member) -> bool:
-    """Have the others elected? Too few for that have at least begun a term in which it does not lead."""
-    others = [
-        o.raft
-        for o in look.observation.members
-        if o is not m and o.raft and o.ordinal not in goal.unhealthy_ordinals
+def _has_lost_leadership(state: StepState, options: GatherOptions, stopped_member: Member) -> bool:
+    """Return whether the other members have elected new leaders.
+
+    If they are too few for a quorum, it is enough that they have started a term in which the stopped member
+    is not the leader.
+    """
+    other_raft_views = [
+        member.raft
+        for member in state.observation.members
+        if member is not stopped_member and member.raft and member.ordinal not in options.unhealthy_ordinals
     ]
-    if 2 * len(others) > len(look.observation.members):
-        return look.can_accept_writes
-    return all(view.leader != m.id for said in others for view in said.values())
+    if 2 * len(other_raft_views) > len(state.observation.members):
+        return state.can_accept_writes
+    return all(
+        view.leader != stopped_member.id
+        for views_by_group in other_raft_views
+        for view in views_by_group.values()
+    )

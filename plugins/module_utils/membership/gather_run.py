@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gathers the leaders: by itself, or for a join or a leave that was refused."""
+"""Move all raft leaders to one member, either for ``pc_gather`` or so that a member can join or leave."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages
 from ..deploy import admission_checks
-from ..errors import Refused, report_changed_on_error
+from ..errors import Refused, end_sentence, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..operation.restart_costs import read_restart_costs
 from ..operation.steps import Action, Create, StepState
@@ -32,112 +32,141 @@ CODES_FIXED_BY_GATHER = {"join_blocked", "member_leads"}
 
 
 class GatherOperation(StepwiseOperation):
-    """Rounds by a hold, until one leads or a round needs a copy."""
+    """The operation that forces elections until one member leads every raft group.
+
+    It ends early, with ``pending_reseed`` set, if the next leader to stop needs a new volume.
+    """
 
     operation_name = "gather"
-    ignored_reason_codes = (
-        "scale_unfinished",
-        "replacement_unfinished",
-        "membership_differs",
-    )  # may wait for it
+    # An unfinished scaling or replacement may itself be waiting for this operation.
+    ignored_reason_codes = ("scale_unfinished", "replacement_unfinished", "membership_differs")
     required_permissions = (("create", "Pod"), ("delete", "Pod"))
     gather_options: GatherOptions
     pending_reseed: Reseed | None = None
     message_loss = MessageLoss()
 
-    def execute(self, not_on: t.Iterable[int], rounds: int) -> Object:
-        """A module's. :param rounds: that there were already."""
-        job = self.ctx
-        typed = is_confirmed(job)
-        look = self.observe_initial_state()
+    def execute(self, non_leader_ordinals: t.Iterable[int], completed_rounds: int) -> Object:
+        """Run the operation and return the module's result.
+
+        :param non_leader_ordinals: the members that must not end up as the leader.
+        :param completed_rounds: the number of election rounds that this run has already completed.
+        """
+        ctx = self.ctx
+        allow_write_outage = is_confirmed(ctx)
+        state = self.observe_initial_state()
         costs = read_restart_costs(
-            job.kube, job.namespace, look.observation, job.profile, look.sts.config_map
+            ctx.kube, ctx.namespace, state.observation, ctx.profile, state.sts.config_map
         )
         self.gather_options = GatherOptions(
-            costs, frozenset(not_on), gather.find_unhealthy_ordinals(look), typed, rounds
+            costs,
+            frozenset(non_leader_ordinals),
+            gather.find_unhealthy_ordinals(state),
+            allow_write_outage,
+            completed_rounds,
         )
-        if m := gather.find_member_to_reseed(look, self.gather_options):
-            self.message_loss = find_message_loss(self.observer, look.observation, m)
-        return self.run(look, "one member leads every group")
+        if member := gather.find_member_to_reseed(state, self.gather_options):
+            self.message_loss = find_message_loss(self.observer, state.observation, member)
+        return self.run(state, "One member already leads every raft group.")
 
-    def check_preconditions(self, look: StepState) -> t.Iterator[Reason]:
-        """See ``gather``; and whether a member that goes would be let in again."""
-        yield from gather.check_preconditions(look, self.gather_options)
-        if gather.choose_leader_to_stop(look, self.gather_options) and (
-            words := admission_checks.find_pod_admission_error(self.ctx.kube, look.statefulset)
+    def check_preconditions(self, state: StepState) -> t.Iterator[Reason]:
+        """Yield the reasons why no leader can be stopped, including pod admission errors and message loss."""
+        yield from gather.check_preconditions(state, self.gather_options)
+        if gather.choose_leader_to_stop(state, self.gather_options) and (
+            admission_error := admission_checks.find_pod_admission_error(self.ctx.kube, state.statefulset)
         ):
-            yield Reason("pod_cannot_be_created", f"a member that goes would not come back: {words}")
+            yield Reason(
+                "pod_cannot_be_created",
+                f"Cannot stop a member, because its pod could not be recreated:"
+                f" {end_sentence(admission_error)}",
+            )
         confirmed_ordinals = parse_discard_messages(self.ctx)
-        remark = "At this write rate the member needs a new volume; with fewer writes it keeps its own."
-        action = "gather the leaders"
+        remark = (
+            "At the current write rate, the stopped member needs a new volume. At a lower write rate it would"
+            " keep its volume."
+        )
+        action = "move the raft leaders to one member"
         yield from shard_loss.check_confirmation(
             self.message_loss, self.ctx.name, confirmed_ordinals, action, remark
         )
 
-    def describe_plan(self, look: StepState) -> list[str]:
-        """See ``gather``."""
+    def describe_plan(self, state: StepState) -> list[str]:
+        """Return lines that describe the first election round and any message loss."""
         return [
-            *gather.build_plan(look, self.gather_options),
+            *gather.build_plan(state, self.gather_options),
             *shard_loss.format_plan_lines(self.message_loss, self.ctx.name),
         ]
 
-    def choose_next_action(self, look: StepState) -> Action:
-        """See ``gather``."""
-        action = gather.decide(look, self.gather_options)
+    def choose_next_action(self, state: StepState) -> Action:
+        """Return the next action, and store it in ``pending_reseed`` if it asks for a new volume."""
+        action = gather.decide(state, self.gather_options)
         self.pending_reseed = action if isinstance(action, Reseed) else None
         return action
 
 
-def gather_leaders(job: ModuleContext, not_on: t.Sequence[int] = ()) -> Object:
-    """The result of ``pc_gather``. :raises PcError: it is refused, or holds."""
-    live = require_statefulset(job.kube, job.namespace, job.name)
-    begun = names.read_unfinished_replacement(live["metadata"].get("annotations") or {})
-    reseed = begun.ordinal if begun and begun.by_copy else None
-    if reseed is not None and job.check_mode:
-        raise Refused("replacement_unfinished", f"member {reseed} is being given a copy, which ends first")
+def gather_leaders(ctx: ModuleContext, non_leader_ordinals: t.Sequence[int] = ()) -> Object:
+    """Move all raft leaders to one member, and return the result of ``pc_gather``.
+
+    :param non_leader_ordinals: the members that must not end up as the leader.
+    :raises PcError: a precondition failed, or the operation stopped.
+    """
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    replacement = names.read_unfinished_replacement(statefulset["metadata"].get("annotations") or {})
+    reseed_ordinal = replacement.ordinal if replacement and replacement.by_copy else None
+    if reseed_ordinal is not None and ctx.check_mode:
+        raise Refused(
+            "replacement_unfinished",
+            f"Cannot show a plan in check mode: the volume of member {reseed_ordinal} is being replaced with"
+            " a copy, and that replacement must finish first.",
+        )
 
     rounds, plan, concerns = 0, list[str](), list[str]()
     while True:
         with report_changed_on_error(changed=rounds > 0):
-            if reseed is not None:
-                replaced = replace_member(
-                    job, build_replace_options(job, reseed, discard_volume=True), FILL_SEED
+            if reseed_ordinal is not None:
+                replace_result = replace_member(
+                    ctx, build_replace_options(ctx, reseed_ordinal, discard_volume=True), FILL_SEED
                 )
-                concerns += replaced["concerns"]
+                concerns += replace_result["concerns"]
                 rounds += 1
-            gathering = GatherOperation(job)
-            done = gathering.execute(not_on, rounds)
+            operation = GatherOperation(ctx)
+            result = operation.execute(non_leader_ordinals, rounds)
 
-        rounds += sum(isinstance(each, Create) for each in gathering.completed_writes)
-        plan = plan or done["plan"]
-        if gathering.pending_reseed is None:
-            done["concerns"] = [*concerns, *done["concerns"]]
-            return {**done, "plan": plan, "rounds": rounds, "changed": done["changed"] or rounds > 0}
-        reseed = gathering.pending_reseed.ordinal
+        rounds += sum(isinstance(write, Create) for write in operation.completed_writes)
+        plan = plan or result["plan"]
+        if operation.pending_reseed is None:
+            result["concerns"] = [*concerns, *result["concerns"]]
+            return {**result, "plan": plan, "rounds": rounds, "changed": result["changed"] or rounds > 0}
+        reseed_ordinal = operation.pending_reseed.ordinal
 
 
 def run_with_gather_if_needed(
-    job: ModuleContext, going: t.Sequence[int], operation: t.Callable[[], Object]
+    ctx: ModuleContext, leaving_ordinals: t.Sequence[int], run_operation: t.Callable[[], Object]
 ) -> Object:
-    """An operation's result; where only its leaders speak against it they are gathered, if that is asked for.
+    """Run an operation and return its result, moving the raft leaders first if necessary.
 
-    :param going: ordinals that are to leave.
+    The leaders are moved only if the ``gather`` option is set, and either their placement is the only failed
+    precondition or an earlier run left an election round unfinished.
+
+    :param leaving_ordinals: the members that the operation removes, which must not end up as the leader.
     """
-    if not job.params["gather"]:
-        return operation()
+    if not ctx.params["gather"]:
+        return run_operation()
 
-    if not job.kube.exists("Pod", gather.format_blocker_pod_name(job.name), job.namespace):
+    if not ctx.kube.exists("Pod", gather.format_blocker_pod_name(ctx.name), ctx.namespace):
         try:
-            return operation()
-        except Refused as refused:
-            every = {refused.reason, *(each["reason"] for each in refused.partial_result.get("refusals", ()))}
-            if not every <= CODES_FIXED_BY_GATHER:
+            return run_operation()
+        except Refused as error:
+            reason_codes = {
+                error.reason,
+                *(refusal["reason"] for refusal in error.partial_result.get("refusals", ())),
+            }
+            if not reason_codes <= CODES_FIXED_BY_GATHER:
                 raise
 
-    first = gather_leaders(job, going)
-    if job.check_mode:
-        return first
-    with report_changed_on_error(changed=first["changed"]):
-        done = operation()
-    concerns = [*first["concerns"], *done.get("concerns", ())]
-    return {**done, "concerns": concerns, "changed": first["changed"] or done["changed"]}
+    gather_result = gather_leaders(ctx, leaving_ordinals)
+    if ctx.check_mode:
+        return gather_result
+    with report_changed_on_error(changed=gather_result["changed"]):
+        result = run_operation()
+    concerns = [*gather_result["concerns"], *result.get("concerns", ())]
+    return {**result, "concerns": concerns, "changed": gather_result["changed"] or result["changed"]}

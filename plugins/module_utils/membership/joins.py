@@ -1,9 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How the highest ordinal joins the raft groups, and how it leaves them. Pure.
+"""The steps by which the member with the highest ordinal joins or leaves the raft groups. Pure.
 
-Who has left never votes from that volume again: its claim is deleted, so that no pod meets it; the volume is
-marked; and nobody is made a voter who has data that is not this change's own copy.
+A member that has left must never vote again with its old volume. Three rules ensure that:
+
+- Its PVC is deleted, so that no new pod mounts the volume.
+- Its PersistentVolume is annotated as having left raft.
+- A new member that has data becomes a voter only if this scaling operation cloned that data for it.
 """
 
 from __future__ import annotations
@@ -28,11 +31,12 @@ from ..volumes.model import parse_persistent_volume
 from . import shard_moves
 from .shard_moves import ShardState
 
-JOIN_DELAY_SECONDS = 2.0  # from the look that a join stands on until every group sends its log
+# The time from the observation on which a join is based until every raft group replicates to the new member.
+JOIN_DELAY_SECONDS = 2.0
 
 
 class ScaleOptions(t.NamedTuple):
-    """How many members, and whether a new one starts on a copy."""
+    """The desired number of members, and whether new members start on a clone of a healthy volume."""
 
     replicas: int
     use_seed: bool = False
@@ -40,7 +44,7 @@ class ScaleOptions(t.NamedTuple):
 
 @dataclass(frozen=True)
 class MakeSeed(WriteAction):
-    """Copy a whole voter's volume, prove the copy, and note it; many writes."""
+    """The action that clones a healthy voter's volume, verifies the clone and records it (several writes)."""
 
     source: Member
     record: ScalingRecord
@@ -48,285 +52,365 @@ class MakeSeed(WriteAction):
 
 @dataclass(frozen=True)
 class HandOverSeed(WriteAction):
-    """Have the copy wait for the new member's claim."""
+    """The action that reserves the cloned volume for the new member's PVC."""
 
     record: ScalingRecord
 
 
 def build_scaling_record_patch(
-    look: StepState, note: ScalingRecord, line: str, more: t.Mapping[str, str] | None = None
+    state: StepState,
+    record: ScalingRecord,
+    description: str,
+    extra_annotations: t.Mapping[str, str] | None = None,
 ) -> Patch:
-    """Write the note. :param more: other annotations of the set."""
+    """Return the Patch that stores the scaling record, and any extra annotations, on the StatefulSet."""
     return steps.build_statefulset_patch(
-        look, line, {names.SCALING_ANNOTATION: state_annotations.serialize_record(note), **(more or {})}
+        state,
+        description,
+        {names.SCALING_ANNOTATION: state_annotations.serialize_record(record), **(extra_annotations or {})},
     )
 
 
-def is_voter(look: StepState, ordinal: int) -> bool:
-    """Has it a vote in any group, whether the set has it or not?"""
-    return look.profile.member_id(ordinal) in _get_voter_ids(look)
+def is_voter(state: StepState, ordinal: int) -> bool:
+    """Return whether the ordinal is a voter in any raft group, even if the StatefulSet no longer has it."""
+    return state.profile.member_id(ordinal) in _get_voter_ids(state)
 
 
-def check_no_leftover_pvc(look: StepState, ordinal: int) -> t.Iterator[Reason]:
-    """A claim that a new member would meet: nobody knows what it would remember."""
-    if look.find_pvc(ordinal) and not is_voter(look, ordinal):
-        text = f"claim {look.sts.pvc_name(ordinal)} is there already, and a new member starts on no old data"
-        yield Reason("volume_left", text, ordinal)
+def check_no_leftover_pvc(state: StepState, ordinal: int) -> t.Iterator[Reason]:
+    """Yield a reason if a new member's PVC already exists, because its contents are unknown."""
+    if state.find_pvc(ordinal) and not is_voter(state, ordinal):
+        message = (
+            f"Cannot add member {ordinal}: PVC {state.sts.pvc_name(ordinal)} already exists, and a new member"
+            " must not start on old data."
+        )
+        yield Reason("volume_left", message, ordinal)
 
 
-def check_single_remaining_leader(look: StepState, going: t.Container[int] = ()) -> t.Iterator[Reason]:
-    """Why nobody could be asked to change every group. :param going: ordinals that are to leave."""
-    leaders = {group.leader for group in look.health.groups}
-    leading = [m.ordinal for m in look.observation.members if m.id in leaders]
-    if len(leading) > 1:
-        yield Reason("join_blocked", f"joining and leaving need one leader, and members {leading} lead")
-    elif leading and leading[0] in going:
-        yield Reason("member_leads", f"member {leading[0]} is to leave, and leads", leading[0])
+def check_single_remaining_leader(
+    state: StepState, leaving_ordinals: t.Container[int] = ()
+) -> t.Iterator[Reason]:
+    """Yield a reason if several members lead raft groups, or if the only leader is about to leave.
+
+    A membership change goes to one member, which must be able to apply it to every raft group.
+    """
+    leader_ids = {group.leader for group in state.health.groups}
+    leader_ordinals = [member.ordinal for member in state.observation.members if member.id in leader_ids]
+    if len(leader_ordinals) > 1:
+        yield Reason(
+            "join_blocked",
+            "Cannot add or remove a member: one member must lead all raft groups, but the leaders are members"
+            f" {leader_ordinals}.",
+        )
+    elif leader_ordinals and leader_ordinals[0] in leaving_ordinals:
+        yield Reason(
+            "member_leads",
+            f"Cannot remove member {leader_ordinals[0]}: it is the raft leader.",
+            leader_ordinals[0],
+        )
 
 
-def _check_groups_have_leaders(look: StepState) -> list[Reason]:
-    """Why it is not known who votes."""
-    if look.can_accept_writes:
+def _check_groups_have_leaders(state: StepState) -> list[Reason]:
+    """Return the reasons why the current voters are unknown; empty if every raft group can accept writes."""
+    if state.can_accept_writes:
         return []
-    return steps.list_health_problems(look) or [Reason("no_leader", "not every group has a leader")]
+    return steps.list_health_problems(state) or [
+        Reason("no_leader", "At least one raft group has no leader.")
+    ]
 
 
-def _request_membership_change(look: StepState, line: str, call: protocol.GrpcCall) -> Action:
-    if apart := list(check_single_remaining_leader(look)):
-        return steps.wait_or_stop(look, *apart)
-    return Ask(line, _find_metadata_leader(look), call)
+def _request_membership_change(state: StepState, description: str, call: protocol.GrpcCall) -> Action:
+    if blockers := list(check_single_remaining_leader(state)):
+        return steps.wait_or_stop(state, *blockers)
+    return Ask(description, _find_metadata_leader(state), call)
 
 
-def _find_metadata_leader(look: StepState) -> int:
-    """Return the ordinal that leads the raft group with the cluster's metadata. Every group must be led."""
-    leaders = {group.name: group.leader for group in look.health.groups}
-    leader = leaders.get(look.profile.kv_raft_group, look.health.groups[0].leader)
-    return next(m.ordinal for m in look.observation.members if m.id == leader)
+def _find_metadata_leader(state: StepState) -> int:
+    """Return the ordinal that leads the raft group with the cluster's metadata. All groups need a leader."""
+    leader_ids = {group.name: group.leader for group in state.health.groups}
+    leader_id = leader_ids.get(state.profile.kv_raft_group, state.health.groups[0].leader)
+    return next(member.ordinal for member in state.observation.members if member.id == leader_id)
 
 
-def _get_voter_ids(look: StepState) -> set[int]:
-    """Raft ids of all that have a vote in any group."""
+def _get_voter_ids(state: StepState) -> set[int]:
+    """Return the raft IDs of the members that are voters in any raft group."""
     return {
-        i
-        for head in get_leader_views(look.observation, look.health).values()
-        for config in head.voters
-        for i in config
+        voter_id
+        for leader_view in get_leader_views(state.observation, state.health).values()
+        for voter_set in leader_view.voters
+        for voter_id in voter_set
     }
 
 
 # Joining
 
 
-def decide_join(look: StepState, note: ScalingRecord, goal: ScaleOptions) -> Action:
-    """The next action for the member that joins; one that is no longer wanted leaves again."""
-    ordinal = note.joining
-    claim = look.find_pvc(ordinal)
-    if claim is None and note.seed:
-        return _bind_seed_to_pvc(look, note)
-    if ordinal >= look.sts.first_ordinal + goal.replicas:
-        return _cancel_join(look, note, "is not wanted any more")
-    if claim is None:
-        return _decide_seed_copy(look, note) if goal.use_seed else _create_member_pvc(look, ordinal)
+def decide_join(state: StepState, record: ScalingRecord, options: ScaleOptions) -> Action:
+    """Return the next action for the joining member. Cancel the join if the member is no longer needed."""
+    ordinal = record.joining
+    pvc = state.find_pvc(ordinal)
+    if pvc is None and record.seed:
+        return _bind_seed_to_pvc(state, record)
+    if ordinal >= state.sts.first_ordinal + options.replicas:
+        return _cancel_join(state, record, "the requested number of replicas no longer includes the member")
+    if pvc is None:
+        return _decide_seed_copy(state, record) if options.use_seed else _create_member_pvc(state, ordinal)
 
-    volume = look.find_bound_volume(ordinal)
+    volume = state.find_bound_volume(ordinal)
     if volume and names.LEFT_RAFT_ANNOTATION in (volume["metadata"].get("annotations") or {}):
         return _cancel_join(
-            look, note, f"has met volume {volume['metadata']['name']} of a member that has left"
+            state,
+            record,
+            f"the PVC is bound to volume {volume['metadata']['name']} of a member that has left raft",
         )
 
-    m = members.find_member(look.observation, ordinal)
-    if m is None:
-        return _start_new_member(look, note, claim)
-    if unled := _check_groups_have_leaders(look):
-        return steps.wait_or_stop(look, *unled)
+    member = members.find_member(state.observation, ordinal)
+    if member is None:
+        return _start_new_member(state, record, pvc)
+    if leader_problems := _check_groups_have_leaders(state):
+        return steps.wait_or_stop(state, *leader_problems)
 
-    membership = raft_membership.build_raft_membership(m, look.observation, look.health)
+    membership = raft_membership.build_raft_membership(member, state.observation, state.health)
     if membership.voter_in_groups != membership.leader_statuses.keys():
-        return _add_to_raft_groups(look, note, membership)
-    line = f"{look.get_pod_name(ordinal)}  votes in every group, and has proven itself"
-    return steps.check_health_gate(look) or build_scaling_record_patch(
-        look, note._replace(joining=NO_ORDINAL, seed=""), line
+        return _add_to_raft_groups(state, record, membership)
+    description = (
+        f"{state.get_pod_name(ordinal)}  is a voter in every raft group and has passed the health check"
+    )
+    return steps.check_health_gate(state) or build_scaling_record_patch(
+        state, record._replace(joining=NO_ORDINAL, seed=""), description
     )
 
 
-def _cancel_join(look: StepState, note: ScalingRecord, why: str) -> Patch:
-    back = note._replace(joining=NO_ORDINAL, leaving=note.joining, seed="")
-    return build_scaling_record_patch(look, back, f"{look.get_pod_name(note.joining)}  {why}")
-
-
-def _decide_seed_copy(look: StepState, note: ScalingRecord) -> Action:
-    made = sum(
-        isinstance(each, MakeSeed) and each.record.joining == note.joining for each in look.completed_writes
+def _cancel_join(state: StepState, record: ScalingRecord, cause: str) -> Patch:
+    """Return the Patch that records the joining member as leaving instead."""
+    leaving_record = record._replace(joining=NO_ORDINAL, leaving=record.joining, seed="")
+    return build_scaling_record_patch(
+        state, leaving_record, f"{state.get_pod_name(record.joining)}  cancelling the join: {cause}"
     )
-    if made >= MAX_SEEDS_PER_RUN:
-        text = f"{made} copies were too old for the log before member {note.joining} could join on one"
-        return Hold.from_reasons(Reason("log_window", text, note.joining))
 
-    source = choose_voter_to_copy(look.observation, look.health, look.options.health_limits)
+
+def _decide_seed_copy(state: StepState, record: ScalingRecord) -> Action:
+    """Return the action that clones a voter's volume for the joining member, or a Wait or a Hold."""
+    copy_count = sum(
+        isinstance(write, MakeSeed) and write.record.joining == record.joining
+        for write in state.completed_writes
+    )
+    if copy_count >= MAX_SEEDS_PER_RUN:
+        message = (
+            f"Member {record.joining} could not join: each of {copy_count} volume copies fell too far behind"
+            " the raft log before the member could use it."
+        )
+        return Hold.from_reasons(Reason("log_window", message, record.joining))
+
+    source = choose_voter_to_copy(state.observation, state.health, state.options.health_limits)
     if isinstance(source, Reason):
-        return steps.wait_or_stop(look, source)
-    line = f"{look.get_pod_name(note.joining)}  gets copy {made + 1} of the volume of member {source.ordinal}"
-    return steps.check_health_gate(look) or MakeSeed(line, source, note)
+        return steps.wait_or_stop(state, source)
+    description = (
+        f"{state.get_pod_name(record.joining)}  copying the volume of member {source.ordinal}"
+        f" (attempt {copy_count + 1})"
+    )
+    return steps.check_health_gate(state) or MakeSeed(description, source, record)
 
 
-def _bind_seed_to_pvc(look: StepState, note: ScalingRecord) -> Action:
-    live = look.objects.get((steps.PV_KIND, note.seed))
-    if live is None:
-        return build_scaling_record_patch(look, note._replace(seed=""), f"the copy on {note.seed} is gone")
+def _bind_seed_to_pvc(state: StepState, record: ScalingRecord) -> Action:
+    """Return the next action that gives the joining member a PVC bound to the cloned volume."""
+    pv = state.objects.get((steps.PV_KIND, record.seed))
+    if pv is None:
+        return build_scaling_record_patch(
+            state, record._replace(seed=""), f"the copied volume {record.seed} no longer exists"
+        )
 
-    volume = parse_persistent_volume(live)
-    wanted = look.namespace, look.sts.pvc_name(note.joining)
-    if (volume.pvc_namespace, volume.pvc) != wanted:
-        return HandOverSeed(f"{look.get_pod_name(note.joining)}  the copy waits for its claim", note)
+    volume = parse_persistent_volume(pv)
+    expected_pvc_ref = state.namespace, state.sts.pvc_name(record.joining)
+    if (volume.pvc_namespace, volume.pvc) != expected_pvc_ref:
+        return HandOverSeed(
+            f"{state.get_pod_name(record.joining)}  reserving the copied volume for the member's PVC", record
+        )
     if volume.pvc_uid:
-        return _cancel_join(look, note, "has lost its claim")
-    return _create_member_pvc(look, note.joining, volumeName=note.seed)
+        return _cancel_join(state, record, "the member's PVC was deleted")
+    return _create_member_pvc(state, record.joining, volumeName=record.seed)
 
 
-def _create_member_pvc(look: StepState, ordinal: int, **spec: str) -> Create:
-    """As the controller would make it, and guarded where the others are."""
-    (template,) = look.statefulset["spec"]["volumeClaimTemplates"]
-    first = look.find_pvc(look.sts.first_ordinal)
-    meta = {
-        "name": look.sts.pvc_name(ordinal),
-        "finalizers": [names.GUARD_FINALIZER] if first and names.has_guard_finalizer(first) else [],
+def _create_member_pvc(state: StepState, ordinal: int, **spec_overrides: str) -> Create:
+    """Return the action that creates a member's PVC as the StatefulSet controller would.
+
+    The PVC gets the protective finalizer if the first member's PVC has it.
+    """
+    (template,) = state.statefulset["spec"]["volumeClaimTemplates"]
+    first_pvc = state.find_pvc(state.sts.first_ordinal)
+    metadata = {
+        "name": state.sts.pvc_name(ordinal),
+        "finalizers": [names.GUARD_FINALIZER] if first_pvc and names.has_guard_finalizer(first_pvc) else [],
     }
-    made = pod_specs.build_member_pvc(look.statefulset, template, meta)
-    return Create(f"{look.get_pod_name(ordinal)}  gets its claim", {**made, "spec": {**made["spec"], **spec}})
+    pvc = pod_specs.build_member_pvc(state.statefulset, template, metadata)
+    return Create(
+        f"{state.get_pod_name(ordinal)}  creating the member's PVC",
+        {**pvc, "spec": {**pvc["spec"], **spec_overrides}},
+    )
 
 
-def _start_new_member(look: StepState, note: ScalingRecord, claim: Object) -> Action:
-    """Who starts empty, and finds no leader, founds a cluster of its own."""
-    if against := _check_groups_have_leaders(look) or list(check_single_remaining_leader(look)):
-        return steps.wait_or_stop(look, *against)
-    if note.seed and claim.get("status", {}).get("phase") != "Bound":
-        return steps.wait_or_stop(look, Reason("claim_pending", "the claim waits for the copy", note.joining))
+def _start_new_member(state: StepState, record: ScalingRecord, pvc: Object) -> Action:
+    """Return the Patch that adds one replica, or wait until the cluster has a leader and the PVC is ready.
+
+    A member that starts with an empty volume and finds no leader would bootstrap a separate cluster.
+    """
+    if blockers := _check_groups_have_leaders(state) or list(check_single_remaining_leader(state)):
+        return steps.wait_or_stop(state, *blockers)
+    if record.seed and pvc.get("status", {}).get("phase") != "Bound":
+        message = f"PVC {state.sts.pvc_name(record.joining)} is not bound to the copied volume yet."
+        return steps.wait_or_stop(state, Reason("claim_pending", message, record.joining))
     return steps.build_statefulset_patch(
-        look, f"{look.get_pod_name(note.joining)}  starts", {}, replicas=look.sts.replicas + 1
+        state,
+        f"{state.get_pod_name(record.joining)}  the new member starts",
+        {},
+        replicas=state.sts.replicas + 1,
     )
 
 
-def _add_to_raft_groups(look: StepState, note: ScalingRecord, membership: RaftMembership) -> Action:
-    """One that starts empty may join by itself, and is given time for it."""
-    m, profile = membership.member, look.profile
-    seeded = bool(note.seed) and m.pvc is not None and m.pvc.volume == note.seed
-    half = raft_membership.classify_stalled_join(
-        membership, look.options.health_limits, bool(profile.add_learner_path)
+def _add_to_raft_groups(state: StepState, record: ScalingRecord, membership: RaftMembership) -> Action:
+    """Return the next action that makes the new member a voter in every raft group.
+
+    A member that starts with an empty volume may join by itself, so it is first given time to do that.
+    """
+    member, profile = membership.member, state.profile
+    is_seeded = bool(record.seed) and member.pvc is not None and member.pvc.volume == record.seed
+    stall_kind = raft_membership.classify_stalled_join(
+        membership, state.options.health_limits, bool(profile.add_learner_path)
     )
-    at_once = seeded or (profile.add_learner_path and half != JOIN_OUTSIDE_CLUSTER)
-    others = [r for r in steps.list_health_problems(look, [m.ordinal]) if r.member is not None]
+    add_immediately = is_seeded or (profile.add_learner_path and stall_kind != JOIN_OUTSIDE_CLUSTER)
+    other_member_problems = [
+        reason for reason in steps.list_health_problems(state, [member.ordinal]) if reason.member is not None
+    ]
 
     if (
-        not half
-        or others
-        or not (at_once or look.stability.stall.stalled_seconds >= look.options.stuck_timeout)
+        not stall_kind
+        or other_member_problems
+        or not (add_immediately or state.stability.stall.stalled_seconds >= state.options.stuck_timeout)
     ):
-        own = [r for r in look.health.reasons if r.member == m.ordinal]
+        own_problems = [reason for reason in state.health.reasons if reason.member == member.ordinal]
         return steps.wait_or_stop(
-            look, *others, *own, Reason("not_voter", f"member {m.ordinal} joins", m.ordinal)
+            state,
+            *other_member_problems,
+            *own_problems,
+            Reason("not_voter", f"Member {member.ordinal} is still joining the raft groups.", member.ordinal),
         )
-    if half == JOIN_OUTSIDE_CLUSTER and not seeded:
-        return Hold.from_reasons(
-            Reason("volume_left", f"member {m.ordinal} has data, and no group knows it", m.ordinal)
+    if stall_kind == JOIN_OUTSIDE_CLUSTER and not is_seeded:
+        message = (
+            f"Cannot add member {member.ordinal}: its volume already contains data, but the member does not"
+            " belong to any of this cluster's raft groups."
         )
+        return Hold.from_reasons(Reason("volume_left", message, member.ordinal))
 
-    ends = {
-        name: view.last_log or 0
-        for name, view in (m.raft or {}).items()
-        if name not in membership.known_to_groups
+    last_log_indexes = {
+        group_name: view.last_log or 0
+        for group_name, view in (member.raft or {}).items()
+        if group_name not in membership.known_to_groups
     }
-    if seeded and content.would_miss_log_window(
-        look.observation, look.health, look.stability.write_rate, ends, JOIN_DELAY_SECONDS
+    if is_seeded and content.would_miss_log_window(
+        state.observation, state.health, state.stability.write_rate, last_log_indexes, JOIN_DELAY_SECONDS
     ):
-        return _cancel_join(look, note, "has a copy that is too old for the log by now")
+        return _cancel_join(state, record, "the copied volume has fallen too far behind the raft log")
 
-    address, name = (
-        raft_membership.find_raft_address(membership, look.observation),
-        look.get_pod_name(m.ordinal),
-    )
+    address = raft_membership.find_raft_address(membership, state.observation)
+    pod_name = state.get_pod_name(member.ordinal)
     if not address:
-        return Hold.from_reasons(
-            Reason("peers_unknown", "raft does not know the members by their pods' names")
+        message = (
+            f"Cannot determine the raft address of {pod_name}: the addresses of the existing members are not"
+            " based on their pod names."
         )
-    if profile.add_learner_path and half != JOIN_STALLED:
+        return Hold.from_reasons(Reason("peers_unknown", message))
+    if profile.add_learner_path and stall_kind != JOIN_STALLED:
         return _request_membership_change(
-            look, f"{name}  is made a learner", protocol.build_add_learner_call(profile, m.id, address)
+            state,
+            f"{pod_name}  adding the member as a raft learner",
+            protocol.build_add_learner_call(profile, member.id, address),
         )
     return _request_membership_change(
-        look,
-        f"{name}  is made a voter",
-        protocol.build_join_call(profile, m.id, address, _get_voter_ids(look)),
+        state,
+        f"{pod_name}  making the member a raft voter",
+        protocol.build_join_call(profile, member.id, address, _get_voter_ids(state)),
     )
 
 
 # Leaving
 
 
-def decide_leave(look: StepState, note: ScalingRecord, shards: ShardState) -> Action:
+def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardState) -> Action:
     """Return the next action for a leaving member: move its shards, leave raft, stop, delete its PVC."""
-    ordinal, name = note.leaving, look.get_pod_name(note.leaving)
-    m = members.find_member(look.observation, ordinal)
-    if unled := _check_groups_have_leaders(look):
-        return steps.wait_or_stop(look, *unled)
+    ordinal, pod_name = record.leaving, state.get_pod_name(record.leaving)
+    member = members.find_member(state.observation, ordinal)
+    if leader_problems := _check_groups_have_leaders(state):
+        return steps.wait_or_stop(state, *leader_problems)
 
-    member = look.profile.member_id(ordinal)
-    if member in _get_voter_ids(look):
-        if len(_get_voter_ids(look)) < raft_membership.MIN_VOTERS_FOR_REMOVAL:
+    member_id = state.profile.member_id(ordinal)
+    if member_id in _get_voter_ids(state):
+        if len(_get_voter_ids(state)) < raft_membership.MIN_VOTERS_FOR_REMOVAL:
             return build_scaling_record_patch(
-                look, note._replace(leaving=NO_ORDINAL, joining=ordinal), f"{name}  votes already, and stays"
+                state,
+                record._replace(leaving=NO_ORDINAL, joining=ordinal),
+                f"{pod_name}  keeping the member: it is already a voter, and too few voters"
+                " exist to remove one",
             )
-        if m and (against := _check_member_can_leave(look, m)):
-            return steps.wait_or_stop(look, *against)
-        if first := shard_moves.move_shards(look, shards, ordinal, _find_metadata_leader(look)):
-            return first
+        if member and (blockers := _check_member_can_leave(state, member)):
+            return steps.wait_or_stop(state, *blockers)
+        if shard_action := shard_moves.move_shards(state, shard_state, ordinal, _find_metadata_leader(state)):
+            return shard_action
         return _request_membership_change(
-            look,
-            f"{name}  leaves every group",
-            protocol.build_leave_call(look.profile, member, _get_voter_ids(look)),
+            state,
+            f"{pod_name}  removing the member from every raft group",
+            protocol.build_leave_call(state.profile, member_id, _get_voter_ids(state)),
         )
 
-    if first := _retire_volume(look, ordinal):
-        return first
-    if m:
-        return steps.build_statefulset_patch(look, f"{name}  stops", {}, replicas=look.sts.replicas - 1)
+    if volume_patch := _retire_volume(state, ordinal):
+        return volume_patch
+    if member:
+        return steps.build_statefulset_patch(
+            state, f"{pod_name}  stopping the member", {}, replicas=state.sts.replicas - 1
+        )
 
-    gone = note._replace(leaving=NO_ORDINAL)
-    stops = steps.plan_deletion(look, look.find_pod(ordinal), f"{name}  stops")
+    finished_record = record._replace(leaving=NO_ORDINAL)
+    stop_action = steps.plan_deletion(state, state.find_pod(ordinal), f"{pod_name}  stopping the member")
     return (
-        stops
-        or shard_moves.unregister_stopped_member(look, shards, ordinal, _find_metadata_leader(look))
-        or steps.plan_pvc_deletion(look, ordinal)
-        or build_scaling_record_patch(look, gone, f"{name}  has left")
+        stop_action
+        or shard_moves.unregister_stopped_member(state, shard_state, ordinal, _find_metadata_leader(state))
+        or steps.plan_pvc_deletion(state, ordinal)
+        or build_scaling_record_patch(state, finished_record, f"{pod_name}  has left the cluster")
     )
 
 
-def _check_member_can_leave(look: StepState, m: Member) -> list[Reason]:
-    membership = raft_membership.build_raft_membership(m, look.observation, look.health)
-    against = raft_membership.find_replacement_blockers(
-        membership, look.observation, look.health, look.options.health_limits
+def _check_member_can_leave(state: StepState, member: Member) -> list[Reason]:
+    membership = raft_membership.build_raft_membership(member, state.observation, state.health)
+    blockers = raft_membership.find_replacement_blockers(
+        membership, state.observation, state.health, state.options.health_limits
     )
-    lacking = raft_membership.find_other_members_missing_records(m.ordinal, look.observation)
-    lacking += filter(
-        None, [content.find_ambiguous_surplus(look.observation)]
-    )  # it may be the one that has it all
-    return [*lacking, *against, *check_single_remaining_leader(look, [m.ordinal])]
+    content_problems = raft_membership.find_other_members_missing_records(member.ordinal, state.observation)
+    # A member with more records than the leader may be the only one that has all of them.
+    content_problems += filter(None, [content.find_ambiguous_surplus(state.observation)])
+    return [*content_problems, *blockers, *check_single_remaining_leader(state, [member.ordinal])]
 
 
-def _retire_volume(look: StepState, ordinal: int) -> Patch | None:
-    """Its volume outlives the claim, and no deployment or recovery takes it for a member's."""
-    volume = look.find_bound_volume(ordinal)
-    if volume is None:
+def _retire_volume(state: StepState, ordinal: int) -> Patch | None:
+    """Return the Patch that retains and annotates a leaving member's volume, or None if none is needed.
+
+    The volume then outlives its PVC, and no later deployment or recovery mistakes it for a member's volume.
+    """
+    pv = state.find_bound_volume(ordinal)
+    if pv is None:
         return None
 
-    seen = parse_persistent_volume(volume)
-    marks = {
-        names.LEFT_RAFT_ANNOTATION: look.get_pod_name(ordinal),
-        names.RETIRED_VOLUME_ANNOTATION: seen.pvc_uid,
+    volume = parse_persistent_volume(pv)
+    annotations = {
+        names.LEFT_RAFT_ANNOTATION: state.get_pod_name(ordinal),
+        names.RETIRED_VOLUME_ANNOTATION: volume.pvc_uid,
     }
     if (
-        seen.reclaim_policy == "Retain"
-        and marks.items() <= (volume["metadata"].get("annotations") or {}).items()
+        volume.reclaim_policy == "Retain"
+        and annotations.items() <= (pv["metadata"].get("annotations") or {}).items()
     ):
         return None
-    line = f"{look.get_pod_name(ordinal)}  its volume {volume['metadata']['name']} is kept, and marked"
-    return Patch(line, volume, {"metadata": {"annotations": marks}, **build_reclaim_policy_patch("Retain")})
+    description = (
+        f"{state.get_pod_name(ordinal)}  retaining PersistentVolume {pv['metadata']['name']} and marking it"
+        " as retired"
+    )
+    return Patch(
+        description, pv, {"metadata": {"annotations": annotations}, **build_reclaim_policy_patch("Retain")}
+    )

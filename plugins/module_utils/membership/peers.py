@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Brings the list of members in their configuration to another number, and restarts nobody for it. Pure.
+"""Update the peer list in the server configuration without restarting any member. Pure.
 
-A server reads that list when it starts; one that runs learns of others by raft. So the template changes
-behind a partition, and the pods that run are counted as of its revision.
+A server reads the peer list only when it starts; a running server learns about new members through raft.
+The pod template is therefore changed while the partition blocks a rollout, and the running pods are then
+labelled with the new revision.
 """
 
 from __future__ import annotations
@@ -23,80 +24,89 @@ from ..operation.steps import Action, Patch, StepState
 
 @dataclass(frozen=True)
 class Configure(Patch):
-    """Write these ConfigMaps, and then the template that names one of them."""
+    """The action that applies these ConfigMaps and then patches the pod template to mount one of them."""
 
     config_maps: t.Sequence[Object]
 
 
-def get_mounted_config_map(look: StepState) -> Object | None:
-    """The ConfigMap that the template names."""
-    return look.objects.get(("ConfigMap", look.sts.config_map))
+def get_mounted_config_map(state: StepState) -> Object | None:
+    """Return the ConfigMap with the server configuration that the pod template mounts, or None if missing."""
+    return state.objects.get(("ConfigMap", state.sts.config_map))
 
 
-def read_configured_peers(look: StepState) -> dict[str, str]:
-    """Raft id -> address of the members that it lists."""
-    return config.parse_peer_addresses(look.profile, get_mounted_config_map(look))
+def read_configured_peers(state: StepState) -> dict[str, str]:
+    """Return the peer addresses in the mounted server configuration, by raft ID."""
+    return config.parse_peer_addresses(state.profile, get_mounted_config_map(state))
 
 
-def build_peer_addresses(look: StepState, replicas: int) -> dict[str, str]:
-    """Raft id -> address of so many members, named as the first one is; none where it is not by its pod."""
-    first = look.sts.first_ordinal
-    pod, dot, rest = read_configured_peers(look).get("1", "").partition(".")
-    if pod != look.get_pod_name(first):
+def build_peer_addresses(state: StepState, replicas: int) -> dict[str, str]:
+    """Return the addresses of ``replicas`` members by raft ID, in the same form as the first member's.
+
+    The result is empty if the first member's configured address does not start with its pod name.
+    """
+    first_ordinal = state.sts.first_ordinal
+    hostname, dot, domain_and_port = read_configured_peers(state).get("1", "").partition(".")
+    if hostname != state.get_pod_name(first_ordinal):
         return {}
-    return {str(index + 1): f"{look.get_pod_name(first + index)}{dot}{rest}" for index in range(replicas)}
+    return {
+        str(index + 1): f"{state.get_pod_name(first_ordinal + index)}{dot}{domain_and_port}"
+        for index in range(replicas)
+    }
 
 
-def hash_template_ignoring_config(look: StepState) -> str:
-    """A digest of the pod template that is the same with any configuration."""
-    return views.hash_pod_template(_build_template_with_config_map(look, ""))
+def hash_template_ignoring_config(state: StepState) -> str:
+    """Return a hash of the pod template that does not depend on which server ConfigMap it mounts."""
+    return views.hash_pod_template(_build_template_with_config_map(state, ""))
 
 
-def is_template_unchanged(look: StepState, stored: str) -> bool:
-    """Check whether the pod template still matches a stored result of ``shape``."""
-    return stored in (
-        hash_template_ignoring_config(look),
-        views.hash_pod_template_legacy(_build_template_with_config_map(look, "")),
+def is_template_unchanged(state: StepState, stored_hash: str) -> bool:
+    """Return whether the pod template still matches an earlier ``hash_template_ignoring_config`` result."""
+    return stored_hash in (
+        hash_template_ignoring_config(state),
+        views.hash_pod_template_legacy(_build_template_with_config_map(state, "")),
     )
 
 
-def build_partition_spec(look: StepState, partition: int) -> Object:
-    """The set's field with this partition; nothing where its controller replaces no pod anyway."""
-    rolls = look.sts.strategy == "RollingUpdate"
-    return {"updateStrategy": {"rollingUpdate": {"partition": partition}}} if rolls else {}
+def build_partition_spec(state: StepState, partition: int) -> Object:
+    """Return the StatefulSet ``spec`` fields that set the partition; empty if the strategy is OnDelete."""
+    uses_rolling_update = state.sts.strategy == "RollingUpdate"
+    return {"updateStrategy": {"rollingUpdate": {"partition": partition}}} if uses_rolling_update else {}
 
 
-def decide_peer_list_update(look: StepState, replicas: int) -> Action | None:
-    """The next step; None once the next pod of any ordinal would know so many members."""
-    sts, live = look.sts, get_mounted_config_map(look)
-    wanted = build_peer_addresses(look, replicas)
-    if live is None or not wanted:
-        return steps.wait_or_stop(
-            look, Reason("named_missing", f"ConfigMap {sts.config_map} lists no members")
-        )
-    if read_configured_peers(look) != wanted:
+def decide_peer_list_update(state: StepState, replicas: int) -> Action | None:
+    """Return the next action to update the peer list, or None once any new pod would get the new list."""
+    sts, config_map = state.sts, get_mounted_config_map(state)
+    desired_peers = build_peer_addresses(state, replicas)
+    if config_map is None or not desired_peers:
+        message = f"ConfigMap {sts.config_map} is missing or does not list the members by their pod names."
+        return steps.wait_or_stop(state, Reason("named_missing", message))
+    if read_configured_peers(state) != desired_peers:
         return _build_config_update(
-            look, config.replace_peer_addresses(look.profile, live["data"], wanted), replicas
+            state, config.replace_peer_addresses(state.profile, config_map["data"], desired_peers), replicas
         )
 
-    for m in members.list_outdated_members(look.observation, sts) if sts.generation_observed else ():
-        if pod := look.find_pod(m.ordinal):
-            return steps.build_revision_label_patch(look, pod)
+    for member in members.list_outdated_members(state.observation, sts) if sts.generation_observed else ():
+        if pod := state.find_pod(member.ordinal):
+            return steps.build_revision_label_patch(state, pod)
 
     if not sts.generation_observed or not members.can_update_in_any_order(sts):
-        waits = Reason("set_not_observed", "the controller has not yet counted all pods as up to date")
-        return steps.wait_or_stop(look, *steps.list_health_problems(look), waits)
+        reason = Reason(
+            "set_not_observed", f"The status of StatefulSet {sts.name} does not show all pods as updated yet."
+        )
+        return steps.wait_or_stop(state, *steps.list_health_problems(state), reason)
     return None
 
 
-def _build_config_update(look: StepState, data: t.Mapping[str, str], replicas: int) -> Configure:
-    sts = look.sts
-    where = ClusterSpec(look.namespace, sts.name, replicas, "", look.profile)
-    made = render.build_config_maps(where, data, versioned=sts.config_map != where.config_map_name)
+def _build_config_update(state: StepState, config_data: t.Mapping[str, str], replicas: int) -> Configure:
+    sts = state.sts
+    cluster = ClusterSpec(state.namespace, sts.name, replicas, "", state.profile)
+    config_maps = render.build_config_maps(
+        cluster, config_data, versioned=sts.config_map != cluster.config_map_name
+    )
 
-    template = _build_template_with_config_map(look, made[-1]["metadata"]["name"])
-    spec = {"template": template, **build_partition_spec(look, max(replicas, sts.replicas))}
-    of_updates = dict.fromkeys(
+    template = _build_template_with_config_map(state, config_maps[-1]["metadata"]["name"])
+    spec = {"template": template, **build_partition_spec(state, max(replicas, sts.replicas))}
+    cleared_upgrade_annotations = dict.fromkeys(
         (
             names.STAGED_ANNOTATION,
             names.FINISHED_ANNOTATION,
@@ -104,11 +114,13 @@ def _build_config_update(look: StepState, data: t.Mapping[str, str], replicas: i
             names.ROLLBACK_ANNOTATION,
         )
     )
-    patch = {"metadata": {"annotations": of_updates}, "spec": spec}
-    return Configure(f"the configuration lists {replicas} members", look.statefulset, patch, made)
+    patch = {"metadata": {"annotations": cleared_upgrade_annotations}, "spec": spec}
+    return Configure(
+        f"updating the server configuration to list {replicas} members", state.statefulset, patch, config_maps
+    )
 
 
-def _build_template_with_config_map(look: StepState, config_map: str) -> Object:
-    template: Object = copy.deepcopy(look.statefulset["spec"]["template"])
-    views.find_config_volume(template)["configMap"]["name"] = config_map
+def _build_template_with_config_map(state: StepState, config_map_name: str) -> Object:
+    template: Object = copy.deepcopy(state.statefulset["spec"]["template"])
+    views.find_config_volume(template)["configMap"]["name"] = config_map_name
     return template

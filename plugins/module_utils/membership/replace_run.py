@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_replace_member``: checks the options, gathers the leaders if asked, and replaces."""
+"""The entry point of ``pc_replace_member``: validate the options, move the leaders if asked, and replace."""
 
 from __future__ import annotations
 
@@ -13,38 +13,58 @@ from ..replace.run import build_replace_options, replace_member, replace_member_
 from .gather_run import run_with_gather_if_needed
 
 
-def run_replacement(job: ModuleContext) -> dict[str, t.Any]:
-    """Look, refuse, rehearse; then replace."""
-    want = job.params
-    member = f"{job.name}-{want['ordinal']}"
-    if want["discard"] not in ("", member):
-        hint_ = (
-            "type the name of the member's pod to give up a volume that is not lost, or leave it empty:"
-            " ``pc_discard``"
+def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Validate the options, replace the member, and return the result of ``pc_replace_member``.
+
+    :raises BadInput: ``discard``, ``fill`` or ``seed_from`` has a value that cannot work.
+    """
+    params = ctx.params
+    pod_name = f"{ctx.name}-{params['ordinal']}"
+    if params["discard"] not in ("", pod_name):
+        hint = (
+            "To replace a volume that is not lost, set ``pc_discard`` to the name of the member's pod."
+            " Otherwise leave it empty."
         )
         raise BadInput(
             "discard",
-            want["discard"],
-            f"is not the name {member} of the member with ordinal {want['ordinal']}",
-            hint_,
+            params["discard"],
+            f"it must be {pod_name}, the pod name of the member with ordinal {params['ordinal']}.",
+            hint,
             "not_confirmed",
         )
-    fill = _resolve_fill_mode(want)
-    if fill == seed.FILL_SEED and job.profile.identity_files:
-        problem = f"needs a server that starts on any member's copy, and {job.profile.name}'s does not"
-        raise BadInput("fill", fill, problem, "take join, or leave it out")
-    goal = build_replace_options(job, want["ordinal"], bool(want["discard"]), want["seed_from"])
-    replacement = replace_member_on_dead_node if want["node_off"] else replace_member
-    return run_with_gather_if_needed(job, [goal.ordinal], lambda: replacement(job, goal, fill))
+    fill_mode = _resolve_fill_mode(params)
+    if fill_mode == seed.FILL_SEED and ctx.profile.identity_files:
+        problem = (
+            f"the server of profile {ctx.profile.name} cannot start on a copy of another member's volume."
+        )
+        raise BadInput("fill", fill_mode, problem, "Set ``pc_fill=join``, or leave ``pc_fill`` unset.")
+    options = build_replace_options(ctx, params["ordinal"], bool(params["discard"]), params["seed_from"])
+    replace_function = replace_member_on_dead_node if params["node_off"] else replace_member
+    return run_with_gather_if_needed(
+        ctx, [options.ordinal], lambda: replace_function(ctx, options, fill_mode)
+    )
 
 
-def _resolve_fill_mode(want: t.Mapping[str, t.Any]) -> str:
-    """What the new volume starts with. :raises BadInput: a source is named that cannot be one."""
-    source = want["seed_from"]
-    if source is None:
-        return str(want["fill"])
-    if source == want["ordinal"]:
-        raise BadInput("seed_from", source, "is the member that is replaced", "name another, or leave it out")
-    if want["fill"] == seed.FILL_JOIN:
-        raise BadInput("seed_from", source, "goes with a copy, and fill is join", "leave one of them out")
+def _resolve_fill_mode(params: t.Mapping[str, t.Any]) -> str:
+    """Return how the new volume gets its data: the ``fill`` option, or ``seed`` if ``seed_from`` is set.
+
+    :raises BadInput: ``seed_from`` names the member that is replaced, or is combined with ``fill=join``.
+    """
+    source_ordinal = params["seed_from"]
+    if source_ordinal is None:
+        return str(params["fill"])
+    if source_ordinal == params["ordinal"]:
+        raise BadInput(
+            "seed_from",
+            source_ordinal,
+            "it names the member that is being replaced.",
+            "Set ``pc_seed_from`` to the ordinal of another member, or leave it unset.",
+        )
+    if params["fill"] == seed.FILL_JOIN:
+        raise BadInput(
+            "seed_from",
+            source_ordinal,
+            "it selects a volume to copy, but fill is join, which starts the member on an empty volume.",
+            "Unset either ``pc_seed_from`` or ``pc_fill``.",
+        )
     return seed.FILL_SEED

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Another number of members, one at a time: what is refused, planned and done next. Pure."""
+"""Preconditions, plan and next action for scaling the cluster, one member at a time. Pure."""
 
 from __future__ import annotations
 
@@ -20,171 +20,216 @@ from .joins import ScaleOptions, build_scaling_record_patch
 from .shard_moves import NOTHING_TO_MOVE, ShardState
 
 
-def read_scaling_record(look: StepState) -> ScalingRecord | None:
-    """The note of a change that has not ended."""
-    return state_annotations.read_record(ScalingRecord, look.sts.annotations, names.SCALING_ANNOTATION)
+def read_scaling_record(state: StepState) -> ScalingRecord | None:
+    """Return the record of the scaling operation in progress, or None if there is none."""
+    return state_annotations.read_record(ScalingRecord, state.sts.annotations, names.SCALING_ANNOTATION)
 
 
-def list_ordinals_to_add(look: StepState, goal: ScaleOptions) -> range:
-    """The ordinals that the set is yet to get."""
-    sts = look.sts
-    return range(sts.first_ordinal + sts.replicas, sts.first_ordinal + goal.replicas)
+def list_ordinals_to_add(state: StepState, options: ScaleOptions) -> range:
+    """Return the ordinals that must still be added to the StatefulSet."""
+    sts = state.sts
+    return range(sts.first_ordinal + sts.replicas, sts.first_ordinal + options.replicas)
 
 
-def list_ordinals_to_remove(look: StepState, goal: ScaleOptions) -> list[int]:
-    """Those that it is to lose, the highest first."""
-    return [m.ordinal for m in reversed(look.observation.members[goal.replicas :])]
+def list_ordinals_to_remove(state: StepState, options: ScaleOptions) -> list[int]:
+    """Return the ordinals that must still be removed from the StatefulSet, highest first."""
+    return [member.ordinal for member in reversed(state.observation.members[options.replicas :])]
 
 
-def check_preconditions(look: StepState, goal: ScaleOptions) -> t.Iterator[Reason]:
-    """Why nothing is begun; what was begun may have a member on its way, and waits for it."""
-    note = read_scaling_record(look)
-    if note is None:
-        yield from steps.list_health_problems(look, list_ordinals_to_remove(look, goal))
-        if look.sts.replicas == goal.replicas:
+def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[Reason]:
+    """Yield the reasons why scaling cannot start or continue.
+
+    Health is checked only before scaling starts. Afterwards a member may be joining or leaving, and the
+    operation waits for that member instead.
+    """
+    record = read_scaling_record(state)
+    if record is None:
+        yield from steps.list_health_problems(state, list_ordinals_to_remove(state, options))
+        if state.sts.replicas == options.replicas:
             return
-        yield from filter(None, [content.find_ambiguous_surplus(look.observation)])
-        yield from _check_statefulset_scalable(look, goal)
+        yield from filter(None, [content.find_ambiguous_surplus(state.observation)])
+        yield from _check_statefulset_scalable(state, options)
 
-    voters = max((len(group.voters) for group in look.health.groups), default=0)
-    if goal.replicas == 1 and (
-        voters > 1 or members.is_ordinal_running(look.observation, look.sts.first_ordinal + 1)
+    voter_count = max((len(group.voters) for group in state.health.groups), default=0)
+    if options.replicas == 1 and (
+        voter_count > 1 or members.is_ordinal_running(state.observation, state.sts.first_ordinal + 1)
     ):
-        yield Reason("replicas_too_few", "a second member votes, or is about to; none leaves a group of two")
+        yield Reason(
+            "replicas_too_few",
+            "Cannot scale to 1 replica: a second member is a raft voter or is about to become one, and the"
+            " server cannot remove a member from a group of two voters.",
+        )
 
-    for ordinal in list_ordinals_to_add(look, goal):
-        if note is None or ordinal not in (note.joining, note.leaving):
-            yield from joins.check_no_leftover_pvc(look, ordinal)
+    for ordinal in list_ordinals_to_add(state, options):
+        if record is None or ordinal not in (record.joining, record.leaving):
+            yield from joins.check_no_leftover_pvc(state, ordinal)
 
-    if goal.use_seed and list_ordinals_to_add(look, goal):
-        first = list_ordinals_to_add(look, goal)[0]
+    if options.use_seed and list_ordinals_to_add(state, options):
+        next_ordinal = list_ordinals_to_add(state, options)[0]
         yield from filter(
             None,
             [
                 content.check_write_rate(
-                    look.stability.write_rate, look.observation.snapshot_behavior, first, SEED_AGE_SECONDS
+                    state.stability.write_rate,
+                    state.observation.snapshot_behavior,
+                    next_ordinal,
+                    SEED_AGE_SECONDS,
                 )
             ],
         )
-    if look.sts.replicas != goal.replicas:
-        yield from joins.check_single_remaining_leader(look, list_ordinals_to_remove(look, goal))
+    if state.sts.replicas != options.replicas:
+        yield from joins.check_single_remaining_leader(state, list_ordinals_to_remove(state, options))
 
 
-def _check_statefulset_scalable(look: StepState, goal: ScaleOptions) -> t.Iterator[Reason]:
-    yield from (Reason(each.reason, str(each)) for each in check_no_update_in_progress(look.observation))
-    if history.has_unfinished_rollout(look.statefulset):
-        yield Reason("revisions_differ", "an update has not come to its end")
-    if len(look.statefulset["spec"].get("volumeClaimTemplates") or ()) != 1:
-        yield Reason("no_claim_template", "only members with one volume each can come and go")
-    if not peers.build_peer_addresses(look, goal.replicas):
-        text = f"ConfigMap {look.sts.config_map or '(none)'} does not list the members by their pods' names"
-        yield Reason("peers_unknown", text)
+def _check_statefulset_scalable(state: StepState, options: ScaleOptions) -> t.Iterator[Reason]:
+    yield from (Reason(error.reason, str(error)) for error in check_no_update_in_progress(state.observation))
+    if history.has_unfinished_rollout(state.statefulset):
+        yield Reason(
+            "revisions_differ",
+            f"Cannot scale StatefulSet {state.sts.name}: an upgrade or a rollback has not finished.",
+        )
+    if len(state.statefulset["spec"].get("volumeClaimTemplates") or ()) != 1:
+        yield Reason(
+            "no_claim_template",
+            f"Cannot scale StatefulSet {state.sts.name}: it must have exactly one volumeClaimTemplate.",
+        )
+    if not peers.build_peer_addresses(state, options.replicas):
+        message = (
+            f"Cannot scale StatefulSet {state.sts.name}: ConfigMap {state.sts.config_map or '(none)'}"
+            " does not list the members by their pod names."
+        )
+        yield Reason("peers_unknown", message)
 
 
-def build_plan(look: StepState, goal: ScaleOptions) -> list[str]:
-    """Who comes and who goes."""
-    sts, note = look.sts, read_scaling_record(look)
-    if note is None and sts.replicas == goal.replicas:
+def build_plan(state: StepState, options: ScaleOptions) -> list[str]:
+    """Return lines that describe which members join and leave; empty if nothing is left to do."""
+    sts, record = state.sts, read_scaling_record(state)
+    if record is None and sts.replicas == options.replicas:
         return []
 
-    lines = [f"{sts.name}: from {sts.replicas} to {goal.replicas} members; nobody restarts, and writes go on"]
-    if note:
-        lines.append("what a run before this one has begun is brought to its end first")
-    volume = "a copy of a whole voter's volume" if goal.use_seed else "an empty volume"
+    lines = [
+        (
+            f"{sts.name} is scaled from {sts.replicas} to {options.replicas} members; no member restarts, and"
+            " writes are not interrupted"
+        )
+    ]
+    if record:
+        lines.append("the step that an earlier run left unfinished is completed first")
+    volume_description = "a copy of a healthy voter's volume" if options.use_seed else "an empty volume"
     lines += [
-        f"{look.get_pod_name(ordinal)}  joins on {volume}" for ordinal in list_ordinals_to_add(look, goal)
+        f"{state.get_pod_name(ordinal)}  joins the cluster with {volume_description}"
+        for ordinal in list_ordinals_to_add(state, options)
     ]
     lines += [
-        f"{look.get_pod_name(ordinal)}  leaves, then stops; its volume is kept"
-        for ordinal in list_ordinals_to_remove(look, goal)
+        f"{state.get_pod_name(ordinal)}  leaves the raft groups and then stops; its volume is retained"
+        for ordinal in list_ordinals_to_remove(state, options)
     ]
     return lines
 
 
-def decide(look: StepState, goal: ScaleOptions, shards: ShardState = NOTHING_TO_MOVE) -> Action:
-    """The next action."""
-    sts, note = look.sts, read_scaling_record(look)
-    if note is None:
-        return _start_scaling(look, goal)
+def decide(state: StepState, options: ScaleOptions, shard_state: ShardState = NOTHING_TO_MOVE) -> Action:
+    """Return the next action that brings the cluster closer to the desired number of members."""
+    sts, record = state.sts, read_scaling_record(state)
+    if record is None:
+        return _start_scaling(state, options)
 
-    above = sts.first_ordinal + sts.replicas
-    if joins.is_voter(look, above) and look.find_pvc(above):
-        line = f"{look.get_pod_name(above)}  votes, and was scaled away by somebody: it starts again"
-        return steps.build_statefulset_patch(look, line, {}, replicas=sts.replicas + 1)
-
-    on_its_way = max(note.joining, note.leaving)
-    if on_its_way != NO_ORDINAL and above - on_its_way not in (0, 1):
-        return Hold.from_reasons(
-            Reason("scaled_back", f"somebody has scaled {sts.name} to {sts.replicas} meanwhile")
+    next_ordinal = sts.first_ordinal + sts.replicas
+    if joins.is_voter(state, next_ordinal) and state.find_pvc(next_ordinal):
+        description = (
+            f"{state.get_pod_name(next_ordinal)}  restarting the member: it is still a voter, but another"
+            " user or controller scaled the StatefulSet down"
         )
-    if not peers.is_template_unchanged(look, note.template):
-        return Hold.from_reasons(
-            Reason("foreign_change", "somebody has changed the pod template meanwhile; undo that")
+        return steps.build_statefulset_patch(state, description, {}, replicas=sts.replicas + 1)
+
+    changing_ordinal = max(record.joining, record.leaving)
+    if changing_ordinal != NO_ORDINAL and next_ordinal - changing_ordinal not in (0, 1):
+        message = (
+            f"Another user or controller scaled StatefulSet {sts.name} to {sts.replicas} replicas during this"
+            " operation."
         )
+        return Hold.from_reasons(Reason("scaled_back", message))
+    if not peers.is_template_unchanged(state, record.template):
+        message = (
+            f"The pod template of StatefulSet {sts.name} was changed during scaling. Revert that change."
+        )
+        return Hold.from_reasons(Reason("foreign_change", message))
 
-    if note.leaving != NO_ORDINAL:
-        return joins.decide_leave(look, note, shards)
-    if note.joining != NO_ORDINAL:
-        return joins.decide_join(look, note, goal)
+    if record.leaving != NO_ORDINAL:
+        return joins.decide_leave(state, record, shard_state)
+    if record.joining != NO_ORDINAL:
+        return joins.decide_join(state, record, options)
 
-    if last := list_ordinals_to_remove(look, goal):
-        line = f"{look.get_pod_name(last[0])}  is to leave"
-        return steps.check_health_gate(look, last) or build_scaling_record_patch(
-            look, note._replace(leaving=last[0]), line
+    if ordinals_to_remove := list_ordinals_to_remove(state, options):
+        description = f"{state.get_pod_name(ordinals_to_remove[0])}  is the next member to leave"
+        return steps.check_health_gate(state, ordinals_to_remove) or build_scaling_record_patch(
+            state, record._replace(leaving=ordinals_to_remove[0]), description
         )
     return (
-        peers.decide_peer_list_update(look, goal.replicas)
-        or steps.check_health_gate(look)
-        or _add_next_member_or_finish(look, note, goal)
+        peers.decide_peer_list_update(state, options.replicas)
+        or steps.check_health_gate(state)
+        or _add_next_member_or_finish(state, record, options)
     )
 
 
-def _start_scaling(look: StepState, goal: ScaleOptions) -> Action:
-    sts = look.sts
-    if sts.replicas == goal.replicas:
-        return Done(f"{sts.name} has {sts.replicas} members")
-    if shut := steps.check_health_gate(look, list_ordinals_to_remove(look, goal)):
-        return shut
-    if against := tuple(check_preconditions(look, goal)):
-        return Hold(against)
+def _start_scaling(state: StepState, options: ScaleOptions) -> Action:
+    sts = state.sts
+    if sts.replicas == options.replicas:
+        return Done(f"{sts.name} has {sts.replicas} members.")
+    if gate_action := steps.check_health_gate(state, list_ordinals_to_remove(state, options)):
+        return gate_action
+    if blockers := tuple(check_preconditions(state, options)):
+        return Hold(blockers)
 
-    note = {
+    annotations = {
         names.SCALING_ANNOTATION: state_annotations.serialize_record(
-            ScalingRecord(sts.partition, peers.hash_template_ignoring_config(look))
+            ScalingRecord(sts.partition, peers.hash_template_ignoring_config(state))
         )
     }
-    guard = peers.build_partition_spec(look, max(goal.replicas, sts.replicas))
+    partition_spec = peers.build_partition_spec(state, max(options.replicas, sts.replicas))
     return steps.build_statefulset_patch(
-        look, "the change is noted; the controller replaces no pod meanwhile", note, **guard
+        state,
+        "recording the start of scaling; the StatefulSet controller replaces no pods until it ends",
+        annotations,
+        **partition_spec,
     )
 
 
-def _add_next_member_or_finish(look: StepState, note: ScalingRecord, goal: ScaleOptions) -> Action:
-    """All that are there have proven themselves: one more comes, or it ends."""
-    if not list_ordinals_to_add(look, goal):
-        return _finish_scaling(look, note)
+def _add_next_member_or_finish(state: StepState, record: ScalingRecord, options: ScaleOptions) -> Action:
+    """Return the action that starts the next join or finishes scaling. All members must be healthy."""
+    if not list_ordinals_to_add(state, options):
+        return _finish_scaling(state, record)
 
-    ordinal = list_ordinals_to_add(look, goal)[0]
-    if against := tuple(joins.check_no_leftover_pvc(look, ordinal)):
-        return Hold(against)
+    ordinal = list_ordinals_to_add(state, options)[0]
+    if blockers := tuple(joins.check_no_leftover_pvc(state, ordinal)):
+        return Hold(blockers)
 
-    recorded = pvc_findings.read_pvc_record(look.sts.annotations) or {}
-    recorded.pop(look.sts.pvc_name(ordinal), None)  # of whoever had this ordinal before
-    line = f"{look.get_pod_name(ordinal)}  is to join"
+    recorded_pvcs = pvc_findings.read_pvc_record(state.sts.annotations) or {}
+    recorded_pvcs.pop(state.sts.pvc_name(ordinal), None)  # the entry of an earlier member with this ordinal
+    description = f"{state.get_pod_name(ordinal)}  is the next member to join"
     return build_scaling_record_patch(
-        look, note._replace(joining=ordinal), line, pvc_findings.build_pvc_record_annotation({}, recorded)
+        state,
+        record._replace(joining=ordinal),
+        description,
+        pvc_findings.build_pvc_record_annotation({}, recorded_pvcs),
     )
 
 
-def _finish_scaling(look: StepState, note: ScalingRecord) -> Action:
-    """The claims say how many members there are now, and the set on which claims they stand."""
-    sts = look.sts
-    for name, wrote in data_annotations.build_annotations_from_members(look.observation).items():
-        claim = look.objects.get((steps.PVC_KIND, name))
-        if claim and (patch := data_annotations.build_annotation_patch(claim, wrote)):
-            return Patch(f"the claims say that there are {sts.replicas} members", claim, patch)
+def _finish_scaling(state: StepState, record: ScalingRecord) -> Action:
+    """Return the next final write: store the member count on each PVC, then the PVCs on the StatefulSet."""
+    sts = state.sts
+    for pvc_name, annotation in data_annotations.build_annotations_from_members(state.observation).items():
+        pvc = state.objects.get((steps.PVC_KIND, pvc_name))
+        if pvc and (patch := data_annotations.build_annotation_patch(pvc, annotation)):
+            return Patch(f"recording on the PVCs that the cluster has {sts.replicas} members", pvc, patch)
 
-    own = pvc_findings.collect_pvc_bindings(m.pvc for m in look.observation.members if m.pvc)
-    ended = {names.SCALING_ANNOTATION: None, **pvc_findings.build_pvc_record_annotation(sts.annotations, own)}
-    at_rest = peers.build_partition_spec(look, sts.replicas if note.partition else 0)
-    return steps.build_statefulset_patch(look, "the change has ended", ended, **at_rest)
+    pvc_bindings = pvc_findings.collect_pvc_bindings(
+        member.pvc for member in state.observation.members if member.pvc
+    )
+    annotations = {
+        names.SCALING_ANNOTATION: None,
+        **pvc_findings.build_pvc_record_annotation(sts.annotations, pvc_bindings),
+    }
+    partition_spec = peers.build_partition_spec(state, sts.replicas if record.partition else 0)
+    return steps.build_statefulset_patch(
+        state, "recording that scaling has finished", annotations, **partition_spec
+    )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One change of the number of members, from its options to its result."""
+"""The implementation of ``pc_scale``, which changes the number of members."""
 
 from __future__ import annotations
 
@@ -35,14 +35,16 @@ from .joins import HandOverSeed, MakeSeed, ScaleOptions
 from .peers import Configure
 from .shard_moves import ShardState
 
-UNREPLICATED_SHARDS_MESSAGE = "The server cannot move an only copy, so those shards would stay unavailable."
+UNREPLICATED_SHARDS_MESSAGE = (
+    "The server cannot move a shard that has only one copy, so those shards would stay unavailable."
+)
 REUSED_MEMBER_ID_MESSAGE = (
-    "That copy is on the volume of an earlier member, and the new member starts without it."
+    "That copy is on the volume of an earlier member with the same ID, and the new member starts without it."
 )
 
 
 class ScaleOperation(StepwiseOperation):
-    """Of one cluster to so many members."""
+    """The operation that scales a cluster to a given number of members."""
 
     operation_name = "scale"
     ignored_reason_codes = ("scale_unfinished",)
@@ -52,74 +54,84 @@ class ScaleOperation(StepwiseOperation):
         ("delete", "Pod"),
     )
 
-    def __init__(self, job: ModuleContext, replicas: int) -> None:
-        super().__init__(job)
+    def __init__(self, ctx: ModuleContext, replicas: int) -> None:
+        super().__init__(ctx)
         self.scale_options = ScaleOptions(replicas)
-        self.shard_state = ShardState(discard_messages_ordinals=parse_discard_messages(job))
+        self.shard_state = ShardState(discard_messages_ordinals=parse_discard_messages(ctx))
         self.message_loss = MessageLoss()
 
     def execute(self) -> Object:
-        """That of ``pc_scale``."""
-        look = self.observe_initial_state()
-        self.scale_options = self.scale_options._replace(use_seed=self._should_use_seed(look))
-        self.message_loss = self._find_message_loss(look)
-        done = self.run(look, f"{self.ctx.name} has {self.scale_options.replicas} members")
+        """Run the operation and return the result of ``pc_scale``, which lists the retained volumes."""
+        state = self.observe_initial_state()
+        self.scale_options = self.scale_options._replace(use_seed=self._should_use_seed(state))
+        self.message_loss = self._find_message_loss(state)
+        result = self.run(state, f"{self.ctx.name} has {self.scale_options.replicas} members.")
 
-        patched = [each.target for each in self.completed_writes if isinstance(each, Patch)]
-        kept = [each["metadata"]["name"] for each in patched if each["kind"] == PV_KIND]
-        return {**done, "kept": [{"volume": name, "remove": format_delete_pv_command(name)} for name in kept]}
-
-    def _find_message_loss(self, look: StepState) -> MessageLoss:
-        """Return which messages are lost by the members that have not yet begun to leave or to join."""
-        member_id, note = look.profile.member_id, scale.read_scaling_record(look)
-        going = {
-            member_id(each): each
-            for each in scale.list_ordinals_to_remove(look, self.scale_options)
-            if joins.is_voter(look, each)
+        patched_objects = [write.target for write in self.completed_writes if isinstance(write, Patch)]
+        retained_volumes = [obj["metadata"]["name"] for obj in patched_objects if obj["kind"] == PV_KIND]
+        return {
+            **result,
+            "kept": [{"volume": name, "remove": format_delete_pv_command(name)} for name in retained_volumes],
         }
-        if going:
-            return shard_loss.find_removal_loss(survey_shards(self.observer, look.observation, going), going)
 
-        # Shards may still name the id of a member that was scaled away. The new member would lead them.
-        joining = note.joining if note else None
-        coming = {
-            member_id(each): each
-            for each in scale.list_ordinals_to_add(look, self.scale_options)
-            if each != joining
+    def _find_message_loss(self, state: StepState) -> MessageLoss:
+        """Return the messages that would be lost by the removals and joins that have not started yet."""
+        get_member_id, record = state.profile.member_id, scale.read_scaling_record(state)
+        leaving_ordinals_by_id = {
+            get_member_id(ordinal): ordinal
+            for ordinal in scale.list_ordinals_to_remove(state, self.scale_options)
+            if joins.is_voter(state, ordinal)
         }
-        if not coming:
+        if leaving_ordinals_by_id:
+            return shard_loss.find_removal_loss(
+                survey_shards(self.observer, state.observation, leaving_ordinals_by_id),
+                leaving_ordinals_by_id,
+            )
+
+        # Shards may still refer to the ID of a removed member. A new member with that ID would lead them.
+        joining_ordinal = record.joining if record else None
+        new_ordinals_by_id = {
+            get_member_id(ordinal): ordinal
+            for ordinal in scale.list_ordinals_to_add(state, self.scale_options)
+            if ordinal != joining_ordinal
+        }
+        if not new_ordinals_by_id:
             return MessageLoss()
-        placement = read_placement(self.observer, look.observation)
-        if placement is None and note:
-            return MessageLoss()  # the run that began this change has checked
-        return shard_loss.find_replacement_loss(placement, coming, hands_over=False)
+        placement = read_placement(self.observer, state.observation)
+        if placement is None and record:
+            return MessageLoss()  # the run that started scaling has already checked the shards
+        return shard_loss.find_replacement_loss(placement, new_ordinals_by_id, hands_over=False)
 
-    def observe(self, before: Iteration[StepState] | None) -> StepState:
-        """Observe the cluster, and the shards too while a member leaves."""
-        look = super().observe(before)
-        note = scale.read_scaling_record(look)
-        if note and note.leaving != state_annotations.NO_ORDINAL:
-            placement = survey_shards(self.observer, look.observation, [look.profile.member_id(note.leaving)])
+    def observe(self, previous: Iteration[StepState] | None) -> StepState:
+        """Observe the cluster. While a member is leaving, also read where the shards are stored."""
+        state = super().observe(previous)
+        record = scale.read_scaling_record(state)
+        if record and record.leaving != state_annotations.NO_ORDINAL:
+            placement = survey_shards(
+                self.observer, state.observation, [state.profile.member_id(record.leaving)]
+            )
             self.shard_state = self.shard_state._replace(placement=placement)
-        return look
+        return state
 
-    def _should_use_seed(self, look: StepState) -> bool:
-        """Where raft may not fill an empty volume. :raises Refused: it would not, and no copy can be made."""
-        new = scale.list_ordinals_to_add(look, self.scale_options)
-        hollow, purged = (
-            look.observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY,
-            content.has_purged_log(look.observation.members),
-        )
-        growing = new or scale.read_scaling_record(look)  # a copy that has grown too old is made again
+    def _should_use_seed(self, state: StepState) -> bool:
+        """Return whether new members start on a cloned volume, because raft might not send them all records.
+
+        :raises Refused: raft would certainly not send all records, and no volume can be cloned.
+        """
+        new_ordinals = scale.list_ordinals_to_add(state, self.scale_options)
+        has_empty_snapshots = state.observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY
+        is_log_purged = content.has_purged_log(state.observation.members)
+        # An unfinished run may have to clone again, if its clone has fallen too far behind the raft log.
+        may_add_members = new_ordinals or scale.read_scaling_record(state)
         if (
-            not growing
-            or not content.has_incomplete_snapshots(look.observation.snapshot_behavior)
-            or not (hollow or purged)
+            not may_add_members
+            or not content.has_incomplete_snapshots(state.observation.snapshot_behavior)
+            or not (has_empty_snapshots or is_log_purged)
         ):
             return False
 
-        nobody = Member(
-            new.start,
+        placeholder_member = Member(
+            new_ordinals.start,
             0,
             None,
             None,
@@ -128,109 +140,132 @@ class ScaleOperation(StepwiseOperation):
             None,
             CONTAINER_NOT_STARTED,
         )
-        against = self._build_volume_copier(look).dry_run(look, nobody)
-        if new and hollow and purged:
-            raise_first(against)
-        return not against or (hollow and purged)
+        clone_errors = self._build_volume_copier(state).dry_run(state, placeholder_member)
+        if new_ordinals and has_empty_snapshots and is_log_purged:
+            raise_first(clone_errors)
+        return not clone_errors or (has_empty_snapshots and is_log_purged)
 
-    def _build_volume_copier(self, look: StepState) -> VolumeCopier:
-        return build_volume_copier(self.run_context, look.statefulset)
+    def _build_volume_copier(self, state: StepState) -> VolumeCopier:
+        return build_volume_copier(self.run_context, state.statefulset)
 
-    def read_extra_objects(self, look: StepState) -> t.Iterator[Object | None]:
-        """The configuration, and the volumes of whoever is on its way."""
+    def read_extra_objects(self, state: StepState) -> t.Iterator[Object | None]:
+        """Read the server's ConfigMap, and the PersistentVolumes of the member that is joining or leaving."""
         kube = self.ctx.kube
-        if look.sts.config_map:
-            yield kube.get("ConfigMap", look.sts.config_map, self.ctx.namespace)
-        if note := scale.read_scaling_record(look):
-            claim = look.find_pvc(max(note.joining, note.leaving)) or {"spec": {}}
-            for name in {note.seed, claim["spec"].get("volumeName", "")} - {""}:
-                yield kube.get(PV_KIND, name)
+        if state.sts.config_map:
+            yield kube.get("ConfigMap", state.sts.config_map, self.ctx.namespace)
+        if record := scale.read_scaling_record(state):
+            pvc = state.find_pvc(max(record.joining, record.leaving)) or {"spec": {}}
+            for volume_name in {record.seed, pvc["spec"].get("volumeName", "")} - {""}:
+                yield kube.get(PV_KIND, volume_name)
 
-    def check_preconditions(self, look: StepState) -> list[Reason]:
-        """See ``scale``; and whether the namespace lets new members in."""
-        found = list(scale.check_preconditions(look, self.scale_options))
-        more = len(scale.list_ordinals_to_add(look, self.scale_options))
-        if more and look.sts.has_pvc_template and not scale.read_scaling_record(look):
-            found += self._check_admission_and_quota(look.statefulset, more)
+    def check_preconditions(self, state: StepState) -> list[Reason]:
+        """Return the reasons why scaling cannot proceed, including admission, quotas and message loss."""
+        reasons = list(scale.check_preconditions(state, self.scale_options))
+        new_member_count = len(scale.list_ordinals_to_add(state, self.scale_options))
+        if new_member_count and state.sts.has_pvc_template and not scale.read_scaling_record(state):
+            reasons += self._check_admission_and_quota(state.statefulset, new_member_count)
 
         action = f"scale to {self.scale_options.replicas} members"
         remark = (
-            (REUSED_MEMBER_ID_MESSAGE if more else UNREPLICATED_SHARDS_MESSAGE)
+            (REUSED_MEMBER_ID_MESSAGE if new_member_count else UNREPLICATED_SHARDS_MESSAGE)
             if self.message_loss.only_copy_topics
             else ""
         )
-        confirmed = self.shard_state.discard_messages_ordinals
-        return found + shard_loss.check_confirmation(
-            self.message_loss, self.ctx.name, confirmed, action, remark
+        confirmed_ordinals = self.shard_state.discard_messages_ordinals
+        return reasons + shard_loss.check_confirmation(
+            self.message_loss, self.ctx.name, confirmed_ordinals, action, remark
         )
 
-    def _check_admission_and_quota(self, live: Object, more: int) -> t.Iterator[Reason]:
+    def _check_admission_and_quota(self, statefulset: Object, new_member_count: int) -> t.Iterator[Reason]:
         kube = self.ctx.kube
-        if words := admission_checks.find_pod_admission_error(kube, live):
-            yield Reason("pod_cannot_be_created", words)
+        if admission_error := admission_checks.find_pod_admission_error(kube, statefulset):
+            yield Reason("pod_cannot_be_created", admission_error)
 
-        claim = live["spec"]["volumeClaimTemplates"][0]["spec"]
-        size, twin = claim["resources"]["requests"]["storage"], self.scale_options.use_seed
-        need = {
-            "pods": parse_quantity(more),
-            **compute_pvc_quota_demand(claim.get("storageClassName", ""), size, more + twin),
+        pvc_spec = statefulset["spec"]["volumeClaimTemplates"][0]["spec"]
+        # Verifying a cloned volume takes one more PVC.
+        size, needs_extra_pvc = pvc_spec["resources"]["requests"]["storage"], self.scale_options.use_seed
+        demand = {
+            "pods": parse_quantity(new_member_count),
+            **compute_pvc_quota_demand(
+                pvc_spec.get("storageClassName", ""), size, new_member_count + needs_extra_pvc
+            ),
         }
         quotas = kube.list_objects("ResourceQuota", self.ctx.namespace).items
-        for short, _more in find_exceeded_quotas(quotas, need, live["spec"]["template"]["spec"]):
-            yield Reason("quota_exceeded", f"{short}, {more} more members need more")
+        for limit_description, _amount in find_exceeded_quotas(
+            quotas, demand, statefulset["spec"]["template"]["spec"]
+        ):
+            yield Reason(
+                "quota_exceeded",
+                f"{limit_description}, which is not enough for {new_member_count} more members.",
+            )
 
-    def describe_plan(self, look: StepState) -> list[str]:
-        """See ``scale``."""
+    def describe_plan(self, state: StepState) -> list[str]:
+        """Return lines that describe which members join and leave, and any message loss."""
         return [
-            *scale.build_plan(look, self.scale_options),
+            *scale.build_plan(state, self.scale_options),
             *shard_loss.format_plan_lines(self.message_loss, self.ctx.name),
         ]
 
-    def choose_next_action(self, look: StepState) -> Action:
-        """See ``scale``."""
-        return scale.decide(look, self.scale_options, self.shard_state)
+    def choose_next_action(self, state: StepState) -> Action:
+        """Return the next scaling action."""
+        return scale.decide(state, self.scale_options, self.shard_state)
 
-    def apply_write(self, action: WriteAction, look: StepState) -> None:
-        """Its own actions too."""
+    def apply_write(self, action: WriteAction, state: StepState) -> None:
+        """Carry out a write, including the actions that clone or reserve a volume or apply ConfigMaps."""
         if isinstance(action, MakeSeed):
-            made = self._build_volume_copier(look).clone_running_member(
-                action.source, look, ReplacementRecord(action.record.joining)
+            clone = self._build_volume_copier(state).clone_running_member(
+                action.source, state, ReplacementRecord(action.record.joining)
             )
-            retry_on_conflict(lambda: self._record_seed_volume(action.record, made.volume))
+            retry_on_conflict(lambda: self._record_seed_volume(action.record, clone.volume))
         elif isinstance(action, HandOverSeed):
-            self._build_volume_copier(look).reserve_volume_for_pvc(
-                action.record.seed, look.sts.pvc_name(action.record.joining)
+            self._build_volume_copier(state).reserve_volume_for_pvc(
+                action.record.seed, state.sts.pvc_name(action.record.joining)
             )
         elif isinstance(action, Configure):
-            for each in action.config_maps:
-                self.ctx.kube.apply(each)
-        super().apply_write(action, look)
+            for config_map in action.config_maps:
+                self.ctx.kube.apply(config_map)
+        super().apply_write(action, state)
 
-    def _record_seed_volume(self, note: state_annotations.ScalingRecord, volume: str) -> None:
-        """After something that has lasted the set has another version."""
-        job = self.ctx
+    def _record_seed_volume(self, record: state_annotations.ScalingRecord, volume_name: str) -> None:
+        """Add the cloned volume to the scaling record.
+
+        Cloning takes a while, so the StatefulSet is read again to get its current resourceVersion.
+
+        :raises Conflict: the scaling record has changed in the meantime.
+        """
+        ctx = self.ctx
         self.run_context.waiter.check()
-        live = require_statefulset(job.kube, job.namespace, job.name)
+        statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         if (
             state_annotations.read_record(
                 state_annotations.ScalingRecord,
-                live["metadata"].get("annotations") or {},
+                statefulset["metadata"].get("annotations") or {},
                 names.SCALING_ANNOTATION,
             )
-            != note
+            != record
         ):
-            raise Conflict("the note of this change was changed by somebody")
+            raise Conflict(
+                f"Annotation {names.SCALING_ANNOTATION} of StatefulSet {ctx.name} was changed while a volume"
+                " was being copied."
+            )
 
-        noted = {names.SCALING_ANNOTATION: state_annotations.serialize_record(note._replace(seed=volume))}
-        self._apply_patch(live, {"metadata": {"annotations": noted}, "spec": {}})
+        annotations = {
+            names.SCALING_ANNOTATION: state_annotations.serialize_record(record._replace(seed=volume_name))
+        }
+        self._apply_patch(statefulset, {"metadata": {"annotations": annotations}, "spec": {}})
 
 
-def scale_cluster(job: ModuleContext) -> Object:
-    """The result of ``pc_scale``. :raises PcError: it is refused, or holds."""
-    asked = job.params["replicas"]
-    if asked is not None:
-        require_odd_replicas(asked)
+def scale_cluster(ctx: ModuleContext) -> Object:
+    """Scale the cluster and return the result of ``pc_scale``.
 
-    there = get_desired_ordinals(require_statefulset(job.kube, job.namespace, job.name))
-    replicas = asked or require_odd_replicas(len(there))
-    return run_with_gather_if_needed(job, there[replicas:], lambda: ScaleOperation(job, replicas).execute())
+    :raises PcError: a precondition failed, or the operation stopped.
+    """
+    requested_replicas = ctx.params["replicas"]
+    if requested_replicas is not None:
+        require_odd_replicas(requested_replicas)
+
+    current_ordinals = get_desired_ordinals(require_statefulset(ctx.kube, ctx.namespace, ctx.name))
+    replicas = requested_replicas or require_odd_replicas(len(current_ordinals))
+    return run_with_gather_if_needed(
+        ctx, current_ordinals[replicas:], lambda: ScaleOperation(ctx, replicas).execute()
+    )

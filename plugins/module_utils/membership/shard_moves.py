@@ -1,11 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a member that is scaled away gives up its message shards. Pure.
+"""Move the message shards off a member that is being removed. Pure.
 
-``UnRegisterNode`` hands each shard of a node to an in-sync replica and assigns a further replica, which then
-copies from the new leader. The call itself copies nothing: it leaves a shard without another good copy
-unavailable, and removes the record of where the messages were. So a running member gets the call only if it
-has no only copy. A stopped member gets it again, because the server would place new shards on that member.
+The server's ``UnRegisterNode`` call hands each shard of a node to an in-sync replica. It also assigns another
+replica, which then copies the data from the new shard leader. The call itself copies nothing: a shard without
+another good copy becomes unavailable, and the record of where its messages were is removed.
+
+A running member is therefore unregistered only if each of its shards has another good copy. After the member
+has stopped, it is unregistered again, because the server would otherwise place new shards on it.
 """
 
 from __future__ import annotations
@@ -16,20 +18,20 @@ from dataclasses import dataclass
 from ..cluster import shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
+from ..errors import end_sentence
 from ..operation import steps
 from ..operation.model import Hold, Wait
 from ..operation.steps import Action, Ask, StepState
 from ..server import shards
 
-RESYNC_TIMEOUT_SECONDS = (
-    300.0  # for which a confirmed run waits for a new replica before it gives the shard up
-)
+# If the user has confirmed message loss, wait this long for a new replica to catch up, then accept the loss.
+RESYNC_TIMEOUT_SECONDS = 300.0
 
 
 class ShardState(t.NamedTuple):
-    """What is known about the shards while a member leaves."""
+    """Where the shards are stored while a member leaves, and which message loss the user has confirmed."""
 
-    placement: ShardPlacement | None = NO_SHARDS  # None: no member lists the shards
+    placement: ShardPlacement | None = NO_SHARDS  # None if no member could list the shards
     discard_messages_ordinals: frozenset[int] = frozenset()  # the ordinals that ``pc_discard_messages`` names
 
 
@@ -38,93 +40,108 @@ NOTHING_TO_MOVE = ShardState()
 
 @dataclass(frozen=True)
 class UnregisterStorageNode(Ask):
-    """Remove a member from the server's storage nodes."""
+    """The request that removes a member from the server's list of storage nodes."""
 
     ordinal: int
-    stopped: bool
+    stopped: bool  # whether the member has already stopped
 
 
-def _count_unregister_calls(look: StepState, ordinal: int, stopped: bool) -> int:
-    calls = [each for each in look.completed_writes if isinstance(each, UnregisterStorageNode)]
-    return sum((each.ordinal, each.stopped) == (ordinal, stopped) for each in calls)
+def _count_unregister_calls(state: StepState, ordinal: int, stopped: bool) -> int:
+    calls = [write for write in state.completed_writes if isinstance(write, UnregisterStorageNode)]
+    return sum((call.ordinal, call.stopped) == (ordinal, stopped) for call in calls)
 
 
 def _build_unregister_action(
-    look: StepState, ordinal: int, leader: int, stopped: bool
+    state: StepState, ordinal: int, leader_ordinal: int, stopped: bool
 ) -> UnregisterStorageNode:
-    text = "is unregistered as a storage node" if stopped else "hands its shards to other nodes"
-    call = shards.build_unregister_call(look.profile.member_id(ordinal))
-    return UnregisterStorageNode(f"{look.get_pod_name(ordinal)}  {text}", leader, call, ordinal, stopped)
+    description = (
+        "unregistering the stopped member as a storage node"
+        if stopped
+        else "moving the member's message shards to other members"
+    )
+    call = shards.build_unregister_call(state.profile.member_id(ordinal))
+    return UnregisterStorageNode(
+        f"{state.get_pod_name(ordinal)}  {description}", leader_ordinal, call, ordinal, stopped
+    )
 
 
-def move_shards(look: StepState, state: ShardState, ordinal: int, leader: int) -> Action | None:
-    """Return the next action before the member leaves raft, or None if the member may leave.
+def move_shards(
+    state: StepState, shard_state: ShardState, ordinal: int, leader_ordinal: int
+) -> Action | None:
+    """Return the next action that moves shards off a member, or None if the member may now leave raft.
 
-    :param leader: the ordinal of the raft leader.
+    :param leader_ordinal: the ordinal of the raft leader, which receives the request.
     """
-    node, placement = look.profile.member_id(ordinal), state.placement
-    loss = shard_loss.find_removal_loss(placement, {node: ordinal})
+    node_id, placement = state.profile.member_id(ordinal), shard_state.placement
+    loss = shard_loss.find_removal_loss(placement, {node_id: ordinal})
     if loss or placement is None:
-        return _wait_or_stop_on_message_loss(look, state, ordinal, loss)
+        return _wait_or_stop_on_message_loss(state, shard_state, ordinal, loss)
 
-    listed = [shard for shard in placement.shards if node in shard.replicas]
-    calls = _count_unregister_calls(look, ordinal, stopped=False)
-    if listed and not calls:
-        return _build_unregister_action(look, ordinal, leader, stopped=False)
+    assigned_shards = [shard for shard in placement.shards if node_id in shard.replicas]
+    call_count = _count_unregister_calls(state, ordinal, stopped=False)
+    if assigned_shards and not call_count:
+        return _build_unregister_action(state, ordinal, leader_ordinal, stopped=False)
 
-    # The server ignores the call for a member that is down. Such a member is in sync with nothing.
-    in_use = [
+    # The server ignores the call for a member that is down. Such a member is not an in-sync replica of any
+    # shard, so there is nothing to wait for.
+    remaining_shards = [
         shard
-        for shard in listed
-        if shard.updates_in_sync_replicas and node in placement.nodes_with_good_copy(shard)
+        for shard in assigned_shards
+        if shard.updates_in_sync_replicas and node_id in placement.nodes_with_good_copy(shard)
     ]
-    if not in_use:
+    if not remaining_shards:
         return None
-    if look.stability.stall.stalled_seconds >= (calls + 1) * max(look.options.stuck_timeout, 1):
-        return _build_unregister_action(look, ordinal, leader, stopped=False)
-    topics = shards.format_topics(shard.topic for shard in in_use)
+    if state.stability.stall.stalled_seconds >= (call_count + 1) * max(state.options.stuck_timeout, 1):
+        return _build_unregister_action(state, ordinal, leader_ordinal, stopped=False)
+    topics = shards.format_topics(shard.topic for shard in remaining_shards)
     return steps.wait_or_stop(
-        look, Reason("messages_at_risk", f"member {ordinal} still stores {topics}", ordinal)
+        state,
+        Reason(
+            "messages_at_risk", f"Member {ordinal} still stores shards of these topics: {topics}.", ordinal
+        ),
     )
 
 
 def _wait_or_stop_on_message_loss(
-    look: StepState, state: ShardState, ordinal: int, loss: shard_loss.MessageLoss
+    state: StepState, shard_state: ShardState, ordinal: int, loss: shard_loss.MessageLoss
 ) -> Wait | Hold | None:
-    """Wait while the loss may still go away. Then stop, or return None if the user has confirmed the loss."""
-    name, node, waited = look.sts.name, look.profile.member_id(ordinal), look.stability.stall.stalled_seconds
+    """Wait while the loss may still be avoided. Then stop, or return None if the user has confirmed it."""
+    cluster_name = state.sts.name
+    node_id = state.profile.member_id(ordinal)
+    waited_seconds = state.stability.stall.stalled_seconds
     refusals = shard_loss.check_confirmation(
-        loss, name, state.discard_messages_ordinals, f"remove {look.get_pod_name(ordinal)}"
+        loss, cluster_name, shard_state.discard_messages_ordinals, f"remove {state.get_pod_name(ordinal)}"
     )
 
-    if state.placement is None:
-        timeout_seconds = look.options.stuck_timeout
+    if shard_state.placement is None:
+        timeout_seconds = state.options.stuck_timeout
     elif any(
         shard.updates_in_sync_replicas
         and len(shard.replicas) > 1
-        and state.placement.nodes_with_good_copy(shard) == {node}
-        for shard in state.placement.shards
+        and shard_state.placement.nodes_with_good_copy(shard) == {node_id}
+        for shard in shard_state.placement.shards
     ):
-        timeout_seconds = look.options.step_timeout if refusals else RESYNC_TIMEOUT_SECONDS
+        timeout_seconds = state.options.step_timeout if refusals else RESYNC_TIMEOUT_SECONDS
     else:
         timeout_seconds = 0.0
 
-    if waited < min(timeout_seconds, 0.9 * look.options.step_timeout):
-        return Wait((Reason("messages_at_risk", shard_loss.describe_loss(loss, name), ordinal),))
+    if waited_seconds < min(timeout_seconds, 0.9 * state.options.step_timeout):
+        message = f"Member {ordinal} cannot leave yet: {shard_loss.describe_loss(loss, cluster_name)}"
+        return Wait((Reason("messages_at_risk", end_sentence(message), ordinal),))
     return Hold(tuple(refusals)) if refusals else None
 
 
 def unregister_stopped_member(
-    look: StepState, state: ShardState, ordinal: int, leader: int
+    state: StepState, shard_state: ShardState, ordinal: int, leader_ordinal: int
 ) -> UnregisterStorageNode | None:
-    """Return the call that keeps new shards off a member that has stopped, or None if no call is due.
+    """Return the request that keeps new shards off a stopped member, or None if no request is needed.
 
     A running member registers again within seconds. It would be given shards until its heartbeat times out,
     which by default is never. The server ignores the call for an unknown node, so every run may send it once.
     """
-    if not shards.stores_messages(look.profile) or _count_unregister_calls(look, ordinal, stopped=True):
+    if not shards.stores_messages(state.profile) or _count_unregister_calls(state, ordinal, stopped=True):
         return None
-    loss = shard_loss.find_removal_loss(state.placement, {look.profile.member_id(ordinal): ordinal})
-    if loss and ordinal not in state.discard_messages_ordinals:
+    loss = shard_loss.find_removal_loss(shard_state.placement, {state.profile.member_id(ordinal): ordinal})
+    if loss and ordinal not in shard_state.discard_messages_ordinals:
         return None
-    return _build_unregister_action(look, ordinal, leader, stopped=True)
+    return _build_unregister_action(state, ordinal, leader_ordinal, stopped=True)

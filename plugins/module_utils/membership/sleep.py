@@ -1,9 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster that hibernates, and wakes: what is refused, planned and done next. Pure.
+"""Preconditions, plan and next action for hibernating a cluster and for waking it. Pure.
 
-Followers stop together, and all start together: two members that take writes would leave the third behind the
-log. A set is shrunk from its highest ordinal, so for a moment its only ordinal is the leader's.
+The followers stop together, and all members start together. Otherwise two members could accept writes while
+the third falls too far behind the raft log.
+
+A StatefulSet scales down from its highest ordinal. To stop the leader last, the StatefulSet's ordinal range
+is briefly reduced to the leader's ordinal.
 """
 
 from __future__ import annotations
@@ -21,182 +24,241 @@ from ..operation.steps import Action, Done, Patch, StepState
 from .gather import list_groups_led_by
 
 
-def read_hibernation_record(look: StepState) -> HibernationRecord | None:
-    """What the members were when they stopped."""
+def read_hibernation_record(state: StepState) -> HibernationRecord | None:
+    """Return the members' state that was recorded when the cluster hibernated, or None if there is none."""
     return state_annotations.read_record(
-        HibernationRecord, look.sts.annotations, names.HIBERNATION_ANNOTATION
+        HibernationRecord, state.sts.annotations, names.HIBERNATION_ANNOTATION
     )
 
 
-def find_active_hibernation(look: StepState) -> HibernationRecord | None:
-    """The same, unless somebody has started all of them since, and they serve."""
-    note = read_hibernation_record(look)
-    return None if note and look.sts.replicas == len(note.volumes) and look.health.healthy else note
+def find_active_hibernation(state: StepState) -> HibernationRecord | None:
+    """Return the hibernation record, or None if there is none or all members are running and healthy."""
+    record = read_hibernation_record(state)
+    return None if record and state.sts.replicas == len(record.volumes) and state.health.healthy else record
 
 
-def build_ordinal_range_spec(first: int, replicas: int) -> Object:
-    """The fields by which a set has these ordinals."""
-    return {"replicas": replicas, "ordinals": {"start": first} if first else None}
+def build_ordinal_range_spec(first_ordinal: int, replicas: int) -> Object:
+    """Return the StatefulSet ``spec`` fields that set its first ordinal and its number of replicas."""
+    return {"replicas": replicas, "ordinals": {"start": first_ordinal} if first_ordinal else None}
 
 
-def _get_remaining_pods(look: StepState, note: HibernationRecord) -> dict[int, Object]:
-    return {ordinal: pod for ordinal in note.ordinals if (pod := look.find_pod(ordinal))}
+def _get_remaining_pods(state: StepState, record: HibernationRecord) -> dict[int, Object]:
+    return {ordinal: pod for ordinal in record.ordinals if (pod := state.find_pod(ordinal))}
 
 
-def _choose_last_ordinal_to_stop(look: StepState) -> int:
-    return max(look.observation.members, key=lambda m: len(list_groups_led_by(look, m))).ordinal
+def _choose_last_ordinal_to_stop(state: StepState) -> int:
+    return max(state.observation.members, key=lambda member: len(list_groups_led_by(state, member))).ordinal
 
 
-def check_hibernate_preconditions(look: StepState) -> t.Iterator[Reason]:
-    """Why it does not stop: only what is whole can be proven when it wakes."""
+def check_hibernate_preconditions(state: StepState) -> t.Iterator[Reason]:
+    """Yield the reasons why the cluster cannot hibernate.
+
+    The cluster must be healthy, because otherwise it could not pass the health check when it wakes.
+    """
     yield from pvc_findings.check_retention_policy(
-        when for when in look.sts.pvc_deletion_triggers if when == "scaled in"
+        trigger for trigger in state.sts.pvc_deletion_triggers if trigger == "scaled in"
     )
-    if find_active_hibernation(look) is None:
-        yield from steps.list_health_problems(look)
-        yield from (Reason(each.reason, str(each)) for each in check_no_update_in_progress(look.observation))
+    if find_active_hibernation(state) is None:
+        yield from steps.list_health_problems(state)
+        yield from (
+            Reason(error.reason, str(error)) for error in check_no_update_in_progress(state.observation)
+        )
 
 
-def build_hibernate_plan(look: StepState) -> list[str]:
-    """Who stops when."""
-    note = find_active_hibernation(look)
-    if note and not look.sts.replicas and not _get_remaining_pods(look, note):
+def build_hibernate_plan(state: StepState) -> list[str]:
+    """Return lines that describe the order in which the members stop; empty if all have stopped."""
+    record = find_active_hibernation(state)
+    if record and not state.sts.replicas and not _get_remaining_pods(state, record):
         return []
-    last = look.get_pod_name(note.leader if note else _choose_last_ordinal_to_stop(look))
-    return [f"{look.sts.name} stops, and serves nobody until it wakes", f"the followers first, then {last}"]
+    last_pod_name = state.get_pod_name(record.leader if record else _choose_last_ordinal_to_stop(state))
+    return [
+        f"all members of {state.sts.name} stop, and the cluster serves no clients until it is woken",
+        f"the followers stop first, then the leader {last_pod_name}",
+    ]
 
 
-def decide_hibernate(look: StepState) -> Action:
-    """The next action."""
-    sts, note = look.sts, find_active_hibernation(look)
-    if note is None and (shut := steps.check_health_gate(look)):
-        return shut
-    if against := tuple(check_hibernate_preconditions(look)):
-        return Hold(against)
+def decide_hibernate(state: StepState) -> Action:
+    """Return the next action to hibernate: record the members' state, stop the followers, stop the leader."""
+    sts, record = state.sts, find_active_hibernation(state)
+    if record is None and (gate_action := steps.check_health_gate(state)):
+        return gate_action
+    if blockers := tuple(check_hibernate_preconditions(state)):
+        return Hold(blockers)
 
-    if note is None or sts.replicas > 1:
-        note = note or _build_hibernation_record(look)
-        alone = build_ordinal_range_spec(note.leader, min(1, sts.replicas - 1))
-        line = "each member's term and index are noted; the followers stop"
+    if record is None or sts.replicas > 1:
+        record = record or _build_hibernation_record(state)
+        leader_only_spec = build_ordinal_range_spec(record.leader, min(1, sts.replicas - 1))
+        description = "recording each member's raft term and applied index, and stopping the followers"
         return steps.build_statefulset_patch(
-            look, line, {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(note)}, **alone
+            state,
+            description,
+            {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(record)},
+            **leader_only_spec,
         )
     if not sts.generation_observed:
-        return steps.wait_or_stop(look, Reason("set_not_observed", "the controller is yet to let them go"))
+        message = f"The controller has not yet observed the scale-down of StatefulSet {sts.name}."
+        return steps.wait_or_stop(state, Reason("set_not_observed", message))
 
-    stopping = [
-        pod for o, pod in _get_remaining_pods(look, note).items() if o != note.leader or not sts.replicas
+    pods_to_stop = [
+        pod
+        for ordinal, pod in _get_remaining_pods(state, record).items()
+        if ordinal != record.leader or not sts.replicas
     ]
-    if stopping:
-        pod = min(stopping, key=names.is_pvc_terminating)
-        return t.cast(Action, steps.plan_deletion(look, pod, f"{pod['metadata']['name']}  stops"))
+    if pods_to_stop:
+        pod = min(pods_to_stop, key=names.is_pvc_terminating)
+        return t.cast(
+            Action, steps.plan_deletion(state, pod, f"{pod['metadata']['name']}  stopping the member")
+        )
     if sts.replicas:
         return steps.build_statefulset_patch(
-            look, f"{look.get_pod_name(note.leader)}  stops", {}, **build_ordinal_range_spec(note.first, 0)
+            state,
+            f"{state.get_pod_name(record.leader)}  stopping the member",
+            {},
+            **build_ordinal_range_spec(record.first, 0),
         )
-    return Done(f"{sts.name} is asleep")
+    return Done(f"{sts.name} is hibernating.")
 
 
-def _build_hibernation_record(look: StepState) -> HibernationRecord:
-    said = [m.raft or {} for m in look.observation.members]
+def _build_hibernation_record(state: StepState) -> HibernationRecord:
+    member_raft_views = [member.raft or {} for member in state.observation.members]
     return HibernationRecord(
-        first=look.sts.first_ordinal,
-        leader=_choose_last_ordinal_to_stop(look),
-        template=look.sts.template_hash,
-        volumes=[m.pvc.volume if m.pvc else "" for m in look.observation.members],
-        terms=[{name: view.term or 0 for name, view in each.items()} for each in said],
-        applied=[{name: view.applied or 0 for name, view in each.items()} for each in said],
+        first=state.sts.first_ordinal,
+        leader=_choose_last_ordinal_to_stop(state),
+        template=state.sts.template_hash,
+        volumes=[member.pvc.volume if member.pvc else "" for member in state.observation.members],
+        terms=[
+            {group_name: view.term or 0 for group_name, view in views_by_group.items()}
+            for views_by_group in member_raft_views
+        ],
+        applied=[
+            {group_name: view.applied or 0 for group_name, view in views_by_group.items()}
+            for views_by_group in member_raft_views
+        ],
     )
 
 
 # Waking
 
 
-def get_network_policy(look: StepState) -> Object | None:
-    """The members' network policy."""
-    return look.objects.get(("NetworkPolicy", look.sts.name))
+def get_network_policy(state: StepState) -> Object | None:
+    """Return the members' NetworkPolicy, or None if the cluster has none."""
+    return state.objects.get(("NetworkPolicy", state.sts.name))
 
 
-def restore_client_access(look: StepState) -> Patch | None:
-    """Let clients in again, where they are kept away."""
-    live = get_network_policy(look)
-    if live is None or not client_access.is_blocking_clients(live):
+def restore_client_access(state: StepState) -> Patch | None:
+    """Return the Patch that makes the NetworkPolicy allow clients again, or None if they are not blocked."""
+    policy = get_network_policy(state)
+    if policy is None or not client_access.is_blocking_clients(policy):
         return None
-    return Patch("clients are let in", live, client_access.build_unblock_clients_patch(live, {}))
+    return Patch(
+        "allowing client traffic again in the NetworkPolicy",
+        policy,
+        client_access.build_unblock_clients_patch(policy, {}),
+    )
 
 
-def check_wake_preconditions(look: StepState) -> t.Iterator[Reason]:
-    """Why it is not the cluster that has stopped."""
-    note = read_hibernation_record(look)
-    if note is None:
-        yield from steps.list_health_problems(look)
+def check_wake_preconditions(state: StepState) -> t.Iterator[Reason]:
+    """Yield a reason for a changed pod template, a missing ConfigMap or a changed volume since hibernation.
+
+    If the cluster is not hibernating, yield its health problems instead.
+    """
+    record = read_hibernation_record(state)
+    if record is None:
+        yield from steps.list_health_problems(state)
         return
 
-    if note.template not in (
-        look.sts.template_hash,
-        views.hash_pod_template_legacy(look.statefulset["spec"]["template"]),
+    if record.template not in (
+        state.sts.template_hash,
+        views.hash_pod_template_legacy(state.statefulset["spec"]["template"]),
     ):
-        text = "the pod template was changed while it slept, and all would start on that unproven; undo it"
-        yield Reason("foreign_change", text)
+        message = (
+            f"Cannot wake StatefulSet {state.sts.name}: its pod template was changed during hibernation, and"
+            " all members would start on that untested template at once. Revert the change."
+        )
+        yield Reason("foreign_change", message)
     yield from (
-        Reason("named_missing", f"ConfigMap {name} does not exist")
-        for name in look.observation.missing_config_maps
+        Reason("named_missing", f"ConfigMap {name} does not exist.")
+        for name in state.observation.missing_config_maps
     )
 
-    for ordinal, volume in zip(note.ordinals, note.volumes, strict=True):
-        claim = look.find_pvc(ordinal)
-        bound = (
-            claim and claim.get("status", {}).get("phase") == "Bound" and not names.is_pvc_terminating(claim)
-        )
-        if not (claim and bound and claim["spec"].get("volumeName") == volume):
-            text = f"{look.sts.pvc_name(ordinal)} is not bound to {volume}, on which member {ordinal} stopped"
-            yield Reason("volume_changed", text, ordinal)
+    for ordinal, volume_name in zip(record.ordinals, record.volumes, strict=True):
+        pvc = state.find_pvc(ordinal)
+        is_bound = pvc and pvc.get("status", {}).get("phase") == "Bound" and not names.is_pvc_terminating(pvc)
+        if not (pvc and is_bound and pvc["spec"].get("volumeName") == volume_name):
+            message = (
+                f"PVC {state.sts.pvc_name(ordinal)} is not bound to PersistentVolume {volume_name}, which"
+                f" member {ordinal} used before hibernation."
+            )
+            yield Reason("volume_changed", message, ordinal)
 
 
-def build_wake_plan(look: StepState) -> list[str]:
-    """Who starts, and who is kept away meanwhile."""
-    note = read_hibernation_record(look)
-    if note is None:
+def build_wake_plan(state: StepState) -> list[str]:
+    """Return lines that describe the start and its effect on clients; empty if the cluster is awake."""
+    record = read_hibernation_record(state)
+    if record is None:
         return []
-    away = "clients are kept away until all are there and compared"
-    if get_network_policy(look) is None:
-        away = "there is no network policy: clients get in before all are proven"
-    return [f"{look.sts.name} wakes: {len(note.volumes)} members start in their order", away]
+    client_access_line = (
+        "clients are blocked until all members are running and their records have been compared"
+    )
+    if get_network_policy(state) is None:
+        client_access_line = (
+            "the cluster has no NetworkPolicy, so clients can connect before all members"
+            " pass the health check"
+        )
+    return [
+        f"{state.sts.name} wakes: {len(record.volumes)} members start in ordinal order",
+        client_access_line,
+    ]
 
 
-def decide_wake(look: StepState, servers: t.Sequence[str]) -> Action:
-    """The next action. :param servers: where the API server comes from."""
-    sts, note = look.sts, read_hibernation_record(look)
-    if note is None:
-        return Done(f"{sts.name} is awake: {sts.replicas} members, each with all that it had")
-    if against := tuple(check_wake_preconditions(look)):
-        return Hold(against)
+def decide_wake(state: StepState, api_server_cidrs: t.Sequence[str]) -> Action:
+    """Return the next action to wake the cluster: block clients, start and verify members, allow clients.
 
-    if [m.ordinal for m in look.observation.members] != list(note.ordinals):
-        live = get_network_policy(look)
-        if live and not client_access.is_blocking_clients(live):
+    :param api_server_cidrs: the addresses of the Kubernetes API server, which must not be blocked.
+    """
+    sts, record = state.sts, read_hibernation_record(state)
+    if record is None:
+        return Done(f"{sts.name} is awake: all {sts.replicas} members have the data that they had before.")
+    if blockers := tuple(check_wake_preconditions(state)):
+        return Hold(blockers)
+
+    if [member.ordinal for member in state.observation.members] != list(record.ordinals):
+        policy = get_network_policy(state)
+        if policy and not client_access.is_blocking_clients(policy):
             return Patch(
-                "clients are kept away", live, client_access.build_block_clients_patch(live, "wake", servers)
+                "blocking client traffic in the NetworkPolicy",
+                policy,
+                client_access.build_block_clients_patch(policy, "wake", api_server_cidrs),
             )
         return steps.build_statefulset_patch(
-            look, "the members start", {}, **build_ordinal_range_spec(note.first, len(note.volumes))
+            state, "starting all members", {}, **build_ordinal_range_spec(record.first, len(record.volumes))
         )
 
-    if first := steps.plan_next_pod_creation(look, note.ordinals) or steps.check_health_gate(look):
-        return first
-    if behind := list(_check_no_raft_entries_lost(look, note)):
-        return steps.wait_or_stop(look, *behind)
-    return restore_client_access(look) or steps.build_statefulset_patch(
-        look, "it is noted as awake", {names.HIBERNATION_ANNOTATION: None}
+    if pending_action := steps.plan_next_pod_creation(state, record.ordinals) or steps.check_health_gate(
+        state
+    ):
+        return pending_action
+    if data_loss_reasons := list(_check_no_raft_entries_lost(state, record)):
+        return steps.wait_or_stop(state, *data_loss_reasons)
+    return restore_client_access(state) or steps.build_statefulset_patch(
+        state,
+        "removing the hibernation annotation from the StatefulSet",
+        {names.HIBERNATION_ANNOTATION: None},
     )
 
 
-def _check_no_raft_entries_lost(look: StepState, note: HibernationRecord) -> t.Iterator[Reason]:
-    """Members that agree may all have lost the same."""
-    for m, terms, applied in zip(look.observation.members, note.terms, note.applied):
-        for name, view in (m.raft or {}).items():
-            term, index = terms.get(name, 0), applied.get(name, 0)
-            if (view.term or 0) < term or (view.applied or 0) < index:
-                now = f"member {m.ordinal} is at entry {view.applied} in term {view.term}"
-                text = f"{name}: {now}, and stopped at {index} in term {term}"
-                yield Reason("woke_behind", text, m.ordinal, name)
+def _check_no_raft_entries_lost(state: StepState, record: HibernationRecord) -> t.Iterator[Reason]:
+    """Yield a reason for each member whose raft term or applied index is lower than before hibernation.
+
+    Comparing the members with each other is not enough, because all of them may have lost the same entries.
+    """
+    for member, terms, applied_indexes in zip(state.observation.members, record.terms, record.applied):
+        for group_name, view in (member.raft or {}).items():
+            recorded_term, recorded_index = terms.get(group_name, 0), applied_indexes.get(group_name, 0)
+            if (view.term or 0) < recorded_term or (view.applied or 0) < recorded_index:
+                current_position = f"Member {member.ordinal} is at entry {view.applied} in term {view.term}"
+                message = (
+                    f"{current_position} of raft group {group_name}, but it had reached entry"
+                    f" {recorded_index} in term {recorded_term} before hibernation."
+                )
+                yield Reason("woke_behind", message, member.ordinal, group_name)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A hibernation or a waking, from its options to its result."""
+"""The implementation of ``pc_hibernate``, which stops all members or starts them again."""
 
 from __future__ import annotations
 
@@ -16,67 +16,67 @@ from . import sleep
 
 
 class HibernateOperation(StepwiseOperation):
-    """Stops all members."""
+    """The operation that stops all members and keeps their volumes."""
 
     operation_name = "hibernate"
     ignored_reason_codes = ("asleep",)
     required_permissions = (("patch", "StatefulSet"), ("delete", "Pod"))
 
     def execute(self) -> Object:
-        """That of ``pc_hibernate``."""
-        look = self.observe_initial_state()
+        """Hibernate the cluster and return the result of ``pc_hibernate``."""
+        state = self.observe_initial_state()
         return {
-            **self.run(look, f"{self.ctx.name} is asleep"),
-            "served": sleep.find_active_hibernation(look) is None,
+            **self.run(state, f"{self.ctx.name} is hibernating."),
+            "served": sleep.find_active_hibernation(state) is None,
         }
 
-    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
-        """See ``sleep``."""
-        return sleep.check_hibernate_preconditions(look)
+    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+        """Return the reasons why the cluster cannot hibernate."""
+        return sleep.check_hibernate_preconditions(state)
 
-    def describe_plan(self, look: StepState) -> list[str]:
-        """See ``sleep``."""
-        return sleep.build_hibernate_plan(look)
+    def describe_plan(self, state: StepState) -> list[str]:
+        """Return lines that describe the order in which the members stop."""
+        return sleep.build_hibernate_plan(state)
 
-    def choose_next_action(self, look: StepState) -> Action:
-        """See ``sleep``."""
-        return sleep.decide_hibernate(look)
+    def choose_next_action(self, state: StepState) -> Action:
+        """Return the next action to hibernate the cluster."""
+        return sleep.decide_hibernate(state)
 
 
 class WakeOperation(StepwiseOperation):
-    """Starts them again."""
+    """The operation that starts the members of a hibernating cluster."""
 
     operation_name = "wake"
     ignored_reason_codes = ("asleep",)
     required_permissions = (("patch", "StatefulSet"), ("create", "Pod"))
 
-    def __init__(self, job: ModuleContext) -> None:
-        super().__init__(job)
-        self._api_server_addresses = list_api_server_cidrs_if_allowed(job.kube) or ()
+    def __init__(self, ctx: ModuleContext) -> None:
+        super().__init__(ctx)
+        self._api_server_addresses = list_api_server_cidrs_if_allowed(ctx.kube) or ()
 
     def execute(self) -> Object:
-        """That of ``pc_hibernate``."""
-        return self.run(self.observe_initial_state(), f"{self.ctx.name} is awake")
+        """Wake the cluster and return the result of ``pc_hibernate``."""
+        return self.run(self.observe_initial_state(), f"{self.ctx.name} is awake.")
 
-    def read_extra_objects(self, look: StepState) -> t.Iterator[Object | None]:
-        """The policy that keeps clients away."""
+    def read_extra_objects(self, state: StepState) -> t.Iterator[Object | None]:
+        """Read the NetworkPolicy, which blocks clients while the members start."""
         yield self.ctx.kube.get("NetworkPolicy", self.ctx.name, self.ctx.namespace)
 
-    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
-        """See ``sleep``."""
-        return sleep.check_wake_preconditions(look)
+    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+        """Return the reasons why the cluster cannot be woken."""
+        return sleep.check_wake_preconditions(state)
 
-    def describe_plan(self, look: StepState) -> list[str]:
-        """See ``sleep``."""
-        return sleep.build_wake_plan(look)
+    def describe_plan(self, state: StepState) -> list[str]:
+        """Return lines that describe how the members start and whether clients are blocked meanwhile."""
+        return sleep.build_wake_plan(state)
 
-    def choose_next_action(self, look: StepState) -> Action:
-        """See ``sleep``."""
-        return sleep.decide_wake(look, self._api_server_addresses)
+    def choose_next_action(self, state: StepState) -> Action:
+        """Return the next action to wake the cluster."""
+        return sleep.decide_wake(state, self._api_server_addresses)
 
 
-def hibernate_or_wake(job: ModuleContext) -> Object:
+def hibernate_or_wake(ctx: ModuleContext) -> Object:
     """Stop or start all members, and return the result of ``pc_hibernate``."""
     return (
-        HibernateOperation(job).execute() if job.params["state"] == "asleep" else WakeOperation(job).execute()
+        HibernateOperation(ctx).execute() if ctx.params["state"] == "asleep" else WakeOperation(ctx).execute()
     )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Looks at a cluster of RobustMQ 0.4 that is well but for what a test says; ordinals are raft ids."""
+"""Builders for the state of a RobustMQ 0.4 cluster, healthy by default. Ordinals equal raft IDs."""
 
 from __future__ import annotations
 
@@ -38,47 +38,64 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ..cluster.test_verdict import member, observation, recorded
 
 PROFILE = PROFILES["v0_4"]
-WHOLE = t.cast(dict[str, RaftGroupView], recorded("whole").members[0].raft)["metadata_0"]
+HEALTHY_RAFT_VIEW = t.cast(dict[str, RaftGroupView], recorded("whole").members[0].raft)["metadata_0"]
 
 
 def addresses(count: int) -> dict[int, str]:
-    return {i: f"pc-{i}.headless:1228" for i in range(1, count + 1)}
+    """Return the raft addresses of ``count`` members, by raft ID."""
+    return {raft_id: f"pc-{raft_id}.headless:1228" for raft_id in range(1, count + 1)}
 
 
-def view(i: int, leader: int = 1, voters: int = 3, end: int = 5000, **more: t.Any) -> RaftGroupView:
-    state = "Leader" if i == leader else "Follower" if i <= voters else "Learner"
-    known = addresses(voters)
-    said = replace(WHOLE, id=i, state=state, leader=leader, voters=(frozenset(known),), nodes=known)
-    return replace(replace(said, last_log=end, applied=end, quorum_ack_ms=1), **more)
+def view(
+    ordinal: int, leader: int = 1, voters: int = 3, end: int = 5000, **overrides: t.Any
+) -> RaftGroupView:
+    """Return a member's view of one raft group. ``end`` is its last log index and its applied index."""
+    state = "Leader" if ordinal == leader else "Follower" if ordinal <= voters else "Learner"
+    peers = addresses(voters)
+    base_view = replace(
+        HEALTHY_RAFT_VIEW, id=ordinal, state=state, leader=leader, voters=(frozenset(peers),), nodes=peers
+    )
+    return replace(replace(base_view, last_log=end, applied=end, quorum_ack_ms=1), **overrides)
 
 
-def well(i: int, leaders: str = "111", **more: t.Any) -> Member:
-    """:param leaders: of each group."""
+def well(ordinal: int, leaders: str = "111", **view_overrides: t.Any) -> Member:
+    """Return a healthy member. ``leaders`` has one digit for each raft group: the ID of its leader."""
     return member(
-        i, {name: view(i, int(led), **more) for name, led in zip(PROFILE.raft_groups, leaders, strict=True)}
+        ordinal,
+        {
+            name: view(ordinal, int(leader), **view_overrides)
+            for name, leader in zip(PROFILE.raft_groups, leaders, strict=True)
+        },
     )
 
 
-def thing(kind: str, name: str, uid: str = "", **parts: t.Any) -> Object:
-    meta = {
+def thing(kind: str, name: str, uid: str = "", **fields: t.Any) -> Object:
+    """Return a minimal Kubernetes object that the StatefulSet owns."""
+    metadata = {
         "name": name,
         "namespace": "mq",
         "uid": uid,
         "resourceVersion": "1",
         "ownerReferences": [{"uid": "u"}],
     }
-    return {"kind": kind, "metadata": meta, **parts}
+    return {"kind": kind, "metadata": metadata, **fields}
 
 
-def objects(i: int) -> list[Object]:
-    """A member's pod, claim and volume."""
-    reference = {"namespace": "mq", "name": f"data-pc-{i}", "uid": f"claim-{i}"}
+def objects(ordinal: int) -> list[Object]:
+    """Return a member's pod, PVC and PersistentVolume."""
+    claim_ref = {"namespace": "mq", "name": f"data-pc-{ordinal}", "uid": f"claim-{ordinal}"}
     return [
-        thing("Pod", f"pc-{i}", f"uid-{i}", spec={"nodeName": "node"}),
+        thing("Pod", f"pc-{ordinal}", f"uid-{ordinal}", spec={"nodeName": "node"}),
         thing(
-            PVC_KIND, f"data-pc-{i}", f"claim-{i}", spec={"volumeName": f"pv-{i}"}, status={"phase": "Bound"}
+            PVC_KIND,
+            f"data-pc-{ordinal}",
+            f"claim-{ordinal}",
+            spec={"volumeName": f"pv-{ordinal}"},
+            status={"phase": "Bound"},
         ),
-        thing(PV_KIND, f"pv-{i}", spec={"claimRef": reference, "persistentVolumeReclaimPolicy": "Retain"}),
+        thing(
+            PV_KIND, f"pv-{ordinal}", spec={"claimRef": claim_ref, "persistentVolumeReclaimPolicy": "Retain"}
+        ),
     ]
 
 
@@ -93,41 +110,72 @@ def look(
     more: t.Iterable[Object] = (),
     waited: float = 0.0,
     rate: float = 0.0,
-    **seen_too: t.Any,
+    **observation_overrides: t.Any,
 ) -> StepState:
-    """:param gone: names of objects. :param rate: entries a second."""
-    every = {i: well(i, leaders, voters=voters or count) for i in range(1, count + 1)}
-    seen = observation((every | {m.ordinal: m for m in instead}).values())
-    assert seen.sts
-    sts = replace(seen.sts, annotations=noted or {}, config_map="pc-config-0")
-    seen = replace(seen, sts=sts, profile=PROFILE.name, snapshot_behavior=PROFILE.raft_snapshots, **seen_too)
-    verdict = without_reasons(
-        evaluate_health(seen, HealthLimits()), ("scale_unfinished", "asleep", "member_fenced")
+    """Return the StepState of a cluster with ``count`` members.
+
+    :param leaders: one digit for each raft group: the ID of its leader.
+    :param voters: the number of raft voters; 0 means that all members are voters.
+    :param instead: members that replace the healthy members with the same ordinals.
+    :param noted: the StatefulSet's annotations.
+    :param gone: the names of Kubernetes objects to leave out.
+    :param more: additional Kubernetes objects.
+    :param waited: the seconds since the operation last made progress.
+    :param rate: the write rate, in raft entries per second.
+    """
+    healthy_members = {
+        ordinal: well(ordinal, leaders, voters=voters or count) for ordinal in range(1, count + 1)
+    }
+    observed = observation((healthy_members | {override.ordinal: override for override in instead}).values())
+    assert observed.sts
+    sts = replace(observed.sts, annotations=noted or {}, config_map="pc-config-0")
+    observed = replace(
+        observed,
+        sts=sts,
+        profile=PROFILE.name,
+        snapshot_behavior=PROFILE.raft_snapshots,
+        **observation_overrides,
+    )
+    health = without_reasons(
+        evaluate_health(observed, HealthLimits()), ("scale_unfinished", "asleep", "member_fenced")
     )
 
     config = {PROFILE.config_file: toml.render(PROFILE.build_base_config("pc", addresses(count or 3)))}
-    there = [thing("ConfigMap", sts.config_map, data=config), *(o for i in every for o in objects(i)), *more]
-    named = {(o["kind"], o["metadata"]["name"]): o for o in there if o["metadata"]["name"] not in gone}
+    all_objects = [
+        thing("ConfigMap", sts.config_map, data=config),
+        *(obj for ordinal in healthy_members for obj in objects(ordinal)),
+        *more,
+    ]
+    objects_by_key = {
+        (obj["kind"], obj["metadata"]["name"]): obj
+        for obj in all_objects
+        if obj["metadata"]["name"] not in gone
+    }
     template = {"spec": {"containers": [{"name": names.MEMBER_CONTAINER}]}}
     spec = {"replicas": count, "template": template, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}
     spec["ordinals"] = {"start": PROFILE.first_ordinal}
 
-    ill = {reason.member for reason in verdict.reasons}
-    roll = Stability(
+    unhealthy_ordinals = {reason.member for reason in health.reasons}
+    stability = Stability(
         stall=StallTracker(stalled_seconds=waited),
-        healthy_seconds_by_ordinal=dict.fromkeys(every.keys() - ill, 9.0),
+        healthy_seconds_by_ordinal=dict.fromkeys(healthy_members.keys() - unhealthy_ordinals, 9.0),
         write_rate=WriteRate(entries_per_second=(rate,)),
     )
     return StepState(
-        seen, verdict, thing("StatefulSet", "pc", "u", spec=spec), named, StepOptions(stable_seconds=5), roll
+        observed,
+        health,
+        thing("StatefulSet", "pc", "u", spec=spec),
+        objects_by_key,
+        StepOptions(stable_seconds=5),
+        stability,
     )
 
 
 def describe(action: steps.Action) -> set[str]:
     """Return what an action does, without its progress line.
 
-    The set holds the action's type, its reason code or the kind and name of its object, and ``key=value``
-    for every field that it writes.
+    The result contains the action's type, its reason code or the kind and name of its object, and
+    ``key=value`` for every field that it writes.
     """
     facts = {type(action).__name__}
     if isinstance(action, (Wait, Hold)):
@@ -155,5 +203,6 @@ def _flatten(key: str, value: t.Any) -> t.Iterator[str]:
         yield f"{key}={value}"
 
 
-def silent(i: int) -> Member:
-    return member(i, None, ready=False)
+def silent(ordinal: int) -> Member:
+    """Return a member that is not Ready and does not report its raft state."""
+    return member(ordinal, None, ready=False)
