@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The result of ``pc_pvc_check``: checks the PVCs and their volumes once."""
+"""The implementation of ``pc_pvc_check``, which checks the PVCs and their PersistentVolumes once."""
 
 from __future__ import annotations
 
@@ -14,30 +14,42 @@ from . import findings, report
 from .observe import StorageObserver
 
 
-def check_pvcs(job: ModuleContext) -> dict[str, t.Any]:
-    """Look once; report."""
-    given, former = job.params["min_free_percent"], job.params["previous"]
-    least = DEFAULT_MIN_FREE_PERCENT if given is None else given
-    if not 0 <= least <= 100:
-        raise BadInput("min_free_percent", least, "is no percentage", "give 0 to 100; 0 asks for nothing")
-    rows = former.get("claims", [])
-    if (former and "claims" not in former) or not isinstance(rows, list):
+def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Observe the PVCs once and return the result of ``pc_pvc_check``.
+
+    :raises BadInput: ``min_free_percent`` or ``previous`` is invalid.
+    :raises Refused: a check failed and ``must_pass`` is set.
+    """
+    requested_percent, previous_result = ctx.params["min_free_percent"], ctx.params["previous"]
+    min_free_percent = DEFAULT_MIN_FREE_PERCENT if requested_percent is None else requested_percent
+    if not 0 <= min_free_percent <= 100:
+        raise BadInput(
+            "min_free_percent",
+            min_free_percent,
+            "it must be a percentage from 0 to 100.",
+            "Set ``min_free_percent`` to a value from 0 to 100. The value 0 disables the free space check.",
+        )
+    previous_rows = previous_result.get("claims", [])
+    if (previous_result and "claims" not in previous_result) or not isinstance(previous_rows, list):
         raise BadInput(
             "previous",
-            sorted(former),
-            "is no result of this module",
-            "give a registered result as it is, or {} for none",
+            sorted(previous_result),
+            "it must be a result of pc_pvc_check.",
+            "Set ``previous`` to the unmodified registered result of an earlier run, or to ``{}`` for none.",
         )
-    seen = StorageObserver(job.kube, job.namespace, job.name).observe()
-    if given is None:
-        seen = replace(
-            seen,
-            pvcs={name: mark_usage_unavailable(claim, seen.observed_at) for name, claim in seen.pvcs.items()},
+    observation = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
+    if requested_percent is None:
+        observation = replace(
+            observation,
+            pvcs={
+                name: mark_usage_unavailable(pvc, observation.observed_at)
+                for name, pvc in observation.pvcs.items()
+            },
         )
-    found = findings.evaluate_pvcs(seen, least)
-    facts = {"changed": False, **report.build_check_result(seen, found, rows)}
-    if job.params["must_pass"] and found.reasons:
-        first = found.reasons[0]
-        text = f"the claims are not as they should be: {first.code}: {first.message}"
-        raise Refused(first.code, text, partial_result=facts)
-    return facts
+    evaluation = findings.evaluate_pvcs(observation, min_free_percent)
+    result = {"changed": False, **report.build_check_result(observation, evaluation, previous_rows)}
+    if ctx.params["must_pass"] and evaluation.reasons:
+        first_reason = evaluation.reasons[0]
+        message = f"The PVC check failed: {first_reason.code}: {first_reason.message}"
+        raise Refused(first_reason.code, message, partial_result=result)
+    return result

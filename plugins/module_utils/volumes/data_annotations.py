@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which server has written what is on a volume: noted on its claim, which outlives the StatefulSet, and asked
-when a new set meets that claim. Pure.
+"""The data annotation, which records on each PVC the server image and cluster size that wrote its data. Pure.
+
+The PVC outlives the StatefulSet. The annotation is checked before a new StatefulSet reuses the PVC.
 """
 
 from __future__ import annotations
@@ -34,161 +35,202 @@ _IMAGE_NAME_PATTERN = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
 
 
 class DataAnnotation(t.NamedTuple):
-    """The image that has served from a volume, and the number of members that its cluster had; 0 where that
-    never was whole.
-    """
+    """The server image that has used a volume, and the number of members in that cluster."""
 
     image: str
-    members: int
+    members: int  # 0 if the cluster never finished bootstrapping
 
 
-def read_data_annotation(claim: Object) -> DataAnnotation | None:
-    """What a claim says of its data; None where it says nothing, or nothing that was written here."""
+def read_data_annotation(pvc: Object) -> DataAnnotation | None:
+    """Return a PVC's data annotation, or None if it is absent or invalid."""
     try:
-        said = parse_json_object((claim["metadata"].get("annotations") or {}).get(DATA_ANNOTATION_KEY, ""))
+        values = parse_json_object((pvc["metadata"].get("annotations") or {}).get(DATA_ANNOTATION_KEY, ""))
     except ValueError:
         return None
-    known = has_typed_keys(said, {"image": str, "members": int}) and _IMAGE_NAME_PATTERN.fullmatch(
-        said["image"]
+    is_valid = has_typed_keys(values, {"image": str, "members": int}) and _IMAGE_NAME_PATTERN.fullmatch(
+        values["image"]
     )
-    return DataAnnotation(said["image"], said["members"]) if known and said["members"] >= 0 else None
+    return DataAnnotation(values["image"], values["members"]) if is_valid and values["members"] >= 0 else None
 
 
-def infer_member_count(name: str, live: Object | None, claims: t.Iterable[Object]) -> int | None:
-    """How many members a cluster has: as its claims say, which outlast whoever scales its set by hand; else
-    as the set does. None where nothing tells it.
+def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: t.Iterable[Object]) -> int | None:
+    """Return the cluster's number of members, or None if neither its PVCs nor its StatefulSet has an odd one.
+
+    The PVC annotations take precedence, because they do not change when the StatefulSet is scaled by hand.
     """
-    notes = [read_data_annotation(claim) for claim in filter_cluster_pvcs(claims, name, live, ())]
-    noted = {note.members for note in notes if note and note.members <= MAX_PLAUSIBLE_MEMBERS} - {0}
-    replicas = live["spec"].get("replicas", 1) if live else 0
-    return next((count for count in (max(noted, default=0), replicas) if count % 2), None)
+    annotations = [
+        read_data_annotation(pvc) for pvc in filter_cluster_pvcs(pvcs, cluster_name, statefulset, ())
+    ]
+    annotated_counts = {
+        annotation.members
+        for annotation in annotations
+        if annotation and annotation.members <= MAX_PLAUSIBLE_MEMBERS
+    } - {0}
+    replicas = statefulset["spec"].get("replicas", 1) if statefulset else 0
+    return next((count for count in (max(annotated_counts, default=0), replicas) if count % 2), None)
 
 
-def build_annotation_patch(claim: Object, note: DataAnnotation) -> Object | None:
-    """The merge patch that notes it, under the version that was read; None where nothing is to be written."""
-    if is_pvc_terminating(claim) or read_data_annotation(claim) == note:
+def build_annotation_patch(pvc: Object, annotation: DataAnnotation) -> Object | None:
+    """Return the merge patch that sets a PVC's data annotation, guarded by the PVC's resourceVersion.
+
+    Return None if the PVC already has this annotation or is being deleted.
+    """
+    if is_pvc_terminating(pvc) or read_data_annotation(pvc) == annotation:
         return None
-    text = json.dumps(note._asdict(), sort_keys=True)
-    version = claim["metadata"]["resourceVersion"]
-    return {"metadata": {"resourceVersion": version, "annotations": {DATA_ANNOTATION_KEY: text}}}
+    value = json.dumps(annotation._asdict(), sort_keys=True)
+    resource_version = pvc["metadata"]["resourceVersion"]
+    return {"metadata": {"resourceVersion": resource_version, "annotations": {DATA_ANNOTATION_KEY: value}}}
 
 
 def _resolve_pod_image(pod: Pod, sts: StatefulSetView | None) -> str:
-    """What the set calls a pod's image: an admission may have put another registry or a digest there. Until
-    the controller has seen a template, the revision is that of the one before.
+    """Return the pod's image as the StatefulSet names it, or the pod's own image if the pod is outdated.
+
+    An admission webhook may have rewritten the pod's image to another registry or a digest. The update
+    revision refers to the previous template until the controller has observed the current one.
     """
     if sts and sts.generation_observed and pod.revision and pod.revision == sts.update_revision:
         return sts.image
     return pod.image
 
 
-def build_annotations_from_members(seen: Observation) -> dict[str, DataAnnotation]:
-    """Claim -> what its member has written to it; one whose server never ran has written nothing."""
-    count = len(seen.members)
+def build_annotations_from_members(observation: Observation) -> dict[str, DataAnnotation]:
+    """Return the data annotations by PVC name. Omit members whose server has never run."""
+    member_count = len(observation.members)
     return {
-        m.pvc.name: DataAnnotation(_resolve_pod_image(m.pod, seen.sts), count)
-        for m in seen.members
-        if m.pvc and m.pod and (m.pod.container_running or m.pod.last_exit)
+        member.pvc.name: DataAnnotation(_resolve_pod_image(member.pod, observation.sts), member_count)
+        for member in observation.members
+        if member.pvc and member.pod and (member.pod.container_running or member.pod.last_exit)
     }
 
 
-def is_bootstrap_incomplete(set_object: Object, volumes: t.Sequence[str]) -> bool:
-    """Has a first deployment stopped before a majority of its members ever had a volume? The first, which
-    have one, are then all that raft knows.
+def is_bootstrap_incomplete(statefulset: Object, volume_names: t.Sequence[str]) -> bool:
+    """Return whether the first deployment stopped before a majority of the members ever had a volume.
 
-    :param volumes: of each claim that is there; empty words for one without.
+    In that case raft knows only the first members, which do have a volume.
+
+    :param volume_names: the volume of each existing PVC; an empty string for an unbound PVC.
     """
-    annotations = set_object["metadata"].get("annotations") or {}
-    members = set_object["spec"].get("replicas", 1)
-    if (
-        PROFILE_ANNOTATION not in annotations
-    ):  # somebody else's: a volume that is missing now may have been there
-        return len(volumes) == 1 < members
-    return PVC_RECORD_ANNOTATION not in annotations and 2 * len(list(filter(None, volumes))) <= members
+    annotations = statefulset["metadata"].get("annotations") or {}
+    replicas = statefulset["spec"].get("replicas", 1)
+    if PROFILE_ANNOTATION not in annotations:
+        # Another tool created the StatefulSet, so a volume that is missing now may have existed before.
+        return len(volume_names) == 1 < replicas
+    return PVC_RECORD_ANNOTATION not in annotations and 2 * len(list(filter(None, volume_names))) <= replicas
 
 
 def build_annotations_from_pods(
-    pods: t.Iterable[Object], claims: t.Sequence[Object], profile: Profile, live: Object | None = None
+    pods: t.Iterable[Object], pvcs: t.Sequence[Object], profile: Profile, statefulset: Object | None = None
 ) -> dict[str, DataAnnotation]:
-    """The same of pods that nobody has proven: the number of members stays as it is noted, else there are as
-    many as claims, or as their set wants.
+    """Return the data annotations by PVC name for pods whose health has not been checked.
 
-    :param live: their set, if there is one.
+    A member count that a PVC already records is kept. Otherwise the count is the number of PVCs or the
+    StatefulSet's replicas, whichever is larger, or 0 if the cluster never finished bootstrapping.
+
+    :param statefulset: the pods' StatefulSet, or None if it no longer exists.
     """
-    known = {claim["metadata"]["name"]: read_data_annotation(claim) for claim in claims}
-    members = max(len(known), live["spec"].get("replicas", 1) if live else 0)
-    proven = any(note and note.members for note in known.values())
-    volumes = [claim["spec"].get("volumeName", "") for claim in claims]
-    if live and not proven and is_bootstrap_incomplete(live, volumes):
-        members = 0
-    found = {}
+    current_annotations = {pvc["metadata"]["name"]: read_data_annotation(pvc) for pvc in pvcs}
+    member_count = max(len(current_annotations), statefulset["spec"].get("replicas", 1) if statefulset else 0)
+    has_recorded_count = any(annotation and annotation.members for annotation in current_annotations.values())
+    volume_names = [pvc["spec"].get("volumeName", "") for pvc in pvcs]
+    if statefulset and not has_recorded_count and is_bootstrap_incomplete(statefulset, volume_names):
+        member_count = 0
+    new_annotations = {}
     for pod in pods:
-        view = parse_pod(pod, profile.container_name)
-        mounted = {
-            v.get("persistentVolumeClaim", {}).get("claimName") for v in pod["spec"].get("volumes", ())
+        pod_view = parse_pod(pod, profile.container_name)
+        mounted_pvc_names = {
+            volume.get("persistentVolumeClaim", {}).get("claimName")
+            for volume in pod["spec"].get("volumes", ())
         }
-        for name in mounted & known.keys() if view.container_running or view.last_exit else ():
-            note = known[name]
-            sts = parse_statefulset(live, profile) if live else None
-            found[name] = DataAnnotation(
-                _resolve_pod_image(view, sts), (note.members if note else 0) or members
+        for pvc_name in (
+            mounted_pvc_names & current_annotations.keys()
+            if pod_view.container_running or pod_view.last_exit
+            else ()
+        ):
+            annotation = current_annotations[pvc_name]
+            sts = parse_statefulset(statefulset, profile) if statefulset else None
+            new_annotations[pvc_name] = DataAnnotation(
+                _resolve_pod_image(pod_view, sts), (annotation.members if annotation else 0) or member_count
             )
-    return found
+    return new_annotations
 
 
 def check_existing_pvcs(
-    profile: Profile, claims: t.Iterable[Object], wanted: DataAnnotation, is_image_explicit: bool
+    profile: Profile, pvcs: t.Iterable[Object], desired: DataAnnotation, is_image_explicit: bool
 ) -> t.Iterator[Refused]:
-    """Why a new cluster may not start on these claims. One that never had a volume holds nothing.
+    """Yield the reasons why a new StatefulSet cannot reuse these PVCs. Unbound PVCs have no data to check.
 
-    :param named: somebody has said which image it is to be; else it is the default.
+    :param desired: the image and the number of members of the new StatefulSet.
+    :param is_image_explicit: whether the user chose the image; False if it is the default image.
     """
-    full = {
-        each["metadata"]["name"]: read_data_annotation(each)
-        for each in claims
-        if each["spec"].get("volumeName")
+    annotations_by_pvc = {
+        pvc["metadata"]["name"]: read_data_annotation(pvc) for pvc in pvcs if pvc["spec"].get("volumeName")
     }
-    notes = {note for note in full.values() if note}
-    images = {note.image for note in notes}
+    annotations = {annotation for annotation in annotations_by_pvc.values() if annotation}
+    images = {annotation.image for annotation in annotations}
 
-    def by_version(image: str) -> tuple[object, str]:
+    def get_version_sort_key(image: str) -> tuple[object, str]:
         return versions.parse_image_version(image) or (0, 0, 0), image
 
-    newest = max(images, key=by_version, default="")
-    there = f"there are claims of a cluster: {', '.join(sorted(full))}"
-    as_before = f"name the image that they had: pc_image={newest or 'IMAGE:TAG'}"
+    newest_image = max(images, key=get_version_sort_key, default="")
+    message_prefix = f"Cannot deploy on the existing PVCs {', '.join(sorted(annotations_by_pvc))}"
+    image_hint = f"Deploy with the image that last used the PVCs: ``pc_image={newest_image or 'IMAGE:TAG'}``."
 
-    if full and not is_image_explicit and images != {wanted.image}:
-        wrote = f"{newest} has written to them" if newest else "what has written to them is not noted"
-        text = f"{there}; {wrote}, and no image is named for what starts on them now"
-        yield Refused("image_unnamed", text, as_before)
+    if annotations_by_pvc and not is_image_explicit and images != {desired.image}:
+        data_origin = (
+            f"their data was written by {newest_image}"
+            if newest_image
+            else "the image that wrote their data is not recorded"
+        )
+        message = f"{message_prefix}: {data_origin}, and no image is specified for this deployment."
+        yield Refused("image_unnamed", message, image_hint)
         return
 
-    for each in versions.check_version_change(profile, images, wanted.image, False, False) if images else ():
-        text = f"{there}; {newest} has written to them, and {wanted.image} may not start on that"
-        yield Refused(each.reason, text, f"{as_before}; then update with the playbook upgrade")
+    for error in (
+        versions.check_version_change(profile, images, desired.image, False, False) if images else ()
+    ):
+        message = (
+            f"{message_prefix}: their data was written by {newest_image}, and {desired.image} must not be"
+            " started on that data."
+        )
+        yield Refused(
+            error.reason, message, f"{image_hint} Then change the image with the ``upgrade`` playbook."
+        )
 
-    others = {note.members for note in notes} - {0, wanted.members}
-    if others:
-        had = max(others)
-        text = f"{there}; it had {had} members, wanted are {wanted.members}"
-        yield Refused("replicas_changed", text, f"deploy with that number: pc_replicas={had}")
+    other_member_counts = {annotation.members for annotation in annotations} - {0, desired.members}
+    if other_member_counts:
+        previous_count = max(other_member_counts)
+        message = (
+            f"{message_prefix}: they belong to a cluster of {previous_count} members, but this deployment has"
+            f" {desired.members}."
+        )
+        yield Refused(
+            "replicas_changed",
+            message,
+            f"Deploy with the previous number of members: ``pc_replicas={previous_count}``.",
+        )
 
 
-def build_pvc_record_actions(names: t.Iterable[str]) -> list[dict[str, str]]:
-    """The writes as a deployment's actions."""
-    return [{"action": "record", "kind": "PersistentVolumeClaim", "name": name} for name in names]
+def build_pvc_record_actions(pvc_names: t.Iterable[str]) -> list[dict[str, str]]:
+    """Return one entry for a deployment's ``actions`` result for each PVC that was annotated."""
+    return [{"action": "record", "kind": "PersistentVolumeClaim", "name": name} for name in pvc_names]
 
 
 def list_pvcs_needing_annotation(
-    set_object: Object, profile: Profile, claims: t.Mapping[str, Object]
+    statefulset: Object, profile: Profile, pvcs_by_name: t.Mapping[str, Object]
 ) -> list[str]:
-    """Members' claims that are not there yet, or do not say what this set's members write to them."""
-    spec = set_object["spec"]
-    name = set_object["metadata"]["name"]
-    server = find_server_container(spec["template"]["spec"], profile.container_name)
-    note = DataAnnotation(server["image"], spec["replicas"])
+    """Return the names of member PVCs that do not exist yet or whose data annotation is absent or stale."""
+    spec = statefulset["spec"]
+    statefulset_name = statefulset["metadata"]["name"]
+    container = find_server_container(spec["template"]["spec"], profile.container_name)
+    annotation = DataAnnotation(container["image"], spec["replicas"])
 
-    template = find_data_pvc_template(set_object)
-    expected = [format_pvc_name(name, ordinal, template) for ordinal in get_desired_ordinals(set_object)]
-    return [name for name in expected if name not in claims or build_annotation_patch(claims[name], note)]
+    template_name = find_data_pvc_template(statefulset)
+    expected_names = [
+        format_pvc_name(statefulset_name, ordinal, template_name)
+        for ordinal in get_desired_ordinals(statefulset)
+    ]
+    return [
+        name
+        for name in expected_names
+        if name not in pvcs_by_name or build_annotation_patch(pvcs_by_name[name], annotation)
+    ]

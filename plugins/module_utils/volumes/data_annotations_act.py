@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Notes on members' claims which server has written to them, once the members are proven."""
+"""Write the data annotation to the members' PVCs once the cluster is healthy."""
 
 from __future__ import annotations
 
@@ -16,37 +16,43 @@ from .pvc_writes import PVC_KIND, write_data_annotations
 
 
 def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], list[str]]:
-    """Note it on the claims of a cluster whose members prove themselves at one look. Where every claim says
-    it already, no member is asked.
+    """Write the data annotation to the members' PVCs if the cluster passes one health check.
 
-    :returns: the claims that were written, and those that do not say it yet.
+    The members are not queried if every PVC already has the correct annotation.
+
+    :returns: the names of the PVCs that were annotated, and of the PVCs that still need the annotation.
     """
     kube = observer.kube
     namespace = observer.namespace
-    live = kube.get("StatefulSet", observer.name, namespace)
-    if live is None:  # in a plan it is yet to be made
+    statefulset = kube.get("StatefulSet", observer.name, namespace)
+    if statefulset is None:  # in check mode, the StatefulSet may not have been created
         return [], []
 
-    profile = observer.profile_of(live) if observer.profile_of else observer.profile
-    there = {claim["metadata"]["name"]: claim for claim in kube.list_objects(PVC_KIND, namespace).items}
-    silent = data_annotations.list_pvcs_needing_annotation(live, profile, there)
-    if not silent or not there.keys() >= set(silent):
-        return [], silent
+    profile = observer.profile_of(statefulset) if observer.profile_of else observer.profile
+    pvcs_by_name = {pvc["metadata"]["name"]: pvc for pvc in kube.list_objects(PVC_KIND, namespace).items}
+    pending_names = data_annotations.list_pvcs_needing_annotation(statefulset, profile, pvcs_by_name)
+    if not pending_names or not pvcs_by_name.keys() >= set(pending_names):
+        return [], pending_names
 
-    seen = replace(observer, content=COMPARE_AUTO).observe()
+    observation = replace(observer, content=COMPARE_AUTO).observe()
     limits = HealthLimits(max_quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0)
-    if not evaluate_health(seen, limits).healthy:
-        return [], silent
+    if not evaluate_health(observation, limits).healthy:
+        return [], pending_names
 
-    notes = data_annotations.build_annotations_from_members(seen)
-    said = call_or_describe_error(Refused, write_data_annotations, kube, namespace, notes, dry_run)
-    wrote = [] if isinstance(said, Refused) else said  # the members serve all the same
-    return wrote, [name for name in silent if name not in wrote]
+    annotations = data_annotations.build_annotations_from_members(observation)
+    names_or_error = call_or_describe_error(
+        Refused, write_data_annotations, kube, namespace, annotations, dry_run
+    )
+    # A failed write is not an error, because the members work without the annotation.
+    annotated_names = [] if isinstance(names_or_error, Refused) else names_or_error
+    return annotated_names, [name for name in pending_names if name not in annotated_names]
 
 
 def try_annotate_new_pvcs(observer: Observer) -> list[Reason]:
-    """Note it after an operation that has made claims, whose success an error does not undo. Members that do
-    not prove themselves at this look are noted by the next deployment.
+    """Annotate the PVCs that an operation has created, and return any error instead of raising it.
+
+    An error here must not fail an operation that has succeeded. If the cluster is not healthy right now, the
+    next deployment annotates the PVCs.
     """
-    said = call_or_describe_error(Reason, annotate_member_pvcs, observer, False)
-    return [said] if isinstance(said, Reason) else []
+    result_or_error = call_or_describe_error(Reason, annotate_member_pvcs, observer, False)
+    return [result_or_error] if isinstance(result_or_error, Reason) else []

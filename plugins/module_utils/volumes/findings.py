@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Claims against ordinals: facts in, findings out. What could not be learned never passes."""
+"""Check the observed PVCs against those that the StatefulSet expects.
+
+Anything that could not be read counts as a failed check.
+"""
 
 from __future__ import annotations
 
@@ -27,238 +30,283 @@ from .model import (
 
 @dataclass(frozen=True)
 class ExpectedPvc:
-    """Where the set expects a claim."""
+    """A PVC that the StatefulSet expects to exist: one for each ordinal and volumeClaimTemplate."""
 
-    pvc: str
+    pvc: str  # the PVC's name
     ordinal: int
     template: PvcTemplate
 
 
 @dataclass(frozen=True)
 class PvcFindings:
-    """Good means that there is no reason."""
+    """The result of checking the PVCs. The check passes if ``reasons`` is empty."""
 
     reasons: tuple[Reason, ...]
-    concerns: tuple[Reason, ...] = ()
+    concerns: tuple[Reason, ...] = ()  # warnings, which do not fail the check
     orphaned_pvcs: tuple[Reason, ...] = ()
     foreign_pvcs: tuple[Reason, ...] = ()
 
 
-def list_expected_pvcs(owner: StatefulSetStorageView) -> list[ExpectedPvc]:
-    """Every claim that the set mounts, by template and ordinal."""
+def list_expected_pvcs(sts: StatefulSetStorageView) -> list[ExpectedPvc]:
+    """Return the PVCs that the StatefulSet expects, ordered by ordinal and then by template."""
     return [
-        ExpectedPvc(format_pvc_name(owner.name, o, each.name), o, each)
-        for o in owner.ordinals
-        for each in owner.pvc_templates
+        ExpectedPvc(format_pvc_name(sts.name, ordinal, template.name), ordinal, template)
+        for ordinal in sts.ordinals
+        for template in sts.pvc_templates
     ]
 
 
-def evaluate_pvcs(seen: StorageObservation, min_free_percent: int) -> PvcFindings:
-    """Everything that speaks against the claims of one set, and what else is worth knowing."""
-    owner = seen.sts
-    if owner is None:
-        return PvcFindings((Reason("set_missing", "the StatefulSet does not exist"),))
+def evaluate_pvcs(observation: StorageObservation, min_free_percent: int) -> PvcFindings:
+    """Return the failed checks and the warnings for the PVCs of one StatefulSet."""
+    sts = observation.sts
+    if sts is None:
+        return PvcFindings((Reason("set_missing", "The StatefulSet does not exist."),))
 
-    reasons = [*_check_statefulset(owner), *_list_read_failures(seen)]
+    reasons = [*_check_statefulset(sts), *_list_read_failures(observation)]
     concerns = [
-        *pvc_findings.check_retention_policy(owner.deletes_pvcs_when),
-        *pvc_findings.check_pvc_record_readable(owner.annotations),
+        *pvc_findings.check_retention_policy(sts.deletes_pvcs_when),
+        *pvc_findings.check_pvc_record_readable(sts.annotations),
     ]
-    for slot in list_expected_pvcs(owner):
-        claim = seen.pvcs.get(slot.pvc)
-        if claim is None:
-            reasons.append(pvc_findings.build_missing_pvc_reason(slot.pvc, slot.ordinal))
-            reasons += _check_mounts_by_other_pods(slot, seen.mounts_by_pvc.get(slot.pvc, ()))
+    for expected in list_expected_pvcs(sts):
+        pvc = observation.pvcs.get(expected.pvc)
+        if pvc is None:
+            reasons.append(pvc_findings.build_missing_pvc_reason(expected.pvc, expected.ordinal))
+            reasons += _check_mounts_by_other_pods(expected, observation.mounts_by_pvc.get(expected.pvc, ()))
             continue
 
-        reasons += _check_member_pvc(claim, slot, seen, owner)
-        reasons += pvc_findings.check_free_space(claim, seen.observed_at, min_free_percent)
-        concerns += _find_pvc_warnings(claim, slot.template, seen)
-        concerns += pvc_findings.check_space_measurable(claim)
-        concerns += pvc_findings.check_pvc_not_recreated(claim, owner.annotations)
+        reasons += _check_member_pvc(pvc, expected, observation, sts)
+        reasons += pvc_findings.check_free_space(pvc, observation.observed_at, min_free_percent)
+        concerns += _find_pvc_warnings(pvc, expected.template, observation)
+        concerns += pvc_findings.check_space_measurable(pvc)
+        concerns += pvc_findings.check_pvc_not_recreated(pvc, sts.annotations)
 
-    concerns += pvc_findings.check_pvcs_recorded(_list_data_pvcs(seen, owner), owner.annotations)
-    orphans, strangers = _find_orphaned_and_foreign_pvcs(seen, owner)
-    concerns += _check_storage_classes(seen)
-    concerns += _check_snapshot_support(seen)
-    concerns += orphans
-    foreign = [r for r in reasons if r.code == "claim_foreign"] + strangers
-    return PvcFindings(tuple(reasons), tuple(concerns), tuple(orphans), tuple(foreign))
+    concerns += pvc_findings.check_pvcs_recorded(_list_data_pvcs(observation, sts), sts.annotations)
+    orphaned, foreign_non_members = _find_orphaned_and_foreign_pvcs(observation, sts)
+    concerns += _check_storage_classes(observation)
+    concerns += _check_snapshot_support(observation)
+    concerns += orphaned
+    foreign = [reason for reason in reasons if reason.code == "claim_foreign"] + foreign_non_members
+    return PvcFindings(tuple(reasons), tuple(concerns), tuple(orphaned), tuple(foreign))
 
 
-def _list_data_pvcs(seen: StorageObservation, owner: StatefulSetStorageView) -> list[Pvc]:
-    """The members' claims that hold their data."""
-    expected = [
-        slot.pvc for slot in list_expected_pvcs(owner) if slot.template.name == owner.data_template_name
+def _list_data_pvcs(observation: StorageObservation, sts: StatefulSetStorageView) -> list[Pvc]:
+    """Return the existing PVCs that store the members' data."""
+    pvc_names = [
+        expected.pvc
+        for expected in list_expected_pvcs(sts)
+        if expected.template.name == sts.data_template_name
     ]
-    return [seen.pvcs[name] for name in expected if name in seen.pvcs]
+    return [observation.pvcs[name] for name in pvc_names if name in observation.pvcs]
 
 
 def _check_member_pvc(
-    claim: Pvc, slot: ExpectedPvc, seen: StorageObservation, owner: StatefulSetStorageView
+    pvc: Pvc, expected: ExpectedPvc, observation: StorageObservation, sts: StatefulSetStorageView
 ) -> t.Iterator[Reason]:
-    """What speaks against a member's claim, but for its free space."""
-    note = names.read_unfinished_replacement(owner.annotations)
-    if note is not None and pvc_findings.is_deleted_by_replacement(claim, note):
-        yield pvc_findings.build_unfinished_replacement_reason(note)
+    """Yield every problem with a member's PVC, except low free space."""
+    replacement = names.read_unfinished_replacement(sts.annotations)
+    if replacement is not None and pvc_findings.is_deleted_by_replacement(pvc, replacement):
+        yield pvc_findings.build_unfinished_replacement_reason(replacement)
 
-    yield from pvc_findings.check_not_terminating(claim, note)
-    yield from _check_pvc_matches_template(claim, slot.template)
-    yield from _check_pvc_ownership(claim, owner)
-    yield from _check_mounts_by_other_pods(slot, claim.mounts)
-    yield from pvc_findings.check_bound(claim, _explain_pending_pvc(claim, seen))
-    yield from pvc_findings.check_volume_matches_record(claim, owner.annotations)
-    yield from _check_bound_volume(claim, seen)
-    yield from pvc_findings.check_resize(claim)
-
-
-def _list_read_failures(seen: StorageObservation) -> t.Iterator[Reason]:
-    yield from seen.read_failures
-    for found in (*seen.volumes.values(), *seen.storage_classes.values(), seen.snapshot_drivers):
-        if isinstance(found, Reason):
-            yield found
+    yield from pvc_findings.check_not_terminating(pvc, replacement)
+    yield from _check_pvc_matches_template(pvc, expected.template)
+    yield from _check_pvc_ownership(pvc, sts)
+    yield from _check_mounts_by_other_pods(expected, pvc.mounts)
+    yield from pvc_findings.check_bound(pvc, _explain_pending_pvc(pvc, observation))
+    yield from pvc_findings.check_volume_matches_record(pvc, sts.annotations)
+    yield from _check_bound_volume(pvc, observation)
+    yield from pvc_findings.check_resize(pvc)
 
 
-def _check_statefulset(owner: StatefulSetStorageView) -> t.Iterator[Reason]:
-    """Nothing to check is not a good answer."""
-    if not owner.ordinals:
-        yield Reason("no_members", "the StatefulSet is scaled to zero: there is no claim to check")
-    if not owner.pvc_templates:
+def _list_read_failures(observation: StorageObservation) -> t.Iterator[Reason]:
+    yield from observation.read_failures
+    for value in (
+        *observation.volumes.values(),
+        *observation.storage_classes.values(),
+        observation.snapshot_drivers,
+    ):
+        if isinstance(value, Reason):
+            yield value
+
+
+def _check_statefulset(sts: StatefulSetStorageView) -> t.Iterator[Reason]:
+    """Yield a reason if the StatefulSet has no PVCs to check, or has PVCs that no container mounts."""
+    if not sts.ordinals:
+        yield Reason(
+            "no_members", f"StatefulSet {sts.name} is scaled to zero, so there are no PVCs to check."
+        )
+    if not sts.pvc_templates:
         yield pvc_findings.NO_PVC_TEMPLATE
-    for wanted in owner.pvc_templates:
-        if not wanted.is_mounted:
+    for template in sts.pvc_templates:
+        if not template.is_mounted:
             yield Reason(
                 "claim_unused",
-                f"no container mounts the claims of template {wanted.name}: what members write is lost with"
-                " their pods",
+                f"No container mounts the PVCs of volumeClaimTemplate {template.name}, so a member's data is"
+                " lost when its pod is deleted.",
             )
 
 
-def _check_pvc_matches_template(claim: Pvc, wanted: PvcTemplate) -> t.Iterator[Reason]:
-    """Is it the claim that the template asks for?"""
-    name = claim.name
-    if parse_quantity(claim.requested_size) < parse_quantity(wanted.size):
+def _check_pvc_matches_template(pvc: Pvc, template: PvcTemplate) -> t.Iterator[Reason]:
+    """Yield a reason if the PVC is smaller than its template, or differs in StorageClass or modes."""
+    name = pvc.name
+    if parse_quantity(pvc.requested_size) < parse_quantity(template.size):
         yield build_pvc_reason(
-            claim, "claim_size", f"{name} asks for {claim.requested_size}, the template for {wanted.size}"
+            pvc,
+            "claim_size",
+            f"PVC {name} requests {pvc.requested_size}, less than the {template.size} in its"
+            " volumeClaimTemplate.",
         )
 
-    if wanted.storage_class is not None and claim.storage_class != wanted.storage_class:
-        has = claim.storage_class or "none"
-        asked = wanted.storage_class or "none"
-        yield build_pvc_reason(claim, "claim_class", f"{name} is of class {has}, the template of {asked}")
+    if template.storage_class is not None and pvc.storage_class != template.storage_class:
+        actual_class = pvc.storage_class or "none"
+        expected_class = template.storage_class or "none"
+        yield build_pvc_reason(
+            pvc,
+            "claim_class",
+            f"PVC {name} has StorageClass {actual_class}, but its volumeClaimTemplate has {expected_class}.",
+        )
 
-    if claim.modes != wanted.modes:
-        text = f"{name} has {_format_volume_modes(claim.modes)}, the template {_format_volume_modes(wanted.modes)}"
-        yield build_pvc_reason(claim, "claim_mode", text)
+    if pvc.modes != template.modes:
+        message = (
+            f"PVC {name} has the access and volume modes {_format_volume_modes(pvc.modes)}, but its"
+            f" volumeClaimTemplate has {_format_volume_modes(template.modes)}."
+        )
+        yield build_pvc_reason(pvc, "claim_mode", message)
 
 
-def _check_pvc_ownership(claim: Pvc, owner: StatefulSetStorageView) -> t.Iterator[Reason]:
-    """Has it an ordinal's name, and is not that ordinal's? A claim made by hand has no labels, and is."""
-    owners = sorted(told for uid, told in claim.owners.items() if uid not in owner.owner_uids)
-    if owners:
-        text = f"{claim.name} belongs to {', '.join(owners)}, which is not this set"
-        yield build_pvc_reason(claim, "claim_foreign", text)
+def _check_pvc_ownership(pvc: Pvc, sts: StatefulSetStorageView) -> t.Iterator[Reason]:
+    """Yield a reason if the PVC's owners or labels show that it does not belong to this StatefulSet.
+
+    A PVC without labels is accepted, because it may have been created by hand.
+    """
+    foreign_owners = sorted(owner for uid, owner in pvc.owners.items() if uid not in sts.owner_uids)
+    if foreign_owners:
+        message = (
+            f"PVC {pvc.name} is owned by {', '.join(foreign_owners)}, not by the current"
+            f" StatefulSet {sts.name}."
+        )
+        yield build_pvc_reason(pvc, "claim_foreign", message)
         return
 
-    labels = []
-    for key, ours in owner.selector_labels.items():
-        value = claim.labels.get(key, ours)
-        if value != ours:
-            labels.append(f"{key}={value}")
-    if labels:
-        text = f"{claim.name} carries {', '.join(sorted(labels))}: it was made for another set"
-        yield build_pvc_reason(claim, "claim_foreign", text)
+    conflicting_labels = []
+    for key, expected_value in sts.selector_labels.items():
+        value = pvc.labels.get(key, expected_value)
+        if value != expected_value:
+            conflicting_labels.append(f"{key}={value}")
+    if conflicting_labels:
+        message = (
+            f"PVC {pvc.name} is labelled {', '.join(sorted(conflicting_labels))}, so it was created for"
+            " another StatefulSet."
+        )
+        yield build_pvc_reason(pvc, "claim_foreign", message)
 
 
-def _check_mounts_by_other_pods(slot: ExpectedPvc, mounted: t.Iterable[PvcMount]) -> t.Iterator[Reason]:
-    for pod in list_foreign_writers(mounted, slot.ordinal):
-        yield pvc_findings.build_shared_pvc_reason(slot.pvc, slot.ordinal, pod)
+def _check_mounts_by_other_pods(expected: ExpectedPvc, mounts: t.Iterable[PvcMount]) -> t.Iterator[Reason]:
+    for pod_name in list_foreign_writers(mounts, expected.ordinal):
+        yield pvc_findings.build_shared_pvc_reason(expected.pvc, expected.ordinal, pod_name)
 
 
-def _check_bound_volume(claim: Pvc, seen: StorageObservation) -> t.Iterator[Reason]:
-    """Is there a volume behind a bound claim, and is it this claim's?"""
-    if claim.phase != "Bound" or not claim.volume:
+def _check_bound_volume(pvc: Pvc, observation: StorageObservation) -> t.Iterator[Reason]:
+    """Yield a reason if a Bound PVC's volume is missing, is not bound to this PVC, or is being deleted."""
+    if pvc.phase != "Bound" or not pvc.volume:
         return
 
-    bound = f"{claim.name} is bound to volume {claim.volume}"
-    found = seen.volumes.get(claim.volume)
-    if found is None:
-        yield build_pvc_reason(claim, "claim_lost", f"{bound}, which does not exist")
-    elif isinstance(found, PersistentVolumeView):
-        if found.phase != "Bound":
-            yield build_pvc_reason(claim, "claim_lost", f"{bound}, which is {found.phase}")
-        elif found.pvc_uid != claim.uid:
-            yield build_pvc_reason(claim, "claim_lost", f"{bound}, which is bound to another claim")
-        if found.terminating:
+    message_prefix = f"PVC {pvc.name} is bound to PersistentVolume {pvc.volume}"
+    volume = observation.volumes.get(pvc.volume)
+    if volume is None:
+        yield build_pvc_reason(pvc, "claim_lost", f"{message_prefix}, which does not exist.")
+    elif isinstance(volume, PersistentVolumeView):
+        if volume.phase != "Bound":
+            yield build_pvc_reason(pvc, "claim_lost", f"{message_prefix}, which is in phase {volume.phase}.")
+        elif volume.pvc_uid != pvc.uid:
+            yield build_pvc_reason(pvc, "claim_lost", f"{message_prefix}, which is bound to another PVC.")
+        if volume.terminating:
             yield build_pvc_reason(
-                claim, "claim_terminating", f"volume {claim.volume} of {claim.name} is being deleted"
+                pvc, "claim_terminating", f"PersistentVolume {pvc.volume} of PVC {pvc.name} is being deleted."
             )
 
 
-def _explain_pending_pvc(claim: Pvc, seen: StorageObservation) -> str:
-    """What keeps it from being bound: the provisioner's own words, where there are any."""
-    if claim.event_message:
-        return claim.event_message
-    made_by = find_storage_class(claim, seen)
-    scheduled = any(m.node for m in claim.mounts)
-    if made_by is not None and made_by.waits_for_first_consumer and not scheduled:
-        return "its class makes a volume only once a pod is scheduled"
-    return "nobody says why"
+def _explain_pending_pvc(pvc: Pvc, observation: StorageObservation) -> str:
+    """Return why the PVC is not bound yet, using the provisioner's Event message if there is one."""
+    if pvc.event_message:
+        return pvc.event_message
+    storage_class = find_storage_class(pvc, observation)
+    has_scheduled_pod = any(mount.node for mount in pvc.mounts)
+    if storage_class is not None and storage_class.waits_for_first_consumer and not has_scheduled_pod:
+        return "its StorageClass provisions a volume only after a pod is scheduled (WaitForFirstConsumer)."
+    return "no Event reports the cause."
 
 
-def _find_pvc_warnings(claim: Pvc, wanted: PvcTemplate, seen: StorageObservation) -> t.Iterator[Reason]:
-    found = find_volume(claim, seen)
-    if found and found.reclaim_policy == "Delete":
-        text = f"data at risk: volume {claim.volume} is deleted with {claim.name}"
-        yield build_pvc_reason(claim, "reclaim_delete", text)
-    if parse_quantity(claim.requested_size) > parse_quantity(wanted.size):
-        text = f"{claim.name} asks for {claim.requested_size}, the template for {wanted.size}"
-        yield build_pvc_reason(claim, "claim_larger", text)
+def _find_pvc_warnings(
+    pvc: Pvc, template: PvcTemplate, observation: StorageObservation
+) -> t.Iterator[Reason]:
+    volume = find_volume(pvc, observation)
+    if volume and volume.reclaim_policy == "Delete":
+        message = (
+            f"Data is at risk: PersistentVolume {pvc.volume} has the reclaim policy Delete, so deleting PVC"
+            f" {pvc.name} also deletes the data."
+        )
+        yield build_pvc_reason(pvc, "reclaim_delete", message)
+    if parse_quantity(pvc.requested_size) > parse_quantity(template.size):
+        message = (
+            f"PVC {pvc.name} requests {pvc.requested_size}, more than the {template.size} in its"
+            " volumeClaimTemplate."
+        )
+        yield build_pvc_reason(pvc, "claim_larger", message)
 
 
 def _find_orphaned_and_foreign_pvcs(
-    seen: StorageObservation, owner: StatefulSetStorageView
+    observation: StorageObservation, sts: StatefulSetStorageView
 ) -> tuple[list[Reason], list[Reason]]:
-    """Claims of ordinals that the set does not have: the set's own, and strangers'."""
-    orphans: list[Reason] = []
-    strangers: list[Reason] = []
-    for name, claim in sorted(seen.pvcs.items()):
-        if claim.ordinal in owner.ordinals:
+    """Return findings for the PVCs whose ordinals are outside the StatefulSet's range.
+
+    The first list is for the StatefulSet's own PVCs. The second is for PVCs that belong to something else.
+    """
+    orphaned: list[Reason] = []
+    foreign: list[Reason] = []
+    for name, pvc in sorted(observation.pvcs.items()):
+        if pvc.ordinal in sts.ordinals:
             continue
-        foreign = list(_check_pvc_ownership(claim, owner))
-        strangers += foreign
-        if not foreign:
-            pods = ", ".join(m.pod for m in claim.mounts)
-            then = f"still mounted by {pods}" if pods else "keep it for when the set grows, or delete it"
-            orphans.append(build_pvc_reason(claim, "orphan", f"{name} is no member's: {then}"))
-
-    return orphans, strangers
-
-
-def _check_storage_classes(seen: StorageObservation) -> t.Iterator[Reason]:
-    """Classes that are gone, or hold their claims at one size."""
-    for name, found in sorted(seen.storage_classes.items()):
-        if found is None:
-            yield Reason(
-                "class_missing", f"StorageClass {name} does not exist: no claim of it can be made or grow"
+        ownership_problems = list(_check_pvc_ownership(pvc, sts))
+        foreign += ownership_problems
+        if not ownership_problems:
+            pod_names = ", ".join(mount.pod for mount in pvc.mounts)
+            detail = (
+                f"It is still mounted by {pod_names}."
+                if pod_names
+                else "Keep it for a later scale-up, or delete it."
             )
-        elif isinstance(found, StorageClassView) and not found.allows_expansion:
-            yield Reason("not_expandable", f"StorageClass {name} does not allow its claims to grow")
+            orphaned.append(
+                build_pvc_reason(pvc, "orphan", f"PVC {name} does not belong to any current member. {detail}")
+            )
+
+    return orphaned, foreign
 
 
-def _check_snapshot_support(seen: StorageObservation) -> t.Iterator[Reason]:
-    """Drivers whose volumes cannot be snapshotted."""
-    if isinstance(seen.snapshot_drivers, Reason):
+def _check_storage_classes(observation: StorageObservation) -> t.Iterator[Reason]:
+    """Yield a warning for each StorageClass that is missing or does not allow volume expansion."""
+    for name, storage_class in sorted(observation.storage_classes.items()):
+        if storage_class is None:
+            yield Reason(
+                "class_missing",
+                f"StorageClass {name} does not exist, so its PVCs cannot be provisioned or expanded.",
+            )
+        elif isinstance(storage_class, StorageClassView) and not storage_class.allows_expansion:
+            yield Reason("not_expandable", f"StorageClass {name} does not allow volume expansion.")
+
+
+def _check_snapshot_support(observation: StorageObservation) -> t.Iterator[Reason]:
+    """Yield a warning for each CSI driver whose volumes cannot be snapshotted."""
+    if isinstance(observation.snapshot_drivers, Reason):
         return
-    why = "no VolumeSnapshotClass names it"
-    if seen.snapshot_drivers is None:
-        why = "this cluster has no snapshot API"
+    cause = "no VolumeSnapshotClass exists for them"
+    if observation.snapshot_drivers is None:
+        cause = "this Kubernetes cluster does not have the VolumeSnapshot API"
 
-    keepers = {find_csi_driver(claim, seen) for claim in seen.pvcs.values()}
-    drivers = {keeper for keeper in keepers if keeper is not None}
-    for name in sorted(drivers - (seen.snapshot_drivers or frozenset())):
-        text = f"volumes of {name or 'no CSI driver'} cannot be snapshotted: {why}"
-        yield Reason("no_snapshot_class", text)
+    pvc_drivers = {find_csi_driver(pvc, observation) for pvc in observation.pvcs.values()}
+    known_drivers = {driver for driver in pvc_drivers if driver is not None}
+    for driver in sorted(known_drivers - (observation.snapshot_drivers or frozenset())):
+        message = f"Volumes that use {driver or 'no CSI driver'} cannot be snapshotted: {cause}."
+        yield Reason("no_snapshot_class", message)
 
 
 def _format_volume_modes(modes: frozenset[str]) -> str:

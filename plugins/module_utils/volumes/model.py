@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Claims, volumes and classes as storage knows them. Pure."""
+"""Parsed views of volumeClaimTemplates, PersistentVolumes and StorageClasses, and lookups on them. Pure."""
 
 from __future__ import annotations
 
@@ -17,133 +17,145 @@ EBS_PROVISIONERS = ("ebs.csi.aws.com", "kubernetes.io/aws-ebs")
 
 @dataclass(frozen=True)
 class PvcTemplate:
-    """One of the set's claim templates; a class of None is the cluster's default."""
+    """One of the StatefulSet's volumeClaimTemplates."""
 
     name: str
     size: str
-    storage_class: str | None
-    modes: frozenset[str]  # access modes, and the volume mode
-    is_mounted: bool = True  # by a container
+    storage_class: str | None  # None means the default StorageClass
+    modes: frozenset[str]  # the access modes and the volume mode
+    is_mounted: bool = True  # whether any container mounts the volume
 
 
 @dataclass(frozen=True)
 class PersistentVolumeView:
-    """A PersistentVolume."""
+    """The fields of a PersistentVolume that the collection uses."""
 
     phase: str
     reclaim_policy: str
     driver: str
-    pvc_uid: str  # of the claim that it is or was bound to
+    pvc_uid: str  # the UID of the PVC that the volume is or was bound to
     terminating: bool = False
-    resource_version: str = ""  # resourceVersion: the precondition of a write
-    pvc: str = ""  # name of the claim that it is for
-    pvc_namespace: str = ""  # of that claim
-    has_usage_stats: bool = True  # by a kubelet
+    resource_version: str = ""  # used as the precondition of a write
+    pvc: str = ""  # the PVC name in ``claimRef``
+    pvc_namespace: str = ""  # the PVC namespace in ``claimRef``
+    has_usage_stats: bool = True  # whether the kubelet reports usage statistics for this type of volume
 
 
 @dataclass(frozen=True)
 class StorageClassView:
-    """A StorageClass."""
+    """The fields of a StorageClass that the collection uses."""
 
     driver: str
     allows_expansion: bool
-    waits_for_first_consumer: bool  # makes a volume only once a pod is scheduled
+    waits_for_first_consumer: bool  # a volume is provisioned only after a pod is scheduled
 
 
 @dataclass(frozen=True)
 class StatefulSetStorageView:
-    """The StatefulSet, as far as its claims go."""
+    """The fields of a StatefulSet that concern its PVCs."""
 
     name: str
     ordinals: range
     pvc_templates: tuple[PvcTemplate, ...]
     selector_labels: t.Mapping[str, str]
-    owner_uids: frozenset[str]  # its own and its pods'
-    deletes_pvcs_when: tuple[str, ...] = ()  # when it deletes claims by itself
+    owner_uids: frozenset[str]  # the UIDs of the StatefulSet and of its pods
+    deletes_pvcs_when: tuple[str, ...] = ()  # the events on which the retention policy deletes PVCs
     annotations: t.Mapping[str, str] = field(default_factory=dict)
-    data_template_name: str = DEFAULT_PVC_TEMPLATE  # the template whose claims hold the members' data
+    data_template_name: str = DEFAULT_PVC_TEMPLATE  # the template whose PVCs store the members' data
 
 
 @dataclass(frozen=True)
 class StorageObservation:
-    """One pass. In the maps: None does not exist, a Reason says why it could not be learned."""
+    """One observation of a StatefulSet's PVCs, PersistentVolumes and StorageClasses.
+
+    In the mappings, None means that the object does not exist, and a Reason says why it could not be read.
+    """
 
     observed_at: float
     duration_ms: int
     request_count: int
     sts: StatefulSetStorageView | None
     pvcs: t.Mapping[str, Pvc] = field(default_factory=dict)
-    mounts_by_pvc: t.Mapping[str, tuple[PvcMount, ...]] = field(
-        default_factory=dict
-    )  # of claims, there or not
+    # Also includes PVCs that a pod refers to but that do not exist.
+    mounts_by_pvc: t.Mapping[str, tuple[PvcMount, ...]] = field(default_factory=dict)
     volumes: t.Mapping[str, PersistentVolumeView | Reason | None] = field(default_factory=dict)
     storage_classes: t.Mapping[str, StorageClassView | Reason | None] = field(default_factory=dict)
-    snapshot_drivers: frozenset[str] | Reason | None = (
-        None  # drivers that have a snapshot class; None: no such API
-    )
+    # The CSI drivers that have a VolumeSnapshotClass; None if the VolumeSnapshot API is not installed.
+    snapshot_drivers: frozenset[str] | Reason | None = None
     read_failures: tuple[Reason, ...] = ()
 
 
 def parse_persistent_volume(volume: Object) -> PersistentVolumeView:
-    """A PersistentVolume as the model has it."""
+    """Return the parsed view of a PersistentVolume."""
     spec = volume["spec"]
-    reference = spec.get("claimRef") or {}
+    claim_ref = spec.get("claimRef") or {}
     return PersistentVolumeView(
         phase=volume.get("status", {}).get("phase", "Unknown"),
         reclaim_policy=spec.get("persistentVolumeReclaimPolicy", ""),
         driver=EBS_PROVISIONERS[0]
         if "awsElasticBlockStore" in spec
         else spec.get("csi", {}).get("driver", ""),
-        pvc_uid=reference.get("uid", ""),
+        pvc_uid=claim_ref.get("uid", ""),
         terminating="deletionTimestamp" in volume["metadata"],
         resource_version=volume["metadata"].get("resourceVersion", ""),
-        pvc=reference.get("name", "") if "namespace" in reference else "",
-        pvc_namespace=reference.get("namespace", ""),
+        pvc=claim_ref.get("name", "") if "namespace" in claim_ref else "",
+        pvc_namespace=claim_ref.get("namespace", ""),
         has_usage_stats=has_kubelet_stats(volume),
     )
 
 
-def parse_storage_class(obj: Object) -> StorageClassView:
-    """A StorageClass as the model has it; the in-tree name of EBS means its driver."""
-    driver = EBS_PROVISIONERS[0] if obj["provisioner"] in EBS_PROVISIONERS else obj["provisioner"]
+def parse_storage_class(storage_class: Object) -> StorageClassView:
+    """Return the parsed view of a StorageClass. The in-tree EBS provisioner maps to the EBS CSI driver."""
+    driver = (
+        EBS_PROVISIONERS[0]
+        if storage_class["provisioner"] in EBS_PROVISIONERS
+        else storage_class["provisioner"]
+    )
     return StorageClassView(
-        driver, bool(obj.get("allowVolumeExpansion")), obj.get("volumeBindingMode") == "WaitForFirstConsumer"
+        driver,
+        bool(storage_class.get("allowVolumeExpansion")),
+        storage_class.get("volumeBindingMode") == "WaitForFirstConsumer",
     )
 
 
-def find_volume(claim: Pvc, seen: StorageObservation) -> PersistentVolumeView | None:
-    """The volume behind a claim, where it was learned."""
-    found = seen.volumes.get(claim.volume)
-    return found if isinstance(found, PersistentVolumeView) else None
+def find_volume(pvc: Pvc, observation: StorageObservation) -> PersistentVolumeView | None:
+    """Return the PVC's PersistentVolume, or None if it does not exist or could not be read."""
+    volume = observation.volumes.get(pvc.volume)
+    return volume if isinstance(volume, PersistentVolumeView) else None
 
 
-def find_storage_class(claim: Pvc, seen: StorageObservation) -> StorageClassView | None:
-    """The class of a claim, where it was learned."""
-    found = seen.storage_classes.get(claim.storage_class or "")
-    return found if isinstance(found, StorageClassView) else None
+def find_storage_class(pvc: Pvc, observation: StorageObservation) -> StorageClassView | None:
+    """Return the PVC's StorageClass, or None if it does not exist or could not be read."""
+    storage_class = observation.storage_classes.get(pvc.storage_class or "")
+    return storage_class if isinstance(storage_class, StorageClassView) else None
 
 
-def find_csi_driver(claim: Pvc, seen: StorageObservation) -> str | None:
-    """Who keeps a claim's volume: what the volume says, else its class. Empty is no CSI driver, None is
-    unknown.
+def find_csi_driver(pvc: Pvc, observation: StorageObservation) -> str | None:
+    """Return the CSI driver of the PVC's volume, or else the driver of its StorageClass.
+
+    An empty string means that the volume has no CSI driver. None means that the driver is unknown.
     """
-    found = find_volume(claim, seen)
-    if found:
-        return found.driver
-    made_by = find_storage_class(claim, seen)
-    return made_by.driver if made_by else None
+    volume = find_volume(pvc, observation)
+    if volume:
+        return volume.driver
+    storage_class = find_storage_class(pvc, observation)
+    return storage_class.driver if storage_class else None
 
 
-def can_expand(claim: Pvc, seen: StorageObservation) -> bool | None:
-    """May it grow? None is unknown; a claim without a class never grows."""
-    name = claim.storage_class or ""
-    found = seen.storage_classes.get(name) if name else None
-    return None if isinstance(found, Reason) else found is not None and found.allows_expansion
+def can_expand(pvc: Pvc, observation: StorageObservation) -> bool | None:
+    """Return whether the PVC has a StorageClass that allows volume expansion, or None if that is unknown."""
+    class_name = pvc.storage_class or ""
+    storage_class = observation.storage_classes.get(class_name) if class_name else None
+    return (
+        None
+        if isinstance(storage_class, Reason)
+        else storage_class is not None and storage_class.allows_expansion
+    )
 
 
-def can_snapshot(claim: Pvc, seen: StorageObservation) -> bool | None:
-    """Has its driver a snapshot class? None is unknown."""
-    keeper = find_csi_driver(claim, seen)
-    if isinstance(seen.snapshot_drivers, Reason) or keeper is None:
+def can_snapshot(pvc: Pvc, observation: StorageObservation) -> bool | None:
+    """Return whether the PVC's CSI driver has a VolumeSnapshotClass, or None if that is unknown."""
+    driver = find_csi_driver(pvc, observation)
+    if isinstance(observation.snapshot_drivers, Reason) or driver is None:
         return None
-    return keeper in (seen.snapshot_drivers or ())
+    return driver in (observation.snapshot_drivers or ())

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One pass over a set's claims and what stands behind them, concurrently, into Facts. No judgement here."""
+"""Read a StatefulSet's PVCs, volumes and StorageClasses concurrently. ``findings`` evaluates the result."""
 
 from __future__ import annotations
 
@@ -42,126 +42,136 @@ T = t.TypeVar("T")
 
 @dataclass(frozen=True)
 class StorageObserver:
-    """Looks at the claims of one StatefulSet."""
+    """A reader for the PVCs of one StatefulSet and for their volumes, StorageClasses and disk usage."""
 
     kube: Kube
     namespace: str
     name: str
 
     def observe(self) -> StorageObservation:
-        """One pass.
+        """Read the StatefulSet's storage once and return the observation.
 
-        :raises PcError: the set or the claims could not be read; what else could not be is among the facts.
+        :raises PcError: the StatefulSet or the PVCs could not be read. Other read failures are recorded in
+            the observation.
         """
-        start = time.monotonic()
-        before = self.kube.request_count
+        started_at = time.monotonic()
+        initial_request_count = self.kube.request_count
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            seen = self._read_storage(pool)
+            observation = self._read_storage(pool)
         return replace(
-            seen,
-            duration_ms=round((time.monotonic() - start) * 1000),
-            request_count=self.kube.request_count - before,
+            observation,
+            duration_ms=round((time.monotonic() - started_at) * 1000),
+            request_count=self.kube.request_count - initial_request_count,
         )
 
     def _read_storage(self, pool: ThreadPoolExecutor) -> StorageObservation:
-        asked_set = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
-        asked_pods = pool.submit(
+        statefulset_future = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
+        pods_future = pool.submit(
             call_or_describe_error, Reason, lambda: self.kube.list_objects("Pod", self.namespace).items
         )
-        asked_snapshots = pool.submit(call_or_describe_error, Reason, self._read_snapshot_drivers)
-        claims = self.kube.list_objects("PersistentVolumeClaim", self.namespace).items
+        snapshot_drivers_future = pool.submit(call_or_describe_error, Reason, self._read_snapshot_drivers)
+        pvcs = self.kube.list_objects("PersistentVolumeClaim", self.namespace).items
 
-        sts = asked_set.result()
-        pods = asked_pods.result()
-        seen = StorageObservation(self.kube.now(), 0, 0, None, snapshot_drivers=asked_snapshots.result())
-        if sts is None:
-            return seen
+        statefulset = statefulset_future.result()
+        pods = pods_future.result()
+        observation = StorageObservation(
+            self.kube.now(), 0, 0, None, snapshot_drivers=snapshot_drivers_future.result()
+        )
+        if statefulset is None:
+            return observation
 
         if isinstance(pods, Reason):
-            seen = replace(seen, read_failures=(pods,))
+            observation = replace(observation, read_failures=(pods,))
             pods = []
-        owner = parse_statefulset_storage(sts, pods)
-        mounted = find_pvc_mounts(pods, sts)
-        seen = replace(seen, sts=owner, mounts_by_pvc=mounted)
+        sts = parse_statefulset_storage(statefulset, pods)
+        mounts_by_pvc = find_pvc_mounts(pods, statefulset)
+        observation = replace(observation, sts=sts, mounts_by_pvc=mounts_by_pvc)
         return self._add_volume_details(
-            pool, seen, owner.pvc_templates, parse_statefulset_pvcs(claims, owner, mounted)
+            pool, observation, sts.pvc_templates, parse_statefulset_pvcs(pvcs, sts, mounts_by_pvc)
         )
 
     def _add_volume_details(
         self,
         pool: ThreadPoolExecutor,
-        seen: StorageObservation,
+        observation: StorageObservation,
         templates: tuple[PvcTemplate, ...],
-        claims: list[Pvc],
+        pvcs: list[Pvc],
     ) -> StorageObservation:
-        """What stands behind the claims: volumes, classes, use; and the words about those that are not at
-        rest.
+        """Return the observation with the PVCs and their volumes, StorageClasses and disk usage added.
+
+        Events are read only if a PVC is unbound or is being resized.
         """
 
-        def each(
-            kind: str, names: t.Iterable[str | None], view: t.Callable[[Object], T]
+        def submit_reads(
+            kind: str, names: t.Iterable[str | None], parse: t.Callable[[Object], T]
         ) -> dict[str, Future[T | Reason | None]]:
             return {
-                name: pool.submit(call_or_describe_error, Reason, self._read_and_parse, kind, name, view)
+                name: pool.submit(call_or_describe_error, Reason, self._read_and_parse, kind, name, parse)
                 for name in set(names)
                 if name
             }
 
-        volumes = each("PersistentVolume", [c.volume for c in claims], parse_persistent_volume)
-        class_names = [c.storage_class for c in claims] + [wanted.storage_class for wanted in templates]
-        classes = each("StorageClass", class_names, parse_storage_class)
-        nodes = {m.node for c in claims for m in c.mounts if m.node}
-        usages_of = {
+        volume_futures = submit_reads(
+            "PersistentVolume", [pvc.volume for pvc in pvcs], parse_persistent_volume
+        )
+        class_names = [pvc.storage_class for pvc in pvcs] + [template.storage_class for template in templates]
+        class_futures = submit_reads("StorageClass", class_names, parse_storage_class)
+        nodes = {mount.node for pvc in pvcs for mount in pvc.mounts if mount.node}
+        usage_futures = {
             node: pool.submit(call_or_describe_error, Reason, self._read_volume_usage, node) for node in nodes
         }
 
-        unknown = seen.read_failures
+        read_failures = observation.read_failures
         events = (
             call_or_describe_error(Reason, self._list_pvc_events)
-            if any(_is_unbound_or_resizing(c) for c in claims)
+            if any(_is_unbound_or_resizing(pvc) for pvc in pvcs)
             else []
         )
         if isinstance(events, Reason):
-            unknown = (*unknown, events)
+            read_failures = (*read_failures, events)
             events = []
 
-        measured = {node: asked.result() for node, asked in usages_of.items()}
-        found_volumes = {name: asked.result() for name, asked in volumes.items()}
-        found = {}
-        for claim in claims:
-            room = find_pvc_usage(claim.name, claim.mounts, measured)
-            behind = found_volumes.get(claim.volume)
+        usage_by_node = {node: future.result() for node, future in usage_futures.items()}
+        volumes = {name: future.result() for name, future in volume_futures.items()}
+        pvcs_by_name = {}
+        for pvc in pvcs:
+            usage = find_pvc_usage(pvc.name, pvc.mounts, usage_by_node)
+            volume = volumes.get(pvc.volume)
             if (
-                not isinstance(room, VolumeUsage)
-                and isinstance(behind, PersistentVolumeView)
-                and not behind.has_usage_stats
+                not isinstance(usage, VolumeUsage)
+                and isinstance(volume, PersistentVolumeView)
+                and not volume.has_usage_stats
             ):
-                room = HOST_PATH_HAS_NO_STATS
-            found[claim.name] = replace(
-                claim,
-                usage=room,
-                event_message=format_relevant_event(events, claim.uid),
-                event_timestamp=find_last_event_time(events, claim.uid),
+                usage = HOST_PATH_HAS_NO_STATS
+            pvcs_by_name[pvc.name] = replace(
+                pvc,
+                usage=usage,
+                event_message=format_relevant_event(events, pvc.uid),
+                event_timestamp=find_last_event_time(events, pvc.uid),
             )
         return replace(
-            seen,
-            pvcs=found,
-            volumes=found_volumes,
-            storage_classes={name: asked.result() for name, asked in classes.items()},
-            read_failures=unknown,
+            observation,
+            pvcs=pvcs_by_name,
+            volumes=volumes,
+            storage_classes={name: future.result() for name, future in class_futures.items()},
+            read_failures=read_failures,
         )
 
-    def _read_and_parse(self, kind: str, name: str, view: t.Callable[[Object], T]) -> T | None:
-        found = self.kube.get(kind, name)
-        return None if found is None else view(found)
+    def _read_and_parse(self, kind: str, name: str, parse: t.Callable[[Object], T]) -> T | None:
+        obj = self.kube.get(kind, name)
+        return None if obj is None else parse(obj)
 
     def _read_volume_usage(self, node: str) -> dict[str, VolumeUsage]:
         return parse_volume_stats(self.kube.read_kubelet_stats(node), self.namespace)
 
     def _read_snapshot_drivers(self) -> frozenset[str] | None:
-        found = self.kube.list_objects("VolumeSnapshotClass")
-        exists = bool(found.resource_version)  # as every list that there is has one
-        return frozenset(each["driver"] for each in found.items) if exists else None
+        listing = self.kube.list_objects("VolumeSnapshotClass")
+        has_snapshot_api = bool(listing.resource_version)  # even an empty list has a resourceVersion
+        return (
+            frozenset(snapshot_class["driver"] for snapshot_class in listing.items)
+            if has_snapshot_api
+            else None
+        )
 
     def _list_pvc_events(self) -> list[Object]:
         return self.kube.list_objects(
@@ -169,63 +179,65 @@ class StorageObserver:
         ).items
 
 
-def _is_unbound_or_resizing(claim: Pvc) -> bool:
-    """Not bound, or growing: what is told about it matters."""
-    return claim.phase != "Bound" or any(check_resize(claim))
+def _is_unbound_or_resizing(pvc: Pvc) -> bool:
+    return pvc.phase != "Bound" or any(check_resize(pvc))
 
 
-def parse_statefulset_storage(sts: Object, pods: list[Object]) -> StatefulSetStorageView:
-    """A StatefulSet as far as its claims go; ``pods`` are those of its namespace."""
-    meta = sts["metadata"]
-    spec = sts["spec"]
+def parse_statefulset_storage(statefulset: Object, pods: list[Object]) -> StatefulSetStorageView:
+    """Return the fields of a StatefulSet that concern its PVCs.
+
+    :param pods: all pods in the StatefulSet's namespace.
+    """
+    metadata = statefulset["metadata"]
+    spec = statefulset["spec"]
     pod_spec = spec["template"]["spec"]
-    pod_uids = [pod["metadata"]["uid"] for pod in find_owned_pods(pods, sts).values()]
+    pod_uids = [pod["metadata"]["uid"] for pod in find_owned_pods(pods, statefulset).values()]
 
     return StatefulSetStorageView(
-        name=meta["name"],
-        ordinals=get_desired_ordinals(sts),
+        name=metadata["name"],
+        ordinals=get_desired_ordinals(statefulset),
         pvc_templates=tuple(
-            _parse_pvc_template(each, pod_spec) for each in spec.get("volumeClaimTemplates", [])
+            _parse_pvc_template(template, pod_spec) for template in spec.get("volumeClaimTemplates", [])
         ),
         selector_labels=spec["selector"].get("matchLabels", {}),
-        owner_uids=frozenset([meta["uid"], *pod_uids]),
-        deletes_pvcs_when=list_pvc_deletion_triggers(sts),
-        annotations=meta.get("annotations", {}),
-        data_template_name=find_data_pvc_template(sts),
+        owner_uids=frozenset([metadata["uid"], *pod_uids]),
+        deletes_pvcs_when=list_pvc_deletion_triggers(statefulset),
+        annotations=metadata.get("annotations", {}),
+        data_template_name=find_data_pvc_template(statefulset),
     )
 
 
-def _parse_pvc_template(obj: Object, pod: Object) -> PvcTemplate:
-    name = obj["metadata"]["name"]
-    spec = obj["spec"]
-    used = {
-        m["name"]
-        for c in pod["containers"]
-        for m in (*c.get("volumeMounts", []), *c.get("volumeDevices", []))
+def _parse_pvc_template(template: Object, pod_spec: Object) -> PvcTemplate:
+    name = template["metadata"]["name"]
+    spec = template["spec"]
+    mounted_volume_names = {
+        mount["name"]
+        for container in pod_spec["containers"]
+        for mount in (*container.get("volumeMounts", []), *container.get("volumeDevices", []))
     }
     return PvcTemplate(
         name,
         spec["resources"]["requests"]["storage"],
         spec.get("storageClassName"),
         get_pvc_modes(spec),
-        name in used,
+        name in mounted_volume_names,
     )
 
 
 def parse_statefulset_pvcs(
-    claims: list[Object], owner: StatefulSetStorageView, mounted: t.Mapping[str, tuple[PvcMount, ...]]
+    pvcs: list[Object], sts: StatefulSetStorageView, mounts_by_pvc: t.Mapping[str, tuple[PvcMount, ...]]
 ) -> list[Pvc]:
-    """Those claims that bear a name of the set's, as the model has them."""
-    found = []
-    for claim in claims:
-        name = claim["metadata"]["name"]
-        for template in owner.pvc_templates:
-            ordinal = parse_pvc_ordinal(name, owner.name, template.name)
+    """Return parsed views of the PVCs whose names match one of the StatefulSet's volumeClaimTemplates."""
+    parsed_pvcs = []
+    for pvc in pvcs:
+        name = pvc["metadata"]["name"]
+        for template in sts.pvc_templates:
+            ordinal = parse_pvc_ordinal(name, sts.name, template.name)
             if ordinal is not None:
-                found.append(parse_pvc(claim, ordinal, mounted.get(name, ())))
-    return found
+                parsed_pvcs.append(parse_pvc(pvc, ordinal, mounts_by_pvc.get(name, ())))
+    return parsed_pvcs
 
 
-def find_last_event_time(events: list[Object], uid: str) -> float | None:
-    """When those words were said."""
-    return parse_timestamp(get_event_timestamp(find_relevant_event(events, uid)))
+def find_last_event_time(events: list[Object], object_uid: str) -> float | None:
+    """Return the Unix time of the most relevant Event about an object, or None if there is no such Event."""
+    return parse_timestamp(get_event_timestamp(find_relevant_event(events, object_uid)))

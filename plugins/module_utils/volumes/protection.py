@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An admission policy by which only some users may delete a cluster's set, its claims and its namespace."""
+"""The admission policy that lets only chosen users delete a cluster's StatefulSet, PVCs and namespace."""
 
 from __future__ import annotations
 
@@ -14,110 +14,137 @@ from ..errors import Forbidden, Refused
 from ..k8s.client import Kube
 
 POLICY_KIND, BINDING_KIND = "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"
-# They empty a namespace that somebody was allowed to delete. The garbage collector is none of them: by an
-# owner anybody could have it delete a claim.
+# These controllers empty a namespace after an allowed user has deleted it. The garbage collector is not
+# exempt, because any user could make it delete a PVC by adding an owner reference.
 EXEMPT_CONTROLLER_USERS = (
     "system:kube-controller-manager",
     "system:serviceaccount:kube-system:namespace-controller",
 )
 
 
-def build_policy_name(namespace: str, name: str) -> str:
-    """Of policy and binding, which have no namespace of their own."""
-    return f"{name}.{namespace}.{names.KEY_PREFIX.rstrip('/')}"
+def build_policy_name(namespace: str, cluster_name: str) -> str:
+    """Return the name of the policy and its binding. Both are cluster-scoped, so it has the namespace."""
+    return f"{cluster_name}.{namespace}.{names.KEY_PREFIX.rstrip('/')}"
 
 
 def build_policy_and_binding(
-    namespace: str, name: str, template: str, users: t.Iterable[str]
+    namespace: str, cluster_name: str, pvc_template_name: str, allowed_users: t.Iterable[str]
 ) -> list[Object]:
-    """The policy and its binding. :param template: of the claims that hold the data."""
-    own = build_policy_name(namespace, name)
-    patterns = {
+    """Return the ValidatingAdmissionPolicy and its binding.
+
+    :param pvc_template_name: the volumeClaimTemplate whose PVCs store the members' data.
+    :param allowed_users: the users and groups that may delete the protected objects.
+    """
+    policy_name = build_policy_name(namespace, cluster_name)
+    name_patterns = {
         "namespaces": re.escape(namespace),
-        "statefulsets": re.escape(name),
-        "persistentvolumeclaims": re.escape(f"{template}-{name}-") + "[0-9]+",
+        "statefulsets": re.escape(cluster_name),
+        "persistentvolumeclaims": re.escape(f"{pvc_template_name}-{cluster_name}-") + "[0-9]+",
     }
-    # The request has no name where all of a kind are deleted at once.
-    ours = f"oldObject.metadata.name.matches('^' + {json.dumps(patterns)}[request.resource.resource] + '$')"
-    allowed = json.dumps(sorted({*users, *EXEMPT_CONTROLLER_USERS}))
-    deletions = {
+    # Match on oldObject, because the request has no name when a whole collection is deleted.
+    is_protected_expression = (
+        f"oldObject.metadata.name.matches('^' + {json.dumps(name_patterns)}[request.resource.resource] + '$')"
+    )
+    allowed_users_json = json.dumps(sorted({*allowed_users, *EXEMPT_CONTROLLER_USERS}))
+    delete_rule = {
         "apiGroups": ["", "apps"],
         "apiVersions": ["*"],
         "operations": ["DELETE"],
-        "resources": list(patterns),
+        "resources": list(name_patterns),
     }
-    way_out = f"use the playbook destroy, or lift that: kubectl delete validatingadmissionpolicybinding {own}"
-    named = "each == request.userInfo.username || each in request.userInfo.groups"
+    hint = (
+        "Use the destroy playbook, or remove the protection with: kubectl delete"
+        f" validatingadmissionpolicybinding {policy_name}"
+    )
+    is_requester_expression = "each == request.userInfo.username || each in request.userInfo.groups"
 
-    policy = {
+    policy_spec = {
         "matchConstraints": {
             "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}},
-            "resourceRules": [deletions],
+            "resourceRules": [delete_rule],
         },
         "matchConditions": [
-            {"name": "ours", "expression": ours},
+            {"name": "ours", "expression": is_protected_expression},
             {"name": "not-begun", "expression": "!has(oldObject.metadata.deletionTimestamp)"},
         ],
         "validations": [
             {
-                "expression": f"{allowed}.exists(each, {named})",
-                "message": f"{name} is protected from all but pc_protect_users: {way_out}",
+                "expression": f"{allowed_users_json}.exists(each, {is_requester_expression})",
+                "message": (
+                    f"{cluster_name} is protected: only the users in pc_protect_users may delete it. {hint}"
+                ),
                 "reason": "Forbidden",
             }
         ],
     }
-    specs = {POLICY_KIND: policy, BINDING_KIND: {"policyName": own, "validationActions": ["Deny"]}}
+    specs_by_kind = {
+        POLICY_KIND: policy_spec,
+        BINDING_KIND: {"policyName": policy_name, "validationActions": ["Deny"]},
+    }
     return [
         {
             "apiVersion": "admissionregistration.k8s.io/v1",
             "kind": kind,
-            "metadata": {"name": own},
+            "metadata": {"name": policy_name},
             "spec": spec,
         }
-        for kind, spec in specs.items()
+        for kind, spec in specs_by_kind.items()
     ]
 
 
-def require_policy_api(kube: Kube, name: str) -> None:
-    """:raises Refused: the API server has no ValidatingAdmissionPolicy."""
+def require_policy_api(kube: Kube, cluster_name: str) -> None:
+    """Check that the API server supports ValidatingAdmissionPolicy.
+
+    :raises Refused: the API server does not offer that kind.
+    """
     if not kube.has_kind(POLICY_KIND):
         raise Refused(
             "kubernetes_too_old",
-            f"Cannot protect {name} from deletion: the API server does not offer {POLICY_KIND} in"
+            f"Cannot protect {cluster_name} from deletion: the API server does not offer {POLICY_KIND} in"
             " admissionregistration.k8s.io/v1.",
             "Upgrade Kubernetes to 1.30 or later, or deploy without protection: ``pc_protect=false``.",
         )
 
 
-def apply_changed_objects(kube: Kube, wanted: t.Iterable[Object], dry_run: bool) -> list[Object]:
-    """Write those that differ, after all were rehearsed; returns them."""
-    differing = []
-    for each in wanted:
-        live = kube.get(each["kind"], each["metadata"]["name"])
-        would_be = kube.apply(each, dry_run=True)
-        if live is None:
-            differing.append(each)
-        elif live["spec"] != would_be["spec"]:
-            version = {"resourceVersion": live["metadata"]["resourceVersion"]}
-            differing.append({**each, "metadata": each["metadata"] | version})
+def apply_changed_objects(kube: Kube, desired_objects: t.Iterable[Object], dry_run: bool) -> list[Object]:
+    """Apply the objects that are missing or have a different spec, and return them.
 
-    for each in () if dry_run else differing:
-        kube.apply(each)
-    return differing
+    Nothing is written until every object has passed a server-side dry run.
+    """
+    changed_objects = []
+    for desired in desired_objects:
+        existing = kube.get(desired["kind"], desired["metadata"]["name"])
+        dry_run_result = kube.apply(desired, dry_run=True)
+        if existing is None:
+            changed_objects.append(desired)
+        elif existing["spec"] != dry_run_result["spec"]:
+            precondition = {"resourceVersion": existing["metadata"]["resourceVersion"]}
+            changed_objects.append({**desired, "metadata": desired["metadata"] | precondition})
+
+    for desired in () if dry_run else changed_objects:
+        kube.apply(desired)
+    return changed_objects
 
 
-def find_policy_objects(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """What is there of it, in the order in which it goes. :raises Forbidden: that may not be read."""
+def find_policy_objects(kube: Kube, namespace: str, cluster_name: str) -> list[Object]:
+    """Return the cluster's policy binding and policy, if they exist, in the order in which to delete them.
+
+    :raises Forbidden: the Kubernetes user may not read them.
+    """
     return list(
         filter(
-            None, (kube.get(kind, build_policy_name(namespace, name)) for kind in (BINDING_KIND, POLICY_KIND))
+            None,
+            (
+                kube.get(kind, build_policy_name(namespace, cluster_name))
+                for kind in (BINDING_KIND, POLICY_KIND)
+            ),
         )
     )
 
 
-def find_policy_objects_if_permitted(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """The same; nothing for an account that has nothing to do with policies."""
+def find_policy_objects_if_permitted(kube: Kube, namespace: str, cluster_name: str) -> list[Object]:
+    """Return the cluster's policy binding and policy; empty if the Kubernetes user may not read them."""
     try:
-        return find_policy_objects(kube, namespace, name)
+        return find_policy_objects(kube, namespace, cluster_name)
     except Forbidden:
         return []

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_protect``: creates or deletes the admission policy that protects a cluster."""
+"""The implementation of ``pc_protect``, which manages the admission policy that protects a cluster."""
 
 from __future__ import annotations
 
@@ -11,22 +11,28 @@ from ..context import ModuleContext
 from . import protection
 
 
-def set_protection(job: ModuleContext) -> dict[str, t.Any]:
-    """Make the policy, or take it away."""
-    there = protection.find_policy_objects(job.kube, job.namespace, job.name)
-    if job.params["state"] == "absent":
-        for each in there:
-            job.kube.delete(each, dry_run=job.check_mode)
-        return {"changed": bool(there), "summary": f"{job.name} is not protected"}
+def set_protection(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Create, update or delete the admission policy, and return the result of ``pc_protect``."""
+    existing_objects = protection.find_policy_objects(ctx.kube, ctx.namespace, ctx.name)
+    if ctx.params["state"] == "absent":
+        for obj in existing_objects:
+            ctx.kube.delete(obj, dry_run=ctx.check_mode)
+        return {"changed": bool(existing_objects), "summary": f"{ctx.name} is not protected from deletion."}
 
-    protection.require_policy_api(job.kube, job.name)
-    whole = {each["kind"] for each in there} == {protection.POLICY_KIND, protection.BINDING_KIND}
-    if whole and not job.params["users"]:
-        return {"changed": False, "summary": f"{job.name} is protected as before"}
+    protection.require_policy_api(ctx.kube, ctx.name)
+    is_protected = {obj["kind"] for obj in existing_objects} == {
+        protection.POLICY_KIND,
+        protection.BINDING_KIND,
+    }
+    if is_protected and not ctx.params["users"]:
+        return {"changed": False, "summary": f"{ctx.name} is already protected from deletion."}
 
-    live = job.kube.get("StatefulSet", job.name, job.namespace)
-    template = names.find_data_pvc_template(live) if live else names.DEFAULT_PVC_TEMPLATE
-    users = job.params["users"] or [job.kube.read_username()]
-    wanted = protection.build_policy_and_binding(job.namespace, job.name, template, users)
-    written = protection.apply_changed_objects(job.kube, wanted, job.check_mode)
-    return {"changed": bool(written), "summary": f"{job.name} may be deleted by {', '.join(users)} alone"}
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    template_name = names.find_data_pvc_template(statefulset) if statefulset else names.DEFAULT_PVC_TEMPLATE
+    users = ctx.params["users"] or [ctx.kube.read_username()]
+    desired_objects = protection.build_policy_and_binding(ctx.namespace, ctx.name, template_name, users)
+    changed_objects = protection.apply_changed_objects(ctx.kube, desired_objects, ctx.check_mode)
+    return {
+        "changed": bool(changed_objects),
+        "summary": f"{ctx.name} can be deleted only by {', '.join(users)}.",
+    }

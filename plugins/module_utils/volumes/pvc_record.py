@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""May the claims that the members have now be recorded as theirs? Pure.
+"""Decide whether the members' current PVCs may be recorded on the StatefulSet as the expected ones. Pure.
 
-A claim that somebody deletes is made again by the controller, and its member starts empty: nothing else tells
-it from the one before.
+If a PVC is deleted, the StatefulSet controller recreates it and the member starts with an empty volume. The
+PVC record is the only way to tell the new PVC from the old one.
 """
 
 from __future__ import annotations
@@ -19,65 +19,80 @@ UNKNOWN_PVC_CODE = "claim_unknown"
 
 
 class PvcRecordResult(t.NamedTuple):
-    """What became of the record."""
+    """The result of an attempt to update the PVC record on the StatefulSet."""
 
-    changed: bool = False  # in check mode: would have
-    unrecorded_pvcs: tuple[str, ...] = ()  # claims that are not recorded
-    blockers: tuple[Reason, ...] = ()  # why not, where all are there
+    changed: bool = False  # whether the record was written, or would be in check mode
+    unrecorded_pvcs: tuple[str, ...] = ()  # the names of the PVCs that are still not recorded
+    blockers: tuple[Reason, ...] = ()  # why the record was not written, although all PVCs are bound
 
 
 def list_unrecorded_pvcs(
-    expected: t.Iterable[str], now: t.Mapping[str, PvcBinding], annotations: t.Mapping[str, str]
+    expected_names: t.Iterable[str],
+    current_bindings: t.Mapping[str, PvcBinding],
+    annotations: t.Mapping[str, str],
 ) -> tuple[str, ...]:
-    """Names of members' claims that are not recorded as they are now, or are not there."""
-    recorded = pvc_findings.read_pvc_record(annotations) or {}
-    return tuple(name for name in expected if name not in now or recorded.get(name) != now[name])
-
-
-def has_replaced_pvc(claims: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> bool:
-    """Has any claim taken the place of a recorded one?"""
-    recorded = pvc_findings.read_pvc_record(annotations) or {}
-    return any(
-        claim.name in recorded and claim.uid != recorded[claim.name].uid and not claim.terminating
-        for claim in claims
+    """Return the names of the member PVCs that are missing, are unbound or differ from the PVC record."""
+    recorded_bindings = pvc_findings.read_pvc_record(annotations) or {}
+    return tuple(
+        name
+        for name in expected_names
+        if name not in current_bindings or recorded_bindings.get(name) != current_bindings[name]
     )
 
 
-def is_transient(against: t.Iterable[Reason]) -> bool:
-    """May time alone take all of this away?"""
-    rules = [get_rule(reason.code) for reason in against]
+def has_replaced_pvc(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> bool:
+    """Return whether any recorded PVC has been replaced by a new PVC with the same name."""
+    recorded_bindings = pvc_findings.read_pvc_record(annotations) or {}
+    return any(
+        pvc.name in recorded_bindings and pvc.uid != recorded_bindings[pvc.name].uid and not pvc.terminating
+        for pvc in pvcs
+    )
+
+
+def is_transient(reasons: t.Iterable[Reason]) -> bool:
+    """Return whether all of these problems can clear without intervention."""
+    rules = [get_rule(reason.code) for reason in reasons]
     return not any(rule.is_stuck or rule.needs_intervention for rule in rules)
 
 
-def find_recording_blockers(seen: Observation, verdict: Health, namespace: str) -> tuple[Reason, ...]:
-    """Why not. A member on an unknown claim is believed beside a majority that stands on its own: where most
-    volumes are new, all may hold the same because all have lost it.
+def find_recording_blockers(observation: Observation, health: Health, namespace: str) -> tuple[Reason, ...]:
+    """Return the reasons why the current PVCs must not be recorded; empty if they may be.
+
+    A member on an unknown volume is trusted only if a majority of the members still use their recorded
+    volumes. If most volumes are new, the members may agree only because they have all lost the same data.
     """
-    others = tuple(r for r in verdict.reasons if r.code != UNKNOWN_PVC_CODE)
-    if others:
-        return others
+    other_problems = tuple(reason for reason in health.reasons if reason.code != UNKNOWN_PVC_CODE)
+    if other_problems:
+        return other_problems
 
-    unknown = [r.member for r in verdict.reasons]
-    if 2 * len(unknown) >= len(seen.members):
-        text = (
-            f"{len(unknown)} of {len(seen.members)} members stand on other volumes than recorded: they may"
-            " hold the same because they have lost the same"
+    unknown_ordinals = [reason.member for reason in health.reasons]
+    if 2 * len(unknown_ordinals) >= len(observation.members):
+        message = (
+            f"{len(unknown_ordinals)} of {len(observation.members)} members use volumes other than the"
+            " recorded ones. Their data may match only because they have all lost the same records."
         )
-        known = f"if they have lost nothing, take the record away: ``{_format_remove_record_command(seen, namespace)}``"
-        return (Reason(UNKNOWN_PVC_CODE, f"{text}. ``restore`` a backup; or {known}, and ``deploy``"),)
-    return content.check_content_identical(seen)
+        hint = (
+            "Restore a backup with the ``restore`` playbook. If you are sure that no data was lost, remove"
+            f" the PVC record with ``{_format_remove_record_command(observation, namespace)}`` instead, and"
+            " then run the ``deploy`` playbook."
+        )
+        return (Reason(UNKNOWN_PVC_CODE, f"{message} {hint}"),)
+    return content.check_content_identical(observation)
 
 
-def _format_remove_record_command(seen: Observation, namespace: str) -> str:
-    name = seen.sts.name if seen.sts else ""
+def _format_remove_record_command(observation: Observation, namespace: str) -> str:
+    name = observation.sts.name if observation.sts else ""
     return f"kubectl annotate statefulset {name} -n {namespace} {names.PVC_RECORD_ANNOTATION}-"
 
 
-def build_record_actions(name: str, recorded: PvcRecordResult) -> list[dict[str, str]]:
-    """The write as one of a deployment's actions. :param name: the set's."""
-    return [{"action": "record", "kind": "StatefulSet", "name": name}] if recorded.changed else []
+def build_record_actions(statefulset_name: str, result: PvcRecordResult) -> list[dict[str, str]]:
+    """Return the entry for a deployment's ``actions`` result if the PVC record changed; otherwise nothing."""
+    return [{"action": "record", "kind": "StatefulSet", "name": statefulset_name}] if result.changed else []
 
 
-def format_record_warnings(recorded: PvcRecordResult) -> list[str]:
-    """Why the claims that are there were not accepted."""
-    return [f"members' claims are not recorded: {r.code}: {r.message}" for r in recorded.blockers[:1]]
+def format_record_warnings(result: PvcRecordResult) -> list[str]:
+    """Return a warning with the first reason why the PVCs were not recorded; empty if there is no reason."""
+    return [
+        f"The members' PVCs were not recorded on the StatefulSet: {reason.code}: {reason.message}"
+        for reason in result.blockers[:1]
+    ]

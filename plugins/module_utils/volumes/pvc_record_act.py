@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records on the StatefulSet which claim each member stands on, once all are proven to hold the same."""
+"""Record on the StatefulSet which PVC each member uses, after verifying that the members' data matches."""
 
 from __future__ import annotations
 
@@ -16,82 +16,87 @@ from . import pvc_record
 from .observe import parse_statefulset_pvcs, parse_statefulset_storage
 from .pvc_record import PvcRecordResult
 
-MEMBER_CATCH_UP_TIMEOUT_SECONDS = (
-    60.0  # seconds for a member that has just begun on a claim in the place of a recorded one
-)
-MAX_CONFLICT_ATTEMPTS = 5  # the controller writes the set's status whenever a pod changes
+MEMBER_CATCH_UP_TIMEOUT_SECONDS = 60.0  # time for a member that has just started on a replaced PVC
+MAX_CONFLICT_ATTEMPTS = 5  # the controller writes the StatefulSet's status whenever a pod changes
 RETRY_INTERVAL_SECONDS = 0.5
 
 
 def record_member_pvcs(observer: Observer, check_mode: bool) -> PvcRecordResult:
-    """Bring the record up to date. Where it is, no member is asked and nothing is written.
+    """Update the PVC record on the StatefulSet. If it is up to date, query no member and write nothing.
 
-    A deployment asks for health next, which an unknown claim speaks against: so its member is given time to
-    follow. What cannot be recorded is told, and is no failure.
+    A deployment runs a health check next, and an unrecorded PVC would fail it. A member on a replaced PVC is
+    therefore given time to catch up. PVCs that cannot be recorded are reported in the result, not raised.
 
-    :param observer: compares what all members hold. :raises PcError: the set or its claims cannot be read.
+    :param observer: an observer that compares the records of all members.
+    :raises PcError: the StatefulSet or its PVCs cannot be read.
     """
-    end = time.monotonic() + MEMBER_CATCH_UP_TIMEOUT_SECONDS
-    conflicts = 0
+    deadline = time.monotonic() + MEMBER_CATCH_UP_TIMEOUT_SECONDS
+    conflict_count = 0
     while True:
-        recorded, follows = _try_record_pvcs(observer, check_mode)
-        forestalled = any(r.code == Conflict.reason for r in recorded.blockers)
-        conflicts += forestalled
-        if not (forestalled and conflicts < MAX_CONFLICT_ATTEMPTS) and not (
-            follows and time.monotonic() < end
+        result, should_wait = _try_record_pvcs(observer, check_mode)
+        had_conflict = any(reason.code == Conflict.reason for reason in result.blockers)
+        conflict_count += had_conflict
+        if not (had_conflict and conflict_count < MAX_CONFLICT_ATTEMPTS) and not (
+            should_wait and time.monotonic() < deadline
         ):
-            return recorded
+            return result
         time.sleep(RETRY_INTERVAL_SECONDS)
 
 
 def _try_record_pvcs(observer: Observer, check_mode: bool) -> tuple[PvcRecordResult, bool]:
-    """What became of it, and whether to wait for a member on another claim than the recorded one."""
+    """Try once to update the record. Return the result, and whether to wait for a member on a new PVC."""
     kube, namespace, name = observer.kube, observer.namespace, observer.name
-    live = kube.get("StatefulSet", name, namespace)
-    if live is None:  # in a plan it is yet to be made
+    statefulset = kube.get("StatefulSet", name, namespace)
+    if statefulset is None:  # in check mode, the StatefulSet may not have been created
         return PvcRecordResult(changed=check_mode), False
 
-    owner = parse_statefulset_storage(live, [])
-    template = names.find_data_pvc_template(live)
-    expected = [names.format_pvc_name(name, ordinal, template) for ordinal in owner.ordinals]
-    listed = parse_statefulset_pvcs(kube.list_objects("PersistentVolumeClaim", namespace).items, owner, {})
-    now = pvc_findings.collect_pvc_bindings(listed)
-    left = pvc_record.list_unrecorded_pvcs(expected, now, owner.annotations)
-    if not left:
+    sts = parse_statefulset_storage(statefulset, [])
+    template_name = names.find_data_pvc_template(statefulset)
+    expected_names = [names.format_pvc_name(name, ordinal, template_name) for ordinal in sts.ordinals]
+    pvcs = parse_statefulset_pvcs(kube.list_objects("PersistentVolumeClaim", namespace).items, sts, {})
+    current_bindings = pvc_findings.collect_pvc_bindings(pvcs)
+    unrecorded_names = pvc_record.list_unrecorded_pvcs(expected_names, current_bindings, sts.annotations)
+    if not unrecorded_names:
         return PvcRecordResult(), False
 
-    members = [claim for claim in listed if claim.name in expected]
-    follows = not check_mode and pvc_record.has_replaced_pvc(members, owner.annotations)
-    if any(claim not in now for claim in expected):
-        return PvcRecordResult(unrecorded_pvcs=left), follows
-    against = _verify_and_write_record(observer, check_mode)
-    if not against:
+    member_pvcs = [pvc for pvc in pvcs if pvc.name in expected_names]
+    should_wait = not check_mode and pvc_record.has_replaced_pvc(member_pvcs, sts.annotations)
+    if any(pvc_name not in current_bindings for pvc_name in expected_names):
+        return PvcRecordResult(unrecorded_pvcs=unrecorded_names), should_wait
+    blockers = _verify_and_write_record(observer, check_mode)
+    if not blockers:
         return PvcRecordResult(changed=True), False
-    return PvcRecordResult(unrecorded_pvcs=left, blockers=against), follows and pvc_record.is_transient(
-        against
+    return (
+        PvcRecordResult(unrecorded_pvcs=unrecorded_names, blockers=blockers),
+        should_wait and pvc_record.is_transient(blockers),
     )
 
 
 def _verify_and_write_record(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
-    """Compare the members and write, under the version that was looked at; or why not."""
-    seen = call_or_describe_error(Reason, observer.observe)
-    if isinstance(seen, Reason):
-        return (seen,)
-    if seen.sts is None:
-        return (Reason("set_missing", "the StatefulSet does not exist"),)
+    """Compare the members' data and write the PVC record, guarded by the observed resourceVersion.
 
-    limits = HealthLimits(max_quorum_ack_ms=PROFILES[seen.profile].quorum_ack_stale_ms, min_free_percent=0)
-    against = pvc_record.find_recording_blockers(
-        seen, evaluation.evaluate_health(seen, limits), observer.namespace
+    Return the reasons why the record was not written; empty on success.
+    """
+    observation = call_or_describe_error(Reason, observer.observe)
+    if isinstance(observation, Reason):
+        return (observation,)
+    if observation.sts is None:
+        return (Reason("set_missing", f"StatefulSet {observer.name} does not exist."),)
+
+    limits = HealthLimits(
+        max_quorum_ack_ms=PROFILES[observation.profile].quorum_ack_stale_ms, min_free_percent=0
     )
-    if against:
-        return against
+    blockers = pvc_record.find_recording_blockers(
+        observation, evaluation.evaluate_health(observation, limits), observer.namespace
+    )
+    if blockers:
+        return blockers
 
-    own = pvc_findings.collect_pvc_bindings(m.pvc for m in seen.members if m.pvc)
-    note = pvc_findings.build_pvc_record_annotation(seen.sts.annotations, own)
-    patch = {"metadata": {"resourceVersion": seen.sts.resource_version, "annotations": note}}
+    bindings = pvc_findings.collect_pvc_bindings(member.pvc for member in observation.members if member.pvc)
+    annotations = pvc_findings.build_pvc_record_annotation(observation.sts.annotations, bindings)
+    patch = {"metadata": {"resourceVersion": observation.sts.resource_version, "annotations": annotations}}
     kube, namespace, name = observer.kube, observer.namespace, observer.name
-    wrote = call_or_describe_error(
+    response_or_error = call_or_describe_error(
         Reason, kube.merge_patch, "StatefulSet", namespace, name, patch, check_mode
     )
-    return (wrote,) if isinstance(wrote, Reason) else ()
+    return (response_or_error,) if isinstance(response_or_error, Reason) else ()

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes to members' claims: notes what has written to them, has them outlive their set, or deletes them on
-purpose.
-"""
+"""Writes to the members' PVCs: annotate them, make them outlive their StatefulSet, or delete them."""
 
 from __future__ import annotations
 
@@ -19,92 +17,114 @@ from . import data_annotations
 from .data_annotations import DataAnnotation
 
 PVC_KIND = "PersistentVolumeClaim"
-MAX_CONFLICT_ATTEMPTS = 3  # others write a claim's status
-POLL_INTERVAL_SECONDS = 0.3  # seconds between two looks at what the controller does with claims
+MAX_CONFLICT_ATTEMPTS = 3  # controllers update a PVC's status concurrently
+POLL_INTERVAL_SECONDS = 0.3  # how often to check whether the PVCs still have owner references
 
 
 def write_data_annotations(
-    kube: Kube, namespace: str, wanted: t.Mapping[str, DataAnnotation], dry_run: bool = False
+    kube: Kube, namespace: str, annotations_by_pvc: t.Mapping[str, DataAnnotation], dry_run: bool = False
 ) -> list[str]:
-    """Note on claims which server has written to them; returns those that did not say so.
+    """Set the data annotation on PVCs, and return the names of the PVCs that changed.
 
-    :param wanted: by the claim's name. :raises Conflict: a claim is written by others all the time.
+    :param annotations_by_pvc: the desired annotation for each PVC name.
+    :raises Conflict: another client changed a PVC during every attempt.
     """
-    written: set[str] = set()
+    patched_names: set[str] = set()
 
-    def write() -> None:
-        for claim in kube.list_objects(PVC_KIND, namespace).items:
-            name = claim["metadata"]["name"]
-            patch = data_annotations.build_annotation_patch(claim, wanted[name]) if name in wanted else None
-            if patch and name not in written:
+    def patch_pvcs() -> None:
+        for pvc in kube.list_objects(PVC_KIND, namespace).items:
+            name = pvc["metadata"]["name"]
+            patch = (
+                data_annotations.build_annotation_patch(pvc, annotations_by_pvc[name])
+                if name in annotations_by_pvc
+                else None
+            )
+            if patch and name not in patched_names:
                 kube.merge_patch(PVC_KIND, namespace, name, patch, dry_run)
-                written.add(name)
+                patched_names.add(name)
 
-    if wanted:
-        retry_on_conflict(write, MAX_CONFLICT_ATTEMPTS)
-    return sorted(written)
+    if annotations_by_pvc:
+        retry_on_conflict(patch_pvcs, MAX_CONFLICT_ATTEMPTS)
+    return sorted(patched_names)
 
 
-def delete_pvc(kube: Kube, claim: Object, dry_run: bool = False) -> None:
-    """Delete a claim of a member on purpose: its guard goes first. A run that is killed between the two
-    leaves one that the next deletes.
+def delete_pvc(kube: Kube, pvc: Object, dry_run: bool = False) -> None:
+    """Remove the protective finalizer from a member's PVC, and then delete the PVC.
+
+    If a run is killed between the two writes, the next run deletes the PVC.
     """
-    for last in (False, False, True):
-        patch = names.build_finalizer_removal_patch(claim)
-        meta = claim["metadata"]
+    for is_last_attempt in (False, False, True):
+        patch = names.build_finalizer_removal_patch(pvc)
+        metadata = pvc["metadata"]
         try:
             if patch:
-                kube.merge_patch(PVC_KIND, meta["namespace"], meta["name"], patch, dry_run)
+                kube.merge_patch(PVC_KIND, metadata["namespace"], metadata["name"], patch, dry_run)
             break
-        except Conflict:  # a claim's status is written by others too, as when its pod has just gone
-            fresh = kube.get(PVC_KIND, meta["name"], meta["namespace"])
-            if last or fresh is None or fresh["metadata"]["uid"] != meta["uid"]:
+        except Conflict:  # controllers also update a PVC's status, for example after its pod is deleted
+            current_pvc = kube.get(PVC_KIND, metadata["name"], metadata["namespace"])
+            if is_last_attempt or current_pvc is None or current_pvc["metadata"]["uid"] != metadata["uid"]:
                 raise
-            claim = fresh
-    kube.delete({**claim, "kind": PVC_KIND}, dry_run)
+            pvc = current_pvc
+    kube.delete({**pvc, "kind": PVC_KIND}, dry_run)
 
 
-def retain_pvcs(kube: Kube, set_object: Object, pods: t.AbstractSet[str], seconds: float) -> None:
-    """Have the claims outlive the set and its pods: no owner is left on them when this returns.
+def retain_pvcs(
+    kube: Kube, statefulset: Object, pod_uids: t.AbstractSet[str], timeout_seconds: float
+) -> None:
+    """Set the PVC retention policy to Retain, and wait until neither the StatefulSet nor its pods own a PVC.
 
-    :param pods: their UIDs.
-    :raises Refused: they would still go with it; nothing was deleted.
+    :raises Refused: after the timeout, the PVCs could still be deleted together with the StatefulSet. Nothing
+        has been deleted.
     """
-    meta = set_object["metadata"]
+    metadata = statefulset["metadata"]
     policy = {"whenDeleted": "Retain", "whenScaled": "Retain"}
     patch = {
-        "metadata": {"resourceVersion": meta["resourceVersion"]},
+        "metadata": {"resourceVersion": metadata["resourceVersion"]},
         "spec": {"persistentVolumeClaimRetentionPolicy": policy},
     }
-    written = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], patch)
-    generation = written["metadata"]["generation"]
-    ours = pods | {meta["uid"]}
+    patched_statefulset = kube.merge_patch("StatefulSet", metadata["namespace"], metadata["name"], patch)
+    generation = patched_statefulset["metadata"]["generation"]
+    owner_uids = pod_uids | {metadata["uid"]}
 
-    for _attempt in poll_until_timeout(seconds, POLL_INTERVAL_SECONDS):
-        # Once the controller has seen the policy it gives no claim an owner any more. It takes the owner away
-        # only where the member has a pod.
-        live = kube.get("StatefulSet", meta["name"], meta["namespace"]) or {}
-        seen = live.get("status", {}).get("observedGeneration", 0) >= generation
-        owned = [claim for claim in _list_statefulset_pvcs(kube, set_object) if get_owner_uids(claim) & ours]
-        if seen and not owned:
+    for _attempt in poll_until_timeout(timeout_seconds, POLL_INTERVAL_SECONDS):
+        # Once the controller has observed the new policy, it adds no more owner references to PVCs. It
+        # removes existing references only for members that have a pod, so remove the rest here.
+        current_statefulset = kube.get("StatefulSet", metadata["name"], metadata["namespace"]) or {}
+        is_policy_observed = current_statefulset.get("status", {}).get("observedGeneration", 0) >= generation
+        owned_pvcs = [
+            pvc for pvc in _list_statefulset_pvcs(kube, statefulset) if get_owner_uids(pvc) & owner_uids
+        ]
+        if is_policy_observed and not owned_pvcs:
             return
-        for claim in owned if seen else ():
-            _remove_owner_references(kube, claim, ours)
-    text = f"the StatefulSet deletes its claims with itself, and still would after {seconds:.0f} s"
-    raise Refused("retention_delete", text, "see whether the controller-manager runs, then run again")
+        for pvc in owned_pvcs if is_policy_observed else ():
+            _remove_owner_references(kube, pvc, owner_uids)
+    message = (
+        f"Cannot delete StatefulSet {metadata['name']} without deleting its PVCs: the retention policy Retain"
+        f" has not taken effect after {timeout_seconds:.0f} s."
+    )
+    raise Refused(
+        "retention_delete",
+        message,
+        "Check that kube-controller-manager is running, then run the playbook again.",
+    )
 
 
-def _remove_owner_references(kube: Kube, claim: Object, ours: t.Container[str]) -> None:
-    """Take these owners off a claim; where somebody else writes it meanwhile, the next pass does it."""
-    meta = claim["metadata"]
-    left = [owner for owner in meta["ownerReferences"] if owner["uid"] not in ours]
-    patch = {"metadata": {"resourceVersion": meta["resourceVersion"], "ownerReferences": left or None}}
+def _remove_owner_references(kube: Kube, pvc: Object, owner_uids: t.Container[str]) -> None:
+    """Remove these owners from a PVC. Ignore a conflict, because the caller tries again on its next poll."""
+    metadata = pvc["metadata"]
+    remaining_owners = [owner for owner in metadata["ownerReferences"] if owner["uid"] not in owner_uids]
+    patch = {
+        "metadata": {
+            "resourceVersion": metadata["resourceVersion"],
+            "ownerReferences": remaining_owners or None,
+        }
+    }
     with contextlib.suppress(Conflict):
-        kube.merge_patch("PersistentVolumeClaim", meta["namespace"], meta["name"], patch)
+        kube.merge_patch("PersistentVolumeClaim", metadata["namespace"], metadata["name"], patch)
 
 
-def _list_statefulset_pvcs(kube: Kube, set_object: Object) -> list[Object]:
-    """The claims that the set has made, and may delete."""
-    meta = set_object["metadata"]
-    every = kube.list_objects(PVC_KIND, meta["namespace"]).items
-    return names.filter_cluster_pvcs(every, meta["name"], set_object, ())
+def _list_statefulset_pvcs(kube: Kube, statefulset: Object) -> list[Object]:
+    """Return the PVCs that the StatefulSet has created, and that its retention policy may delete."""
+    metadata = statefulset["metadata"]
+    namespace_pvcs = kube.list_objects(PVC_KIND, metadata["namespace"]).items
+    return names.filter_cluster_pvcs(namespace_pvcs, metadata["name"], statefulset, ())

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Claims and what was found about them as ``pc_pvc_check`` returns them, and as lines that a person reads."""
+"""Format the PVCs and their findings as the result of ``pc_pvc_check``, with a summary and a table."""
 
 from __future__ import annotations
 
@@ -41,46 +41,52 @@ _DISK_USAGE_KEYS = (
 
 
 def build_check_result(
-    seen: StorageObservation, found: findings.PvcFindings, previous: t.Iterable[t.Any]
+    observation: StorageObservation, evaluation: findings.PvcFindings, previous_rows: t.Iterable[t.Any]
 ) -> Row:
-    """The return value of the module; ``previous`` are the rows of a former one."""
-    before = {row.get("claim"): row for row in previous if isinstance(row, dict)}
+    """Return the result of ``pc_pvc_check``.
+
+    :param previous_rows: the ``claims`` list of an earlier result, used to compute how fast usage grows.
+    """
+    previous_rows_by_pvc = {row.get("claim"): row for row in previous_rows if isinstance(row, dict)}
     rows = [
-        _build_pvc_row(slot, seen, before.get(slot.pvc, {}))
-        for slot in (findings.list_expected_pvcs(seen.sts) if seen.sts else [])
+        _build_pvc_row(expected, observation, previous_rows_by_pvc.get(expected.pvc, {}))
+        for expected in (findings.list_expected_pvcs(observation.sts) if observation.sts else [])
     ]
     return {
-        "ok": not found.reasons,
-        "reasons": [_build_finding_row(f) for f in found.reasons],
-        "concerns": [_build_finding_row(f) for f in found.concerns],
+        "ok": not evaluation.reasons,
+        "reasons": [_build_finding_row(finding) for finding in evaluation.reasons],
+        "concerns": [_build_finding_row(finding) for finding in evaluation.concerns],
         "claims": rows,
-        "orphans": [{**_build_finding_row(f), **_build_orphan_details(f, seen)} for f in found.orphaned_pvcs],
-        "foreign": [_build_finding_row(f) for f in found.foreign_pvcs],
-        "summary": _format_summary(rows, found),
+        "orphans": [
+            {**_build_finding_row(finding), **_build_orphan_details(finding, observation)}
+            for finding in evaluation.orphaned_pvcs
+        ],
+        "foreign": [_build_finding_row(finding) for finding in evaluation.foreign_pvcs],
+        "summary": _format_summary(rows, evaluation),
         "table": _format_pvc_table(rows),
-        "requests": seen.request_count,
-        "observed_in_ms": seen.duration_ms,
+        "requests": observation.request_count,
+        "observed_in_ms": observation.duration_ms,
     }
 
 
-def _build_finding_row(f: Reason) -> Row:
-    return {"code": f.code, "claim": f.pvc, "ordinal": f.member, "message": f.message}
+def _build_finding_row(finding: Reason) -> Row:
+    return {"code": finding.code, "claim": finding.pvc, "ordinal": finding.member, "message": finding.message}
 
 
-def _build_orphan_details(f: Reason, seen: StorageObservation) -> Row:
-    claim = seen.pvcs[f.pvc or ""]
-    behind = model.find_volume(claim, seen)
+def _build_orphan_details(finding: Reason, observation: StorageObservation) -> Row:
+    pvc = observation.pvcs[finding.pvc or ""]
+    volume = model.find_volume(pvc, observation)
     return {
-        "size": claim.requested_size,
-        "volume": claim.volume or None,
-        "reclaim_policy": behind.reclaim_policy if behind else None,
+        "size": pvc.requested_size,
+        "volume": pvc.volume or None,
+        "reclaim_policy": volume.reclaim_policy if volume else None,
     }
 
 
-def _build_pvc_row(slot: findings.ExpectedPvc, seen: StorageObservation, before: Row) -> Row:
-    row: Row = {"ordinal": slot.ordinal, "template": slot.template.name, "claim": slot.pvc}
-    claim = seen.pvcs.get(slot.pvc)
-    if claim is None:
+def _build_pvc_row(expected: findings.ExpectedPvc, observation: StorageObservation, previous_row: Row) -> Row:
+    row: Row = {"ordinal": expected.ordinal, "template": expected.template.name, "claim": expected.pvc}
+    pvc = observation.pvcs.get(expected.pvc)
+    if pvc is None:
         return {
             **dict.fromkeys(_STORAGE_DETAIL_KEYS),
             **dict.fromkeys(_DISK_USAGE_KEYS),
@@ -90,111 +96,120 @@ def _build_pvc_row(slot: findings.ExpectedPvc, seen: StorageObservation, before:
             "modes": [],
             "pods": [],
         }
-    behind = model.find_volume(claim, seen)
+    volume = model.find_volume(pvc, observation)
     return {
         **row,
-        "uid": claim.uid,
-        "phase": "Terminating" if claim.terminating else claim.phase,
-        "bound": claim.phase == "Bound",
-        "size": claim.requested_size,
-        "capacity": claim.capacity or None,
-        "class": claim.storage_class,
-        "modes": sorted(claim.modes),
-        "volume": claim.volume or None,
-        "reclaim_policy": behind.reclaim_policy if behind else None,
-        "driver": model.find_csi_driver(claim, seen) or None,
-        "expandable": model.can_expand(claim, seen),
-        "snapshot_capable": model.can_snapshot(claim, seen),
-        "pods": sorted(m.pod for m in claim.mounts),
-        **_build_disk_usage_fields(claim, before),
+        "uid": pvc.uid,
+        "phase": "Terminating" if pvc.terminating else pvc.phase,
+        "bound": pvc.phase == "Bound",
+        "size": pvc.requested_size,
+        "capacity": pvc.capacity or None,
+        "class": pvc.storage_class,
+        "modes": sorted(pvc.modes),
+        "volume": pvc.volume or None,
+        "reclaim_policy": volume.reclaim_policy if volume else None,
+        "driver": model.find_csi_driver(pvc, observation) or None,
+        "expandable": model.can_expand(pvc, observation),
+        "snapshot_capable": model.can_snapshot(pvc, observation),
+        "pods": sorted(mount.pod for mount in pvc.mounts),
+        **_build_disk_usage_fields(pvc, previous_row),
     }
 
 
-def _build_disk_usage_fields(claim: Pvc, before: Row) -> Row:
-    used = claim.usage
-    if not isinstance(used, VolumeUsage):
+def _build_disk_usage_fields(pvc: Pvc, previous_row: Row) -> Row:
+    usage = pvc.usage
+    if not isinstance(usage, VolumeUsage):
         return dict.fromkeys(_DISK_USAGE_KEYS)
 
     row = {
-        "measured": used.measured_at,
-        "capacity_bytes": used.capacity_bytes,
-        "used_bytes": used.capacity_bytes - used.free_bytes,
-        "free_bytes": used.free_bytes,
-        "inodes": used.inodes,
-        "inodes_used": used.inodes - used.inodes_free,
-        "inodes_free": used.inodes_free,
-        "free_percent": round(used.free_percent, 1),
+        "measured": usage.measured_at,
+        "capacity_bytes": usage.capacity_bytes,
+        "used_bytes": usage.capacity_bytes - usage.free_bytes,
+        "free_bytes": usage.free_bytes,
+        "inodes": usage.inodes,
+        "inodes_used": usage.inodes - usage.inodes_free,
+        "inodes_free": usage.inodes_free,
+        "free_percent": round(usage.free_percent, 1),
     }
-    rate = compute_growth_bytes_per_hour(before, {**row, "uid": claim.uid, "volume": claim.volume})
-    hours = used.free_bytes / rate if rate is not None and rate > 0 else None
+    bytes_per_hour = compute_growth_bytes_per_hour(
+        previous_row, {**row, "uid": pvc.uid, "volume": pvc.volume}
+    )
+    hours_until_full = (
+        usage.free_bytes / bytes_per_hour if bytes_per_hour is not None and bytes_per_hour > 0 else None
+    )
     return {
         **row,
-        "bytes_per_hour": None if rate is None else round(rate),
-        "hours_until_full": None if hours is None else round(hours, 3),
+        "bytes_per_hour": None if bytes_per_hour is None else round(bytes_per_hour),
+        "hours_until_full": None if hours_until_full is None else round(hours_until_full, 3),
     }
 
 
-def compute_growth_bytes_per_hour(before: Row, now: Row) -> float | None:
-    """Bytes an hour between two measurements of one volume; None where they do not compare."""
-    same = before.get("uid") == now["uid"] and before.get("volume") == now["volume"]
-    then = before.get("used_bytes")
-    if not same or not isinstance(then, int):
+def compute_growth_bytes_per_hour(previous_row: Row, current_row: Row) -> float | None:
+    """Return how fast a volume's usage grew between two measurements, in bytes per hour.
+
+    Return None if the rows are for different PVCs or volumes, or if there is no earlier measurement.
+    """
+    is_same_volume = (
+        previous_row.get("uid") == current_row["uid"] and previous_row.get("volume") == current_row["volume"]
+    )
+    previous_used_bytes = previous_row.get("used_bytes")
+    if not is_same_volume or not isinstance(previous_used_bytes, int):
         return None
 
-    hours = _compute_hours_between(before.get("measured"), now["measured"])
+    hours = _compute_hours_between(previous_row.get("measured"), current_row["measured"])
     if hours is None or hours <= 0:
         return None
-    return float(now["used_bytes"] - then) / hours
+    return float(current_row["used_bytes"] - previous_used_bytes) / hours
 
 
-def _compute_hours_between(since: object, until: object) -> float | None:
+def _compute_hours_between(start_timestamp: object, end_timestamp: object) -> float | None:
     try:
-        passed = datetime.fromisoformat(str(until)) - datetime.fromisoformat(str(since))
+        elapsed = datetime.fromisoformat(str(end_timestamp)) - datetime.fromisoformat(str(start_timestamp))
     except (ValueError, TypeError):
         return None
-    return passed.total_seconds() / 3600
+    return elapsed.total_seconds() / 3600
 
 
-def _format_summary(rows: list[Row], found: findings.PvcFindings) -> str:
-    if found.reasons:
-        first, *others = found.reasons
-        more = f" (and {len(others)} more)" if others else ""
-        return f"not ok: {first.code}: {first.message}{more}"
+def _format_summary(rows: list[Row], evaluation: findings.PvcFindings) -> str:
+    if evaluation.reasons:
+        first_reason, *other_reasons = evaluation.reasons
+        suffix = f" (and {len(other_reasons)} more)" if other_reasons else ""
+        return f"not ok: {first_reason.code}: {first_reason.message}{suffix}"
 
-    known = [row["free_percent"] for row in rows if row.get("free_percent") is not None]
-    space = f"at least {min(known)} % free" if known else "free space unknown"
-    text = f"ok: {len(rows)} claims, {space}"
-    if found.concerns:
-        codes = sorted({concern.code for concern in found.concerns})
-        text += f"; concerns: {', '.join(codes)}"
-    return text
+    free_percentages = [row["free_percent"] for row in rows if row.get("free_percent") is not None]
+    free_space = f"at least {min(free_percentages)} % free" if free_percentages else "free space unknown"
+    summary = f"ok: {len(rows)} PVCs, {free_space}"
+    if evaluation.concerns:
+        codes = sorted({concern.code for concern in evaluation.concerns})
+        summary += f"; warnings: {', '.join(codes)}"
+    return summary
 
 
 def _format_pvc_table(rows: list[Row]) -> list[str]:
-    """A row a claim under a heading."""
-    lines = [["CLAIM", "PHASE", "SIZE", "CLASS", "RECLAIM", "DRIVER", "USED", "FREE", "GROWS", "FULL IN"]]
-    named = ("claim", "phase", "capacity", "class", "reclaim_policy", "driver")
+    """Return the lines of a table with a header and one row for each PVC."""
+    table = [["PVC", "PHASE", "SIZE", "CLASS", "RECLAIM", "DRIVER", "USED", "FREE", "GROWTH", "FULL IN"]]
+    text_keys = ("claim", "phase", "capacity", "class", "reclaim_policy", "driver")
     for row in rows:
-        cells = [str(row.get(key) or "-") for key in named]
+        cells = [str(row.get(key) or "-") for key in text_keys]
         cells += [
             _format_bytes(row.get("used_bytes")),
             _format_number_with_unit(row.get("free_percent"), " %"),
             _format_bytes(row.get("bytes_per_hour"), "/h"),
             _format_number_with_unit(row.get("hours_until_full"), " h"),
         ]
-        lines.append(cells)
-    return align_columns(lines)
+        table.append(cells)
+    return align_columns(table)
 
 
 def _format_number_with_unit(number: float | None, unit: str) -> str:
     return "-" if number is None else f"{number:.1f}{unit}"
 
 
-def _format_bytes(number: int | None, unit: str = "") -> str:
-    """Bytes in the multiple that a person reads."""
-    if number is None:
+def _format_bytes(byte_count: int | None, suffix: str = "") -> str:
+    """Return a number of bytes with a binary prefix, such as ``512.0Mi``, or ``-`` if it is None."""
+    if byte_count is None:
         return "-"
-    power = max(0, abs(number).bit_length() - 1) // 10
-    multiple = ("", "Ki", "Mi", "Gi", "Ti", "Pi")[power]
-    digits = min(power, 1)
-    return f"{number / 1024**power:.{digits}f}{multiple}{unit}"
+    exponent = max(0, abs(byte_count).bit_length() - 1) // 10
+    binary_prefix = ("", "Ki", "Mi", "Gi", "Ti", "Pi")[exponent]
+    decimal_places = min(exponent, 1)
+    return f"{byte_count / 1024**exponent:.{decimal_places}f}{binary_prefix}{suffix}"

@@ -274,9 +274,8 @@ def test_a_pending_claim_tells_the_provisioners_words_else_what_it_waits_for() -
     def said(one: Pvc) -> str:
         return volumes_findings.evaluate_pvcs(facts(one), LEAST).reasons[0].message
 
-    assert said(replace(waiting, event_message="ProvisioningFailed: no room")).endswith(
-        "Pending: ProvisioningFailed: no room"
-    )
+    explained = said(replace(waiting, event_message="ProvisioningFailed: no room"))
+    assert mentions(explained, "data-pc-1", "Pending", "ProvisioningFailed: no room")
     unscheduled, unexplained = said(waiting), said(replace(waiting, mounts=claim(1).mounts))
     assert are_distinct(unscheduled, unexplained) and mentions(unscheduled, "data-pc-1", "Pending", "pod")
 
@@ -447,9 +446,8 @@ def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
     ]
     full = used(HALF._replace(free_bytes=0))
     now = row(used_bytes=GIB - 100)
-    assert report.build_check_result(full, volumes_findings.evaluate_pvcs(full, LEAST), [now])["table"][
-        2
-    ].endswith("1.0Gi    0.0 %   200/h  0.0 h")
+    table = report.build_check_result(full, volumes_findings.evaluate_pvcs(full, LEAST), [now])["table"]
+    assert table[2].split()[-6:] == ["1.0Gi", "0.0", "%", "200/h", "0.0", "h"]
     seen = facts(sts=None)
     missing = volumes_findings.evaluate_pvcs(seen, LEAST)
     summary = report.build_check_result(seen, missing, [])["summary"]
