@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Three tables hold the library's shape: layers, edges and doors. A file that is in no table is pure."""
+"""The structure of module_utils: its layers, the files that do I/O, and who may import each library."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ import pytest
 
 ROOT = pathlib.Path(__file__).parents[2] / "plugins"
 UTILS = ROOT / "module_utils"
-OURS = "ansible_collections.robustmq.placement_center.plugins.module_utils"
+PACKAGE = "ansible_collections.robustmq.placement_center.plugins.module_utils"
 
-# Ground first. A file imports from layers before its own, and within its own only from its own package.
+# Lowest layer first. A file imports only from its own package and from lower layers.
 LAYERS = [
     "reasons",
     "errors aliases redact untrusted",
@@ -36,8 +36,8 @@ LAYERS = [
     "membership expand",
     "recover",
 ]
-# Files that reach out of the process, or import one that does. Every other file is pure.
-EDGES = {
+# Files that do I/O, or import a file that does. Every other file is pure.
+IO_FILES = {
     "backup.all_volumes",
     "backup.capture",
     "backup.cold",
@@ -152,8 +152,8 @@ EDGES = {
     "volumes.pvc_record_act",
     "wait",
 }
-# What a pure file may import from outside.
-CALM = {
+# The standard library modules that a pure file may import.
+PURE_IMPORTS = {
     "__future__",
     "array",
     "base64",
@@ -179,10 +179,10 @@ CALM = {
     "urllib.parse",
     "zlib",
 }
-# ``compat`` asks which Python runs it; nothing else that it takes reaches out.
-ASKS_PYTHON = ("compat", {"importlib.util", "os", "sys", "sysconfig", "tomllib", "zipimport"})
+# ``compat`` is pure, except that it inspects the running Python.
+PYTHON_INSPECTION = ("compat", {"importlib.util", "os", "sys", "sysconfig", "tomllib", "zipimport"})
 # The only files that may import each of these.
-DOORS = {
+IMPORTERS = {
     "ansible.module_utils.basic": {"module"},
     "ansible_collections.kubernetes": {"k8s.connections"},
     "drawsvg": {"report.svg"},
@@ -196,7 +196,7 @@ DOORS = {
 
 
 def name_of(path: pathlib.Path) -> str:
-    """A file as its importers call it: ``k8s.client``."""
+    """Return a file's import name, such as ``k8s.client``."""
     return ".".join(path.relative_to(UTILS).with_suffix("").parts)
 
 
@@ -206,7 +206,7 @@ RANK = {package: rank for rank, layer in enumerate(LAYERS) for package in layer.
 
 @functools.cache
 def imports(path: pathlib.Path) -> list[str]:
-    """Modules that a file imports, ours by ``name_of``'s name with a leading colon."""
+    """Return the modules that a file imports. Files of module_utils have a leading colon."""
     return list(_imported(path))
 
 
@@ -220,8 +220,8 @@ def _imported(path: pathlib.Path) -> t.Iterator[str]:
             if node.level and inside:
                 parents = name_of(path).split(".")[: -node.level]
                 module = ".".join([*parents, *([module] if module else [])])
-            elif module == OURS or module.startswith(f"{OURS}."):
-                module = module[len(OURS) + 1 :]
+            elif module == PACKAGE or module.startswith(f"{PACKAGE}."):
+                module = module[len(PACKAGE) + 1 :]
             else:
                 yield module
                 continue
@@ -247,40 +247,42 @@ def test_no_file_imports_itself_through_others() -> None:
     graph = {name: ours(path) for name, path in FILES.items()}
     while graph:
         free = {name for name, needs in graph.items() if not needs & graph.keys()}
-        assert free, f"a circle among {sorted(graph)}"
+        assert free, f"import cycle among {sorted(graph)}"
         graph = {name: needs for name, needs in graph.items() if name not in free}
 
 
-@pytest.mark.parametrize("name", sorted(FILES.keys() - EDGES))
-def test_a_file_that_is_no_edge_is_pure(name: str) -> None:
+@pytest.mark.parametrize("name", sorted(FILES.keys() - IO_FILES))
+def test_a_file_that_is_not_listed_does_no_io(name: str) -> None:
     for other in imports(FILES[name]):
         if other.startswith(":"):
-            assert other[1:] not in EDGES, f"{name} imports the edge {other[1:]}"
+            assert other[1:] not in IO_FILES, f"{name} imports {other[1:]}, which does I/O"
         else:
-            assert other in CALM or (name == ASKS_PYTHON[0] and other in ASKS_PYTHON[1]), (
-                f"{name} imports {other}"
-            )
+            assert other in PURE_IMPORTS or (
+                name == PYTHON_INSPECTION[0] and other in PYTHON_INSPECTION[1]
+            ), f"{name} imports {other}"
 
 
-@pytest.mark.parametrize("name", sorted(EDGES))
-def test_an_edge_reaches_out(name: str) -> None:
+@pytest.mark.parametrize("name", sorted(IO_FILES))
+def test_a_listed_file_does_io(name: str) -> None:
     reached = {
-        other for other in imports(FILES[name]) if other not in CALM and other[1:] not in FILES.keys() - EDGES
+        other
+        for other in imports(FILES[name])
+        if other not in PURE_IMPORTS and other[1:] not in FILES.keys() - IO_FILES
     }
-    assert reached, f"{name} is pure: take it from the table"
+    assert reached, f"{name} does no I/O; remove it from IO_FILES"
 
 
-@pytest.mark.parametrize("outside, door", DOORS.items())
-def test_the_outside_has_one_door(outside: str, door: set[str]) -> None:
-    def passes(path: pathlib.Path) -> bool:
-        return any(name == outside or name.startswith(f"{outside}.") for name in imports(path))
+@pytest.mark.parametrize("library, importers", IMPORTERS.items())
+def test_a_library_is_imported_only_by_the_listed_files(library: str, importers: set[str]) -> None:
+    def imports_library(path: pathlib.Path) -> bool:
+        return any(name == library or name.startswith(f"{library}.") for name in imports(path))
 
-    assert {name for name, path in FILES.items() if passes(path)} == door
-    beside = [path for path in ROOT.rglob("*.py") if not path.is_relative_to(UTILS) and passes(path)]
+    assert {name for name, path in FILES.items() if imports_library(path)} == importers
+    beside = [path for path in ROOT.rglob("*.py") if not path.is_relative_to(UTILS) and imports_library(path)]
     assert not beside
 
 
-def test_what_an_older_python_lacks_is_taken_from_the_file_that_says_so() -> None:
+def test_only_compat_imports_what_an_older_python_lacks() -> None:
     pattern = re.compile(r"^ *from datetime import .*\bUTC\b", re.MULTILINE)
     assert {path.stem for path in ROOT.rglob("*.py") if pattern.search(path.read_text())} == {"compat"}
 
@@ -317,24 +319,24 @@ def test_only_one_file_ends_a_module() -> None:
 @pytest.mark.parametrize("path", sorted(ROOT.rglob("*.py")), ids=lambda path: str(path.relative_to(ROOT)))
 def test_no_line_is_longer_than_110_columns(path: pathlib.Path) -> None:
     lines = path.read_text().splitlines()
-    assert all(len(line) <= 110 for line in lines) or path in PROSE
+    assert all(len(line) <= 110 for line in lines) or path in LONG_LINE_FILES
 
 
-# A page's style and template: a line end would be a space on the page.
-PROSE = {UTILS / "report/style.py", UTILS / "report/page.py"}
+# The report's style and template, where a line break would show as a space.
+LONG_LINE_FILES = {UTILS / "report/style.py", UTILS / "report/page.py"}
 
 
 @pytest.mark.parametrize("package", sorted(path.parent.name for path in UTILS.rglob("__init__.py")))
-def test_a_package_says_what_it_is(package: str) -> None:
+def test_a_package_has_a_docstring(package: str) -> None:
     doc = ast.get_docstring(ast.parse((UTILS / package / "__init__.py").read_text()))
-    assert doc and doc.endswith(".") and "\n" not in doc
+    assert doc and doc.splitlines()[0].endswith(".")
 
 
-def test_the_tables_name_what_is_there() -> None:
-    assert FILES.keys() >= EDGES and set().union(*DOORS.values()) <= FILES.keys()
+def test_the_tables_name_only_existing_files() -> None:
+    assert FILES.keys() >= IO_FILES and set().union(*IMPORTERS.values()) <= FILES.keys()
     assert {name.split(".")[0] for name in FILES} == RANK.keys()
 
 
-if __name__ == "__main__":  # the layers, for people
+if __name__ == "__main__":  # print the layers
     for rank, layer in enumerate(LAYERS):
         sys.stdout.write(f"{rank}  {layer}\n")

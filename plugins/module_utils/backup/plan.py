@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
-from ..cluster.names import KEY_PREFIX, PROFILE_ANNOTATION
+from ..cluster.names import KEY_PREFIX, PROFILE_ANNOTATION, WHEN_SCALED_IN
 from ..cluster.pvc_findings import check_resize
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
@@ -151,7 +151,11 @@ def _check_snapshot_support(
 
 
 def _check_pvc_retention_policy(storage: StorageObservation, options: BackupOptions) -> t.Iterator[Refused]:
-    if options.source == "cold" and storage.sts is not None and "scaled in" in storage.sts.deletes_pvcs_when:
+    if (
+        options.source == "cold"
+        and storage.sts is not None
+        and WHEN_SCALED_IN in storage.sts.deletes_pvcs_when
+    ):
         text = (
             "Cannot take a cold copy: it scales the StatefulSet down, and the StatefulSet's PVC retention"
             " policy would then delete the member's PVC."

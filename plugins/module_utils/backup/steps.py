@@ -269,10 +269,8 @@ class BackupRun:
         """
         profile = self.raft_monitor.observer.profile
         if self.record_checker.expected_records is None or isinstance(copy_records, str):
-            text = (
-                "The copy was not checked for missing records."
-                f" {end_sentence(copy_records or self.record_checker.skip_reason)}"
-            )
+            why = copy_records if isinstance(copy_records, str) else self.record_checker.skip_reason
+            text = f"The copy was not checked for missing records. {end_sentence(why)}".strip()
             self.log(text)
             if has_incomplete_snapshots(profile.raft_snapshots):
                 self.warnings.append(Reason("content_unknown", text))

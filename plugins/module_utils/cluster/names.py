@@ -140,13 +140,13 @@ def find_data_pvc_template(statefulset: Object) -> str:
     return max(template_names, key=rank_template)
 
 
-def list_pvc_deletion_triggers(statefulset: Object) -> tuple[str, ...]:
-    """Return when the retention policy deletes PVCs: when the StatefulSet is ``deleted`` or ``scaled in``.
+WHEN_SCALED_IN = "scaled in"  # the trigger with which scaling in deletes PVCs; messages show it too
 
-    Callers compare these two values, so do not reword them.
-    """
+
+def list_pvc_deletion_triggers(statefulset: Object) -> tuple[str, ...]:
+    """Return when the retention policy deletes PVCs: when the StatefulSet is ``deleted`` or ``scaled in``."""
     policy = statefulset["spec"].get("persistentVolumeClaimRetentionPolicy") or {}
-    triggers = {"whenDeleted": "deleted", "whenScaled": "scaled in"}
+    triggers = {"whenDeleted": "deleted", "whenScaled": WHEN_SCALED_IN}
     return tuple(trigger for field, trigger in triggers.items() if policy.get(field) == "Delete")
 
 
@@ -270,9 +270,9 @@ def is_seed_object(obj: Object, name: str) -> bool:
     return labels.get(SEED_LABEL) == name and metadata["name"].startswith(f"{name}-seed-")
 
 
-def is_pvc_terminating(pvc: Object) -> bool:
-    """Return whether the PVC is being deleted."""
-    return "deletionTimestamp" in pvc["metadata"]
+def is_terminating(obj: Object) -> bool:
+    """Return whether the object is being deleted."""
+    return "deletionTimestamp" in obj["metadata"]
 
 
 def has_guard_finalizer(pvc: Object) -> bool:
@@ -286,7 +286,7 @@ def build_guard_finalizer_patch(pvc: Object, enabled: bool) -> Object | None:
     A terminating PVC is left alone. Kubernetes accepts no new finalizer on it, and ``deploy`` must not be the
     one to let the deletion complete.
     """
-    if is_pvc_terminating(pvc) or has_guard_finalizer(pvc) == enabled:
+    if is_terminating(pvc) or has_guard_finalizer(pvc) == enabled:
         return None
     return _build_finalizers_patch(pvc, (GUARD_FINALIZER,), enabled)
 

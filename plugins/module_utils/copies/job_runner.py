@@ -296,7 +296,7 @@ class JobRunner:
         exit_code = get_exit_code(pod, task.program)
         kill_reason = describe_abnormal_termination(pod, task.program)
         # restic may exit with 1 on SIGTERM, and its log may already be gone.
-        if exit_code == 1 and names.is_pvc_terminating(pod):
+        if exit_code == 1 and names.is_terminating(pod):
             kill_reason = kill_reason or "the pod was deleted"
 
         job_conditions = get_true_conditions(job)
@@ -319,7 +319,7 @@ class JobRunner:
         stuck_reason = self._explain_pending_pod(pod, task.program) if pod else self._explain_missing_pod(job)
         is_running = phase == "Running" and not has_exited
         lingering_pod = None
-        if has_exited and phase == "Running" and not names.is_pvc_terminating(pod):
+        if has_exited and phase == "Running" and not names.is_terminating(pod):
             lingering_pod = pod
         return JobStatus(
             pod_name,

@@ -81,7 +81,7 @@ class PodBlocker:
                 pod = self._read_pod(name)
                 if pod is None:
                     self.create_member_pod(ordinal)
-                if pod is None or not names.is_pvc_terminating(pod):
+                if pod is None or not names.is_terminating(pod):
                     return
         raise TimedOut(
             f"Timed out waiting for pod {name} to terminate and be recreated.",

@@ -265,7 +265,7 @@ def check_terminating_pvcs(kube: Kube, pvcs: t.Iterable[Object]) -> t.Iterator[R
         volume = pvc["spec"].get("volumeName", "")
         if (
             not volume
-            or not names.is_pvc_terminating(pvc)
+            or not names.is_terminating(pvc)
             or names.has_collection_finalizer(meta.get("finalizers", ()))
         ):
             continue

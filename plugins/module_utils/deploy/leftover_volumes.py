@@ -99,7 +99,7 @@ def check_leftover_storage(
 
 def _check_terminating_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
     """Yield an error for each Terminating PVC, because the controller creates no pod for it."""
-    for pvc in filter(names.is_pvc_terminating, pvcs):
+    for pvc in filter(names.is_terminating, pvcs):
         meta = pvc["metadata"]
         finalizers = meta.get("finalizers", ())
         text = f"PVC {meta['name']} is Terminating (finalizers: {', '.join(finalizers) or 'none'})"

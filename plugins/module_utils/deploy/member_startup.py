@@ -22,7 +22,7 @@ from ..cluster.names import (
     DEFAULT_PROFILE,
     DEFAULT_PVC_TEMPLATE,
     format_pvc_name,
-    is_pvc_terminating,
+    is_terminating,
     parse_pvc_ordinal,
 )
 from ..context import ModuleContext
@@ -162,7 +162,7 @@ def check_statefulset_terminating(statefulset: Object | None) -> list[Refused]:
 
     Such a StatefulSet is waiting for its pods to be deleted or for a finalizer, so nothing is written to it.
     """
-    if statefulset is None or not is_pvc_terminating(statefulset):
+    if statefulset is None or not is_terminating(statefulset):
         return []
     meta = statefulset["metadata"]
     finalizers = ", ".join(meta.get("finalizers") or ()) or "none"
@@ -291,9 +291,7 @@ def is_scaled_in_with_volumes_intact(
         return False
 
     member_pvcs = [pvcs[name] for name in cluster.pvcs if name in pvcs]
-    intact_pvcs = [
-        pvc for pvc in member_pvcs if pvc["spec"].get("volumeName") and not is_pvc_terminating(pvc)
-    ]
+    intact_pvcs = [pvc for pvc in member_pvcs if pvc["spec"].get("volumeName") and not is_terminating(pvc)]
     if len(intact_pvcs) < len(cluster.pvcs):
         return False
 

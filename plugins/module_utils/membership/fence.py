@@ -213,7 +213,7 @@ def decide_unfence(state: StepState, ordinal: int) -> Action:
 
     if start_action := _start_higher_ordinals(state, ordinal):
         return start_action
-    if fence_pod and not names.is_pvc_terminating(fence_pod):
+    if fence_pod and not names.is_terminating(fence_pod):
         other_members = [
             member
             for member in state.observation.members

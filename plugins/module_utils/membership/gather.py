@@ -330,7 +330,7 @@ def _decide_while_leader_blocked(
     # The blocker pod records which member's pod may be missing, so keep it until that pod is recreated.
     if pod is None:
         return steps.plan_next_pod_creation(state, [member.ordinal]) or unblock_action
-    if names.is_pvc_terminating(pod):
+    if names.is_terminating(pod):
         return t.cast(Action, steps.plan_deletion(state, pod, ""))
     if blocker_view.terminating or blocker_view.phase in ("Failed", "Succeeded"):
         return unblock_action

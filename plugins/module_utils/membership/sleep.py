@@ -17,6 +17,7 @@ from ..aliases import Object
 from ..cluster import names, pvc_findings, views
 from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
+from ..cluster.names import WHEN_SCALED_IN
 from ..operation import client_access, state_annotations, steps
 from ..operation.model import Hold
 from ..operation.state_annotations import HibernationRecord
@@ -56,7 +57,7 @@ def check_hibernate_preconditions(state: StepState) -> t.Iterator[Reason]:
     The cluster must be healthy, because otherwise it could not pass the health check when it wakes.
     """
     yield from pvc_findings.check_retention_policy(
-        trigger for trigger in state.sts.pvc_deletion_triggers if trigger == "scaled in"
+        trigger for trigger in state.sts.pvc_deletion_triggers if trigger == WHEN_SCALED_IN
     )
     if find_active_hibernation(state) is None:
         yield from steps.list_health_problems(state)
@@ -105,7 +106,7 @@ def decide_hibernate(state: StepState) -> Action:
         if ordinal != record.leader or not sts.replicas
     ]
     if pods_to_stop:
-        pod = min(pods_to_stop, key=names.is_pvc_terminating)
+        pod = min(pods_to_stop, key=names.is_terminating)
         return t.cast(
             Action, steps.plan_deletion(state, pod, f"{pod['metadata']['name']}  stopping the member")
         )
@@ -183,7 +184,7 @@ def check_wake_preconditions(state: StepState) -> t.Iterator[Reason]:
 
     for ordinal, volume_name in zip(record.ordinals, record.volumes, strict=True):
         pvc = state.find_pvc(ordinal)
-        is_bound = pvc and pvc.get("status", {}).get("phase") == "Bound" and not names.is_pvc_terminating(pvc)
+        is_bound = pvc and pvc.get("status", {}).get("phase") == "Bound" and not names.is_terminating(pvc)
         if not (pvc and is_bound and pvc["spec"].get("volumeName") == volume_name):
             message = (
                 f"PVC {state.sts.pvc_name(ordinal)} is not bound to PersistentVolume {volume_name}, which"

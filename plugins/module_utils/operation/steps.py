@@ -15,7 +15,7 @@ from ..aliases import Object
 from ..cluster import members
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.model import Health, Observation, Reason, StatefulSetView
-from ..cluster.names import apply_first_ordinal, build_finalizer_removal_patch, is_pvc_terminating
+from ..cluster.names import apply_first_ordinal, build_finalizer_removal_patch, is_terminating
 from ..cluster.raft import HealthLimits
 from ..k8s.objects import get_owner_uids
 from ..reasons import get_rule
@@ -245,7 +245,7 @@ def plan_deletion(state: StepState, target: Object | None, description: str) -> 
     """Return the next action that deletes a pod or a PVC, or None once the object no longer exists."""
     if target is None:
         return None
-    if not is_pvc_terminating(target):
+    if not is_terminating(target):
         return Delete(description, target)
 
     code = "pod_terminating" if target["kind"] == "Pod" else "claim_terminating"
@@ -271,11 +271,7 @@ def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> Write
     The pods do not wait for each other to become Ready.
     """
     for ordinal in ordinals if state.sts.generation_observed else ():
-        if (
-            state.find_pod(ordinal) is None
-            and (pvc := state.find_pvc(ordinal))
-            and not is_pvc_terminating(pvc)
-        ):
+        if state.find_pod(ordinal) is None and (pvc := state.find_pvc(ordinal)) and not is_terminating(pvc):
             return MakePod(f"{state.get_pod_name(ordinal)}  creating the member's pod", ordinal)
     return None
 

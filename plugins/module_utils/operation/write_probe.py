@@ -41,7 +41,7 @@ monotonic_now = time.monotonic
 class WriteOutcome(t.NamedTuple):
     """The result of one probe write. ``leader_pod`` is the leader that the response named, if any."""
 
-    acknowledged_count: bool
+    acknowledged: bool
     leader_pod: str | None = None
     error_message: str = ""
 

@@ -14,6 +14,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import members, names, pvc_findings
 from ..cluster.model import Member, Reason
+from ..cluster.names import WHEN_SCALED_IN
 from ..k8s.volume_specs import build_reclaim_policy_patch, build_reserve_for_pvc_patch
 from ..membership import peers, sleep
 from ..operation import pod_specs, steps
@@ -130,7 +131,7 @@ def _find_recorded_volume(state: StepState, ordinal: int) -> Object | None:
 
 
 def _is_pvc_for_volume(pvc: Object, volume: Object) -> bool:
-    return pvc["spec"].get("volumeName") == volume["metadata"]["name"] and not names.is_pvc_terminating(pvc)
+    return pvc["spec"].get("volumeName") == volume["metadata"]["name"] and not names.is_terminating(pvc)
 
 
 def _read_pvc_phase(pvc: Object) -> str:
@@ -147,7 +148,7 @@ def _diagnose_loss_from_pvc(state: StepState, ordinal: int) -> str:
         return "the member has no PVC"
     if _read_pvc_phase(pvc) != "Bound":
         return f"the member's PVC is {_read_pvc_phase(pvc)}"
-    if names.is_pvc_terminating(pvc) and not members.is_ordinal_running(state.observation, ordinal):
+    if names.is_terminating(pvc) and not members.is_ordinal_running(state.observation, ordinal):
         return "the member's PVC is being deleted"
 
     bound_volume = pvc["spec"]["volumeName"]
@@ -219,10 +220,10 @@ def check_preconditions(state: StepState, damage: VolumeDamage) -> t.Iterator[Re
     yield from (
         reason for reason in state.health.reasons if reason.code in ("claim_shared", "no_claim_template")
     )
-    if "scaled in" in state.sts.pvc_deletion_triggers and (
+    if WHEN_SCALED_IN in state.sts.pvc_deletion_triggers and (
         _needs_all_members_stopped(state, damage) or not damage.has_majority
     ):
-        yield from pvc_findings.check_retention_policy(["scaled in"])
+        yield from pvc_findings.check_retention_policy([WHEN_SCALED_IN])
 
     member_count, peer_count = len(damage.ordinals), len(peers.read_configured_peers(state))
     if not damage.surviving_ordinals:
@@ -467,7 +468,7 @@ def _decide_block_lost_member(state: StepState, ordinal: int) -> Action | None:
         return retain_patch
 
     finalizers = pvc["metadata"].get("finalizers") or []
-    if not names.is_pvc_terminating(pvc):
+    if not names.is_terminating(pvc):
         finalizer_patch = {"metadata": {"finalizers": [*finalizers, names.REPLACING_FINALIZER]}}
         return (
             Delete(description, pvc)

@@ -52,7 +52,7 @@ ACTION_DESCRIPTIONS: t.Mapping[type, str] = {
     AddFinalizer: "adding a finalizer to the PVC, to block new pods once the PVC is deleted",
     DeleteClaim: "deleting the PVC, which stays in Terminating until the member can get a new volume",
     Stop: "deleting the pod to stop the member",
-    DiscardCopy: "discarding the copied volume, which is too old for the raft log; a new copy follows",
+    DiscardCopy: "discarding the copied volume, which is too old or was not used; a new copy follows",
     HandOver: "reserving the copied volume for the member's new PVC",
     LiftFence: "deleting the fence pod that kept the member stopped",
     EndHold: "allowing the stopped members to start",

@@ -20,7 +20,7 @@ from ..cluster.names import (
     filter_cluster_pvcs,
     find_data_pvc_template,
     format_pvc_name,
-    is_pvc_terminating,
+    is_terminating,
 )
 from ..cluster.views import parse_pod, parse_statefulset
 from ..errors import Refused
@@ -75,7 +75,7 @@ def build_annotation_patch(pvc: Object, annotation: DataAnnotation) -> Object | 
 
     Return None if the PVC already has this annotation or is being deleted.
     """
-    if is_pvc_terminating(pvc) or read_data_annotation(pvc) == annotation:
+    if is_terminating(pvc) or read_data_annotation(pvc) == annotation:
         return None
     value = json.dumps(annotation._asdict(), sort_keys=True)
     resource_version = pvc["metadata"]["resourceVersion"]

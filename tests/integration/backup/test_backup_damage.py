@@ -193,7 +193,7 @@ def test_an_election_that_falls_into_a_copy_spoils_it_and_it_is_made_again(clust
                 wait_for_leader_among(cluster, *{0, 1, 2} - {first})
             fault.unlink()
             assert run.wait_for_exit() == 0, run.output
-        assert "thrown away: metadata_0: its " in run.output and run.output.count("  fence: ") == 2, (
+        assert Phrase.SNAPSHOT_DISCARDED in run.output and run.output.count(Phrase.COMMIT_INDEX_READ) == 2, (
             run.output
         )
     wait_healthy(cluster)

@@ -26,7 +26,7 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "pc_image",
     ),
     ("Windows line ends", {"pc_image": "robustmq/placement-center:0.3.0\r"}, "line_end", "pc_image"),
-    ("even replicas", {"pc_replicas": 4}, "replicas_even", "replicas: 4"),
+    ("even replicas", {"pc_replicas": 4}, "replicas_even", "4 for option replicas"),
     (
         "an image without a tag",
         {"pc_image": "robustmq/placement-center"},

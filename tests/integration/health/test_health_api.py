@@ -110,7 +110,7 @@ def credentials(cluster: Cluster) -> None:
     time.sleep(11)  # the API server remembers a token that was good for ten seconds
     for bad, word in (
         ("nonsense", "credentials"),
-        (expired(token), "the token has expired"),
+        (expired(token), "token expired on"),
         (token, "credentials"),
     ):
         found = probe_health(cluster.namespace, **build_connection_options(address, token=bad))

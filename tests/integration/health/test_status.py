@@ -17,7 +17,7 @@ def test_screen_layout_of_status_says_how_a_cluster_is_and_what_to_do(cluster: C
     at = next(
         i
         for i, line in enumerate(lines)
-        if line.startswith("healthy: 3 members, metadata_0 led by 0 in term ")
+        if line.startswith("healthy: 3 members, metadata_0 led by member 0 in term ")
     )
     assert lines[at + 1].split() == [
         "NAME",

@@ -98,7 +98,7 @@ def test_two_crash_on_their_volumes_and_a_recovery_that_is_killed_goes_on(cluste
         faults.corrupt_member(three, ordinal)
 
     asked = {"pc_confirm": NAME, "pc_lost": "1,2"}
-    for words in (Phrase.FILES_HASHED, Phrase.DRILL_STARTS_MEMBERS, NAME + Phrase.STOPS):
+    for words in (Phrase.FILES_HASHED, Phrase.DRILL_STARTS_MEMBERS, Phrase.RESTORE_STOPS_MEMBERS):
         run = three.start_playbook("recover", **asked)
         run.wait_for_output(words)
         run.kill()

@@ -34,7 +34,7 @@ LATE: Object = {"pc_env": {"REFERENCE_FAULT": "slow_start=4"}}
 # What is said of a member on its way, in this order; one may be too short to be seen, and then the next
 # serves as well.
 PHASES = (
-    Phrase.STOPS,
+    Phrase.POD_TERMINATING,
     Phrase.POD_GONE,
     "Pending",
     Phrase.NO_ANSWER_YET,
