@@ -19,7 +19,7 @@ from tests.documented import PAGES, ROOT, RST, find_playbook_commands
 from tools import reference
 from tools.role_options import read_module_options
 
-from .plugins.module_utils.cluster.test_verdict import LIMITS, recorded
+from .plugins.module_utils.cluster.test_evaluation import LIMITS, recorded
 
 PLAYBOOKS = {p.stem for p in (ROOT / "playbooks").glob("*.yml")}
 READ = checking.find_known_variables(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))

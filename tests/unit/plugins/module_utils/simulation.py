@@ -36,7 +36,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
     RaftGroupView,
 )
 
-from .cluster.test_verdict import SILENT, claim, observation
+from .cluster.test_evaluation import SILENT, claim, observation
 
 MEMBER_COUNT = 3
 MAJORITY = 2

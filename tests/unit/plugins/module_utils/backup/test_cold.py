@@ -20,8 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 
 from tests.messages import mentions
 
+from ..cluster.test_evaluation import LIMITS
 from ..cluster.test_pace import at
-from ..cluster.test_verdict import LIMITS
 from .test_witness import WISH
 
 

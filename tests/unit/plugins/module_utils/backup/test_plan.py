@@ -35,7 +35,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..cluster.test_verdict import LIMITS, member, observation, three, view
+from ..cluster.test_evaluation import LIMITS, member, observation, three, view
 from ..contract import CONTRACT_SET
 from ..volumes.test_findings import FORBIDDEN, OWNER, claim, facts
 

@@ -37,7 +37,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 
 from tests.messages import mentions
 
-from ..cluster.test_verdict import LIMITS, three, view
+from ..cluster.test_evaluation import LIMITS, three, view
 from ..copies.test_commit_index import look
 
 WISH = BackupOptions("snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=False)

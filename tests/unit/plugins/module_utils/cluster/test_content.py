@@ -29,7 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 from tests.messages import are_distinct, mentions
 
-from .test_verdict import member, observation, recorded
+from .test_evaluation import member, observation, recorded
 
 SAME = {1: RecordComparison(100), 2: RecordComparison(100), 3: RecordComparison(100)}
 WINDOW = 1000

@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
     decide_delete_pvc,
 )
 
-from .test_verdict import claim as bound
+from .test_evaluation import claim as bound
 
 Object = dict[str, t.Any]
 USED = "kubernetes.io/pvc-protection"

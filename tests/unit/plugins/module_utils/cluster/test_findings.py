@@ -28,7 +28,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from .test_verdict import FAULTS, LIMITS, SILENT, codes, three, usage
+from .test_evaluation import FAULTS, LIMITS, SILENT, codes, three, usage
 
 Change = t.Callable[[Observation], Observation]
 REFUSED = ProbeResult(False, "port_closed", "connection refused")

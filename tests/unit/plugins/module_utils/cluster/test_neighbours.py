@@ -23,7 +23,7 @@ from hypothesis import strategies as st
 
 from ..contract import CONTRACT_SET, LABELS
 from ..server.test_metrics import frame
-from .test_verdict import LIMITS
+from .test_evaluation import LIMITS
 
 Object = dict[str, t.Any]
 NAME = "placement-center"

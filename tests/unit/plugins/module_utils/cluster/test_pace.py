@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 )
 
 from ..replace.test_decide import seen
-from .test_verdict import LIMITS
+from .test_evaluation import LIMITS
 
 HOLLOW = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
 

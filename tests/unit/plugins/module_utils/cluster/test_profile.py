@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 from tests.messages import mentions
 
-from ..deploy.test_manifests import DEFAULTS, cluster
+from ..deploy.test_render import DEFAULTS, cluster
 
 Object = dict[str, t.Any]
 OLD, NEW = "/robustmq/libs/placement-center", "/robustmq/libs/broker-server"

@@ -27,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from .test_verdict import LIMITS, RECORDED, member, observation
+from .test_evaluation import LIMITS, RECORDED, member, observation
 
 PROFILE = PROFILES["v0_1"]
 

@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.v
 
 from tests.messages import mentions
 
-from .test_verdict import LIMITS, observation, recorded
+from .test_evaluation import LIMITS, observation, recorded
 
 VERSIONS = [
     ("robustmq/placement-center:0.3.0", "0.3.0"),

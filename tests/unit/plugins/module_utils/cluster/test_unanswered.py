@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-from .test_verdict import LIMITS, member, observation, view
+from .test_evaluation import LIMITS, member, observation, view
 
 Loss = t.Callable[[Member, str], Member]  # a member without an answer; the name is a raft group's
 NOBODY_ASKED = ProbeResult(None)

@@ -31,7 +31,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..cluster.test_verdict import BROKEN, LIMITS, WHOLE, claim, member, observation, recorded, three, view
+from ..cluster.test_evaluation import BROKEN, LIMITS, WHOLE, claim, member, observation, recorded, three, view
 
 Views = dict[str, dict[str, t.Any]]
 VOTERS = (frozenset({1, 2, 3}),)

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from .test_jobs import MOVER
-from .test_output import UNTRUSTED
+from .test_mover_output import UNTRUSTED
 
 Object = dict[str, t.Any]
 FORBIDDEN = 'Error creating: pods "h-x" is forbidden: '

@@ -30,8 +30,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.b
 )
 
 from ..cluster import test_recorded_v0_1 as v0_1
-from ..cluster.test_verdict import LIMITS, member, observation, recorded
-from .test_manifests import DEFAULTS, cluster
+from ..cluster.test_evaluation import LIMITS, member, observation, recorded
+from .test_render import DEFAULTS, cluster
 
 ALONE = recorded("1-first-alone").members[0]
 TWO = recorded("two-of-three-joined").members[:2]

@@ -13,14 +13,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..operation import test_budget
+from ..operation import test_disruption_budget
 
 WHERE = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
 FACTS = DeployFacts({}, None, None, None)
 
 
 def test_a_closed_budget_is_none_that_differs_and_the_next_lease_opens_it() -> None:
-    kube = t.cast(t.Any, test_budget.Cluster({"maxUnavailable": 1}))
+    kube = t.cast(t.Any, test_disruption_budget.Cluster({"maxUnavailable": 1}))
     disruption_budget.block_evictions(kube, "ns", "pc")
     steps = apply.dry_run_objects(kube, WHERE, [render.build_pdb(WHERE)], FACTS, force=False)
     assert [step.action for step in steps] == ["unchanged"] and kube.closed

@@ -29,7 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
     DATA_ANNOTATION_KEY,
 )
 
-from .test_manifests import DEFAULTS, cluster
+from .test_render import DEFAULTS, cluster
 
 PUBLISHED = "ghcr.io/robustmq/robustmq:v0.4.11"
 DIGEST = "@sha256:" + "a" * 64

@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
 
 from tests.messages import mentions
 
-from .test_manifests import cluster
+from .test_render import cluster
 
 PEERS = {"podSelector": {"matchLabels": {"app": "robustmq", "component": "placement-center"}}}
 CLIENT = {"podSelector": {"matchLabels": {"app": "broker"}}}

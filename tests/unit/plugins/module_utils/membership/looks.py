@@ -35,7 +35,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..cluster.test_verdict import member, observation, recorded
+from ..cluster.test_evaluation import member, observation, recorded
 
 PROFILE = PROFILES["v0_4"]
 HEALTHY_RAFT_VIEW = t.cast(dict[str, RaftGroupView], recorded("whole").members[0].raft)["metadata_0"]

@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.dr
 
 from tests.messages import mentions
 
-from ..cluster.test_places import CORDONED, node, pod, volume
+from ..cluster.test_scheduling import CORDONED, node, pod, volume
 
 Object = dict[str, t.Any]
 APART = {

@@ -20,9 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.dr
 
 from tests.messages import mentions
 
-from ..cluster.test_places import pod
+from ..cluster.test_evaluation import recorded
+from ..cluster.test_scheduling import pod
 from ..cluster.test_shard_loss import shard
-from ..cluster.test_verdict import recorded
 from .test_spread import nodes, wanted
 
 

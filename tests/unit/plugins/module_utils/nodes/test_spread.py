@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.sp
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..cluster.test_places import Object, pod, volume
+from ..cluster.test_scheduling import Object, pod, volume
 
 LABELS = {"app": "pc"}
 

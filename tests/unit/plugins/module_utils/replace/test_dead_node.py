@@ -25,8 +25,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import dead_node
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 
-from ..cluster.test_places import Object, pod, volume
-from ..cluster.test_verdict import recorded
+from ..cluster.test_evaluation import recorded
+from ..cluster.test_scheduling import Object, pod, volume
 from ..nodes.test_outage import around
 
 GOAL = dead_node.DeadNodeOptions(3, "n2", stable_seconds=5)

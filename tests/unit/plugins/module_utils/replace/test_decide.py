@@ -85,9 +85,9 @@ from ansible_collections.robustmq.placement_center.plugins.modules import pc_rep
 
 from tests.messages import are_distinct, mentions
 
-from ..cluster.test_verdict import LIMITS, SILENT, observation
-from ..cluster.test_verdict import claim as bound
-from ..cluster.test_verdict import pod as running
+from ..cluster.test_evaluation import LIMITS, SILENT, observation
+from ..cluster.test_evaluation import claim as bound
+from ..cluster.test_evaluation import pod as running
 
 OK = ProbeResult(True)
 WHOLE, TWO = frozenset({1, 2, 3}), frozenset({1, 3})

@@ -36,7 +36,7 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_verdict import claim as bound
+from ..cluster.test_evaluation import claim as bound
 from ..copies.test_clone_rights import AWAY, copying
 from .test_fill import judged
 from .test_seed import HOLLOW, Hollow, Seeding

@@ -48,7 +48,7 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_verdict import claim as bound
+from ..cluster.test_evaluation import claim as bound
 from .test_simulation import GOAL, IDS, LIMITS, TARGET, Group, Run, World
 
 HOLLOW = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)

@@ -63,8 +63,8 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_verdict import claim as bound
-from ..cluster.test_verdict import pod as running
+from ..cluster.test_evaluation import claim as bound
+from ..cluster.test_evaluation import pod as running
 from .test_decide import LIMITS, LIVE, OK, SILENT, observation
 
 IDS = (1, 2, 3)

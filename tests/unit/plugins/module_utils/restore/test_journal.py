@@ -28,7 +28,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 
 from tests.messages import mentions
 
-from ..cluster.test_verdict import LIMITS
+from ..cluster.test_evaluation import LIMITS
 from ..restore_world import WANTED
 
 Object = dict[str, t.Any]

@@ -27,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
 from tests.messages import mentions
 
 from ..backup.test_witness import Observed, lists
-from ..cluster.test_verdict import LIMITS, view
+from ..cluster.test_evaluation import LIMITS, view
 from ..restore_world import WANTED
 from .test_plan import PAPER
 

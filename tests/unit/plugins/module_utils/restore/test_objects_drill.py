@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..copies.test_copy import with_others
+from ..copies.test_verification import with_others
 
 Object = dict[str, t.Any]
 CONTRACT = PROFILES["contract"]

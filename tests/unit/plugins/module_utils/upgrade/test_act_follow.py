@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     is_restart_still_pending,
 )
 
-from ..cluster.test_verdict import pod
+from ..cluster.test_evaluation import pod
 from .test_decide import DEAD, GONE, LEAVING, UNREADY, look, one
 
 BEFORE = look("aab", 2, m2=LEAVING)

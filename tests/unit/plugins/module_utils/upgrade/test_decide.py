@@ -43,7 +43,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     update_stability,
 )
 
-from ..cluster.test_verdict import LIMITS, SILENT, claim, observation, pod, view
+from ..cluster.test_evaluation import LIMITS, SILENT, claim, observation, pod, view
 
 GOAL = UpgradeOptions(stable_seconds=10, step_timeout=900, stuck_timeout=15)
 

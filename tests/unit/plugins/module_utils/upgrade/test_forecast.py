@@ -23,7 +23,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..cluster.test_verdict import LIMITS, observation
+from ..cluster.test_evaluation import LIMITS, observation
 
 QUICK, REAL, OLDEST = (1000, 2000), (10000, 20000), (299, 300)
 

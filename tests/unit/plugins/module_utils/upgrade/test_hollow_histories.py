@@ -34,7 +34,7 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_verdict import LIMITS
+from ..cluster.test_evaluation import LIMITS
 from ..simulation import MEMBER_COUNT, World
 
 WINDOW = 300  # entries

@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     update_step_receipts,
 )
 
-from ..cluster.test_verdict import LIMITS
+from ..cluster.test_evaluation import LIMITS
 from .test_decide import GONE, look
 
 GOES = ReplacePod(2, 2, "all safety checks passed")

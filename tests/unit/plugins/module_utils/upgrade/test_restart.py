@@ -46,10 +46,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 
 from tests.messages import mentions
 
-from ..cluster.test_verdict import LIMITS
+from ..cluster.test_evaluation import LIMITS
 from ..simulation import MEMBER_COUNT, Conflict, World
 from .test_decide import DEAD, after, look, told
-from .test_standstill import FAST, GOES, MAY, decided
+from .test_write_pause import FAST, GOES, MAY, decided
 
 AT_REST = {"current_revision": "b"}
 ALL = frozenset({"uid-0", "uid-1", "uid-2"})

@@ -44,7 +44,7 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_verdict import LIMITS
+from ..cluster.test_evaluation import LIMITS
 from ..simulation import MAJORITY, MEMBER_COUNT, Conflict, RevisionBehavior, World
 
 EXAMPLES = int(os.environ.get("ROLLOUT_EXAMPLES", count_examples(gate=100, thorough=1000)))

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..cluster.test_verdict import pod
+from ..cluster.test_evaluation import pod
 
 UNKNOWN = 2200
 

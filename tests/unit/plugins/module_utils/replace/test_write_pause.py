@@ -36,8 +36,8 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_verdict import claim as bound
-from ..cluster.test_verdict import pod as running
+from ..cluster.test_evaluation import claim as bound
+from ..cluster.test_evaluation import pod as running
 from .test_decide import LIVE
 from .test_fill import judged
 from .test_seed import HOLLOW, SEEDS, Hollow, hollow

@@ -17,8 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     check_members_schedulable,
 )
 
+from .test_evaluation import LIMITS, three
 from .test_neighbours import Api, look
-from .test_verdict import LIMITS, three
 
 Object = dict[str, t.Any]
 CORDONED = {"unschedulable": True}

@@ -41,7 +41,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     CompanionPod,
 )
 
-from ..cluster.test_verdict import LIMITS
+from ..cluster.test_evaluation import LIMITS
 from .test_decide import GOAL, look, one, told
 
 FAST, TOO_FAST = 500.0, 700.0  # entries a second; the log keeps 1,000, and a member is away for 3 s

@@ -37,7 +37,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from .test_manifests import DEFAULTS, cluster
+from .test_render import DEFAULTS, cluster
 
 JWT = "an0therSecretOfTheTokens-0123456789"
 GOOD = {"username": "ops", "password": "correct horse", "jwt_secret": JWT}

@@ -41,7 +41,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from .test_verdict import LIMITS
+from .test_evaluation import LIMITS
 
 Object = dict[str, t.Any]
 CLAIM = "data-pc-0"

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import network_policies
 
-from ..cluster.test_places import pod
+from ..cluster.test_scheduling import pod
 
 
 @pytest.mark.parametrize(

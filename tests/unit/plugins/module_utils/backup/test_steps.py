@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-from ..cluster.test_verdict import three
+from ..cluster.test_evaluation import three
 from .test_witness import WISH
 
 

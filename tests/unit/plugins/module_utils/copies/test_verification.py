@@ -32,7 +32,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..cluster.test_verdict import view
+from ..cluster.test_evaluation import view
 from ..contract import CONTRACT_SET
 from .test_commit_index import look
 

@@ -29,7 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..cluster.test_verdict import three
+from ..cluster.test_evaluation import three
 
 Object = dict[str, t.Any]
 

@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 
-from .test_verdict import pod
+from .test_evaluation import pod
 
 NOW = "2026-01-01T01:00:00Z"
 UNSCHEDULABLE = replace(
