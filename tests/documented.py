@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the documentation tells people to type."""
+"""Extract the shell commands from the documentation."""
 
 from __future__ import annotations
 
@@ -21,24 +21,25 @@ PAGES = [
 
 
 def find_playbook_commands(text: str) -> t.Iterator[list[str]]:
-    """The words of every call of a playbook, from ``ansible-playbook`` on; a line that ends in a backslash
-    goes on.
+    """Yield the arguments of each ``ansible-playbook`` command in the text that runs one of our playbooks.
+
+    A line that ends in a backslash is joined with the next line.
     """
     joined = re.sub(r"\\\n\s*>?\s*", "", text)
-    for found in re.findall(
+    for command in re.findall(
         r"^.*?(ansible-playbook robustmq\.placement_center\.\w[^\n`]*)", joined, re.MULTILINE
     ):
-        yield shlex.split(re.split(r"\s[>|]|\)?`|[;,]\s", found)[0], comments=True)
+        yield shlex.split(re.split(r"\s[>|]|\)?`|[;,]\s", command)[0], comments=True)
 
 
 def read_console_blocks(page: str) -> list[list[str]]:
-    """What each block of a page tells to type into a shell, line by line as the shell takes it."""
+    """Return the shell commands of each ``console`` code block on a page, without their prompts."""
     text = (RST / f"{page}.rst").read_text()
-    found = re.findall(r"code-block:: console\n\n((?: +[$>] .*\n)+)", text)
+    blocks = re.findall(r"code-block:: console\n\n((?: +[$>] .*\n)+)", text)
     return [
         re.sub(r"\n *> ", "\n", re.sub(r"^ *\$ ", "$ ", block, flags=re.MULTILINE))
         .strip()
         .removeprefix("$ ")
         .split("\n$ ")
-        for block in found
+        for block in blocks
     ]

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What openshift-client sees of a cluster, as JSON: pods, claims, endpoints, and each member's own raft
-metrics.
-"""
+"""Print a cluster's pods, PVCs, endpoints and raft metrics as JSON, using openshift-client."""
 
 from __future__ import annotations
 
@@ -19,12 +17,12 @@ SELECTOR = {"app": "robustmq", "component": "placement-center"}
 
 
 def read_raft_metrics(address: str) -> dict[str, t.Any]:
-    """Raft metrics of the member behind an address."""
-    asked = urllib.request.Request(
+    """Return the raft metrics of the member at this IP address, by group."""
+    request = urllib.request.Request(
         f"http://{address}:1228{STATUS_METHOD}", b"\0" * 5, {"Content-Type": "application/grpc-web+proto"}
     )
-    with urllib.request.urlopen(asked, timeout=5) as answer:
-        body = answer.read()
+    with urllib.request.urlopen(request, timeout=5) as response:
+        body = response.read()
     return t.cast(
         dict[str, t.Any],
         json.JSONDecoder().raw_decode(body[body.index(b'{"') :].decode("utf-8", "replace"))[0],
@@ -32,11 +30,11 @@ def read_raft_metrics(address: str) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Print everything."""
+    """Print the state of the cluster in the namespace that the first argument names."""
     oc.set_default_oc_path(shutil.which("kubectl"))
     with oc.project(sys.argv[1]):
         pods = [p.as_dict() for p in oc.selector("pods", labels=SELECTOR).objects()]
-        claims = [c.as_dict() for c in oc.selector("pvc").objects()]
+        pvcs = [c.as_dict() for c in oc.selector("pvc").objects()]
         slices = [
             s.as_dict()
             for s in oc.selector(
@@ -45,10 +43,10 @@ def main() -> None:
         ]
     groups: dict[str, dict[str, t.Any]] = {}
     for pod in pods:
-        for name, said in read_raft_metrics(pod["status"]["podIP"]).items():
+        for name, metrics in read_raft_metrics(pod["status"]["podIP"]).items():
             group = groups.setdefault(name, {"leaders": [], "voters": []})
-            config = said["membership_config"]["membership"]["configs"][-1]
-            group["leaders"] = sorted({*group["leaders"], said["current_leader"]})
+            config = metrics["membership_config"]["membership"]["configs"][-1]
+            group["leaders"] = sorted({*group["leaders"], metrics["current_leader"]})
             group["voters"] += [] if config in group["voters"] else [config]
     ready = [
         p["metadata"]["name"]
@@ -60,8 +58,8 @@ def main() -> None:
             {
                 "ready": sorted(ready),
                 "images": sorted({c["image"] for p in pods for c in p["spec"]["containers"]}),
-                "claims": sorted(c["metadata"]["name"] for c in claims),
-                "volumes": [c["spec"]["volumeName"] for c in claims],
+                "claims": sorted(c["metadata"]["name"] for c in pvcs),
+                "volumes": [c["spec"]["volumeName"] for c in pvcs],
                 "endpoints": [
                     a
                     for s in slices

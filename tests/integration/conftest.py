@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A namespace for each test, the user's own commands, and an observer that shares no code with the
-modules.
-"""
+"""Fixtures and hooks of the integration tests: namespaces, a shared cluster and restricted accounts."""
 
 from __future__ import annotations
 
@@ -27,55 +25,55 @@ ROOT = pathlib.Path(__file__).parents[2]
 
 @pytest.fixture
 def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
-    """A name for a namespace that does not exist yet; gone afterwards, with its volumes."""
+    """Yield a Cluster whose namespace does not exist yet. Delete the namespace and its volumes afterwards."""
     name = re.sub(r"[^a-z0-9]+", "-", request.node.name.removeprefix("test_").lower())[:30].strip("-")
-    made = Cluster(f"{name}-{uuid.uuid4().hex[:6]}")
-    yield made
-    save_diagnostics_if_failed(request, made)
-    made.remove()
+    new_cluster = Cluster(f"{name}-{uuid.uuid4().hex[:6]}")
+    yield new_cluster
+    save_diagnostics_if_failed(request, new_cluster)
+    new_cluster.remove()
 
 
 @pytest.fixture
 def running(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
-    """A healthy default deployment that other tests use too. Any member may lead, and data may exist."""
+    """Yield a healthy default cluster that other tests share. It may have data and any raft leader."""
     with contextlib.ExitStack() as stack:  # ansible-test's pylint rejects a plain `with` around this yield
         yield stack.enter_context(
-            shared_cluster.borrow(lambda used: save_diagnostics_if_failed(request, used))
+            shared_cluster.borrow(lambda shared: save_diagnostics_if_failed(request, shared))
         )
 
 
-def save_diagnostics_if_failed(request: pytest.FixtureRequest, used: Cluster) -> bool:
-    """Return whether the test has failed."""
+def save_diagnostics_if_failed(request: pytest.FixtureRequest, tested: Cluster) -> bool:
+    """Save the cluster's logs and objects if the test has failed, and return whether it has."""
     has_failed = request.node.stash.get(FAILED, False)
     if has_failed:
-        used.save_diagnostics(ROOT / "tests/output" / used.namespace)
+        tested.save_diagnostics(ROOT / "tests/output" / tested.namespace)
     return has_failed
 
 
 @pytest.fixture
 def operator(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[..., Operator]]:
-    """Makes an account with the rights of some files in docs/permissions; its Roles go with the test."""
-    made: list[Operator] = []
+    """Yield a factory for accounts with Roles from docs/permissions. Delete the Roles after the test."""
+    accounts: list[Operator] = []
 
-    def make(*files: str, without: Permission | None = None) -> Operator:
-        made.append(Operator(cluster, tmp_path, *files, without=without))
-        return made[-1]
+    def create_account(*files: str, without: Permission | None = None) -> Operator:
+        accounts.append(Operator(cluster, tmp_path, *files, without=without))
+        return accounts[-1]
 
-    yield make
-    for each in made:
-        each.remove()
+    yield create_account
+    for account in accounts:
+        account.remove()
 
 
 @pytest.fixture
 def space(cluster: Cluster) -> str:
-    """An empty namespace."""
+    """Create an empty namespace and return its name."""
     kubectl("create", "namespace", cluster.namespace)
     return cluster.namespace
 
 
 @pytest.fixture
 def stateful_set(space: str) -> Object:
-    """A set without members: enough to own something."""
+    """Create a StatefulSet with 0 replicas, for tests that need an owner for other objects."""
     labels = {"app": "robustmq"}
     container = {
         "name": PROFILES["contract"].container_name,
@@ -87,13 +85,13 @@ def stateful_set(space: str) -> Object:
         "spec": {"containers": [container], "securityContext": {"runAsUser": 1000, "runAsNonRoot": True}},
     }
     spec = {"replicas": 0, "serviceName": "x", "selector": {"matchLabels": labels}, "template": template}
-    made: Object = {
+    statefulset: Object = {
         "apiVersion": "apps/v1",
         "kind": "StatefulSet",
         "metadata": {"name": NAME, "namespace": space},
         "spec": spec,
     }
-    return Kube({}).create(made)
+    return Kube({}).create(statefulset)
 
 
 FAILED = pytest.StashKey[bool]()
@@ -113,9 +111,9 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """One clear line instead of fifty failures when there is no cluster."""
+    """Exit with one clear message if Kubernetes is not running, instead of failing every test."""
     if json.loads(kubectl("get", "nodes", "-o", "json", check=False) or "{}").get("items") is None:
-        pytest.exit("no cluster answers: run 'make up' first, then 'make integration'", returncode=3)
+        pytest.exit("cannot reach Kubernetes: run 'make up' first, then 'make integration'", returncode=3)
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:

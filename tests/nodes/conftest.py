@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Three nodes in three zones, and a fourth that is cordoned. Tests here change nodes: one at a time."""
+"""Fixtures for three nodes in three zones and a cordoned fourth. Tests change nodes, so they run serially."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ __all__ = ["cluster", "operator", "pytest_runtest_makereport"]
 
 @pytest.fixture(autouse=True)
 def nodes() -> None:
-    """All run, and are as they were made, whatever the test before has done to them."""
+    """Start all nodes, undo the previous test's taints and cordons, and create the StorageClasses."""
     if len(topology.list_current_nodes()) != NODE_COUNT:
         pytest.exit(f"these tests need {NODE_COUNT} nodes: run 'make nodes'", returncode=3)
     testbed.ensure_running(NODE_COUNT)
@@ -29,7 +29,7 @@ def nodes() -> None:
     kubectl("cordon", SPARE_NODE)
 
     for name, parameters in STORAGE_CLASSES.items():
-        wanted = {
+        storage_class = {
             "apiVersion": "storage.k8s.io/v1",
             "kind": "StorageClass",
             "metadata": {"name": name},
@@ -39,4 +39,4 @@ def nodes() -> None:
             "reclaimPolicy": "Retain",
             "volumeBindingMode": "WaitForFirstConsumer",
         }
-        kubectl("apply", "-f", "-", text=json.dumps(wanted))
+        kubectl("apply", "-f", "-", text=json.dumps(storage_class))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Classes of volumes, where members stand, and what is done to nodes."""
+"""Helpers for the multi-node tests: StorageClasses, member placement, and stopping or draining nodes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 
 NODE_COUNT, SPARE_NODE = 4, "node-4"
-# Beside the usual one, whose volumes stay in their zone.
+# These exist in addition to the default StorageClass, whose volumes are tied to a zone.
 STORAGE_CLASSES = {
     "local": {"reach": "node"},
     "moving": {"reach": "all", "detachDelay": "1s", "csi.storage.k8s.io/fstype": "xfs"},
@@ -34,61 +34,71 @@ LOCAL_STORAGE, MOVABLE_STORAGE = (
 
 
 def run_successfully(cluster: Cluster, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
-    """A run that has to end well."""
+    """Run a playbook with short timeouts, and assert that it succeeds."""
     run = cluster.play(playbook, *flags, quick=False, **STEP_TIMEOUTS | variables)
     assert run.exit_code == 0, run.output
     return run
 
 
 def run_expecting_refusal(cluster: Cluster, playbook: str, **variables: t.Any) -> str:
-    """The code of a run that must not."""
+    """Run a playbook that must fail, and return its reason code."""
     failure = cluster.play(playbook, quick=False, **STEP_TIMEOUTS | variables).failure()
     print(f"{playbook}: {failure['reason']}: {failure['msg']}")
     return str(failure["reason"])
 
 
 def run_status(cluster: Cluster, **variables: t.Any) -> str:
-    """Its screen, which is printed too."""
+    """Run the ``status`` playbook, then print and return its report."""
     run = run_successfully(cluster, "status", pc_min_free_percent=0, **variables)
-    screen = "\n".join(line["text"] for task in run.tasks for line in task.get("screen", ()))
-    print(screen)
-    return screen
+    report = "\n".join(line["text"] for task in run.tasks for line in task.get("screen", ()))
+    print(report)
+    return report
 
 
 def read_member_nodes(cluster: Cluster) -> dict[int, str]:
-    """Ordinal -> node of its pod; empty where that has none."""
+    """Return the node of each member's pod by ordinal; "" if the pod is missing or not scheduled."""
     nodes = {pod["metadata"]["name"]: pod["spec"].get("nodeName") for pod in cluster.get("pods")["items"]}
     return {ordinal: nodes.get(f"{NAME}-{ordinal}") or "" for ordinal in cluster.ordinals}
 
 
 def can_connect(cluster: Cluster, pod: str, address: str, port: int) -> bool:
     """Return whether a TCP connection from the pod's network namespace succeeds."""
-    inside = ["nsenter", f"--target={list_pod_pids(cluster, pod)[0]}", "--net", "timeout", "2", "bash", "-c"]
-    done = subprocess.run([*inside, f": </dev/tcp/{address}/{port}"], capture_output=True, check=False)
-    return done.returncode == 0
+    in_pod_network = [
+        "nsenter",
+        f"--target={list_pod_pids(cluster, pod)[0]}",
+        "--net",
+        "timeout",
+        "2",
+        "bash",
+        "-c",
+    ]
+    result = subprocess.run(
+        [*in_pod_network, f": </dev/tcp/{address}/{port}"], capture_output=True, check=False
+    )
+    return result.returncode == 0
 
 
 def read_taint_names(node: str) -> set[str]:
-    """Their keys' last parts."""
+    """Return the keys of a node's taints, without their prefixes."""
     spec = json.loads(kubectl("get", "node", node, "-o", "json"))["spec"]
-    return {each["key"].rpartition("/")[2] for each in spec.get("taints", ())}
+    return {taint["key"].rpartition("/")[2] for taint in spec.get("taints", ())}
 
 
 def stop_node(node: str, part: str = "all") -> None:
-    """Back when Kubernetes has noticed it."""
+    """Stop a node or one part of it, and wait until Kubernetes taints the node as unreachable."""
     testbed.STOP_ACTIONS[part](topology.find_node(node))
     wait_until(lambda: "unreachable" in read_taint_names(node), seconds=120, pause=2)
 
 
 def start_kubectl_drain(node: str) -> subprocess.Popen[bytes]:
-    """Somebody else's, begun."""
-    only = f"--pod-selector=component={NAME}"
-    words = ["kubectl", "drain", node, only, "--timeout=240s"]
-    return subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    """Start ``kubectl drain`` for the member pods on a node, as another administrator would."""
+    selector = f"--pod-selector=component={NAME}"
+    command = ["kubectl", "drain", node, selector, "--timeout=240s"]
+    return subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 
 class UnreadyMonitor(Background):
-    """The most members that were not Ready at one time."""
+    """Records the highest number of members that were not Ready at the same time."""
 
     def __init__(self, cluster: Cluster) -> None:
         super().__init__()
@@ -101,15 +111,18 @@ class UnreadyMonitor(Background):
 
 @contextlib.contextmanager
 def expect_no_lost_writes(cluster: Cluster, max_unready: int = 1, pause: float = 0.05) -> t.Iterator[Writer]:
-    """Under a writer; in the end all are healthy, and hold all that was acknowledged."""
-    with Writer(cluster, pause) as writer, UnreadyMonitor(cluster) as watch:
+    """Write continuously during the block, then assert that the cluster is healthy and lost no write.
+
+    :param max_unready: how many members may be not Ready at the same time.
+    """
+    with Writer(cluster, pause) as writer, UnreadyMonitor(cluster) as monitor:
         wait_for_writes(writer)
         yield writer
         wait_healthy(cluster)
         wait_for_writes(writer)
     assert not (lost := writer.find_lost_writes()), f"lost: {lost}"
-    assert watch.max_unready <= max_unready, f"{watch.max_unready} members were away at once"
+    assert monitor.max_unready <= max_unready, f"{monitor.max_unready} members were not Ready at once"
     print(
         f"0 of {len(writer.acknowledged)} lost; longest gap {writer.longest_gap_seconds:.2f} s;"
-        f" unready at once: {watch.max_unready}"
+        f" unready at once: {monitor.max_unready}"
     )

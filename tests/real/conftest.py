@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real server for every test, a cluster of it for those that want one, and a table of what they measured.
+"""Fixtures for the tests on a real RobustMQ server, and the table of measurements that ends their output.
 
-``server``   the images and the profile; a test is skipped where none is given.
-``fresh``    a cluster in a namespace that does not exist yet.
-``members``  a deployed cluster that the tests of one file share; ``cluster`` is the same, healthy when the
-test begins.
-``row``      ``row("gap", "2.2 s")``: a figure for the table in the last lines.
+- ``server``: the images and the profile. The test is skipped if no server is configured.
+- ``fresh``: a cluster whose namespace does not exist yet.
+- ``members``: a deployed cluster that the tests of one file share.
+- ``cluster``: the ``members`` cluster, healthy at the start of the test.
+- ``row``: adds a measurement to the table, as in ``row("gap", "2.2 s")``.
 """
 
 from __future__ import annotations
@@ -25,90 +25,90 @@ from tests.real.support.members import RealCluster
 from tests.real.support.servers import Server
 
 ROOT = pathlib.Path(__file__).parents[2]
-NO_SERVER_MESSAGE = "no real server is given: make real SERVER=PATH [NEXT=PATH]"
+NO_SERVER_MESSAGE = "no real server is configured: run make real SERVER=PATH [NEXT=PATH]"
 RecordFigure = t.Callable[[str, object], None]
 
 
 @pytest.fixture(scope="session")
 def server() -> Server:
-    """The server that ``make real`` was given."""
-    found = servers.read_server_from_environment()
-    if found is None:
+    """Return the server that was passed to ``make real``, or skip the test if there is none."""
+    real_server = servers.read_server_from_environment()
+    if real_server is None:
         pytest.skip(NO_SERVER_MESSAGE)
-    return found
+    return real_server
 
 
 def _build_cluster(server: Server, name: str) -> RealCluster:
-    short = re.sub(
+    slug = re.sub(
         r"[^a-z0-9]+", "-", name.rpartition("/")[2].removesuffix(".py").removeprefix("test_").lower()
     )[:30].strip("-")
-    return RealCluster.for_server(server, f"real-{short}-{uuid.uuid4().hex[:6]}")
+    return RealCluster.for_server(server, f"real-{slug}-{uuid.uuid4().hex[:6]}")
 
 
 @pytest.fixture
 def fresh(request: pytest.FixtureRequest, server: Server) -> t.Iterator[RealCluster]:
-    """A name for a namespace that does not exist yet; gone afterwards, with its volumes."""
-    made = _build_cluster(server, request.node.name)
-    yield made
-    made.remove()
+    """Yield a cluster whose namespace does not exist yet. Delete the namespace and its volumes afterwards."""
+    new_cluster = _build_cluster(server, request.node.name)
+    yield new_cluster
+    new_cluster.remove()
 
 
 @pytest.fixture(scope="module")
 def members(request: pytest.FixtureRequest, server: Server) -> t.Iterator[RealCluster]:
-    """Three members that serve, for all tests of a file."""
-    made = _build_cluster(server, request.node.name)
+    """Deploy three members that all tests of a file share."""
+    new_cluster = _build_cluster(server, request.node.name)
     try:
-        made.play_successfully("deploy")
-        yield made
+        new_cluster.play_successfully("deploy")
+        yield new_cluster
     finally:
-        made.remove()
+        new_cluster.remove()
 
 
 @pytest.fixture
 def cluster(members: RealCluster) -> RealCluster:
-    """The file's members, healthy before the test begins."""
+    """Return the cluster that the file's tests share, after waiting until it is healthy."""
     members.wait_until_healthy()
     return members
 
 
 @pytest.fixture
 def row(record_property: t.Callable[[str, object], None]) -> RecordFigure:
-    """Puts a figure into the table."""
+    """Return a function that adds a named measurement to the summary table."""
     return lambda name, value: record_property("row", f"{name}: {value}")
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> t.Iterator[None]:
-    """What a failed test leaves behind is kept while its members are still there."""
+    """Save the diagnostics of a failed test's clusters before the fixtures delete them."""
     report = yield
     if t.cast(pytest.TestReport, report).failed and call.when == "call":
-        hurt = {id(v): v for v in getattr(item, "funcargs", {}).values() if isinstance(v, RealCluster)}
-        for each in hurt.values():
-            each.save_diagnostics(ROOT / "tests/output" / each.namespace)
+        clusters = {id(v): v for v in getattr(item, "funcargs", {}).values() if isinstance(v, RealCluster)}
+        for tested in clusters.values():
+            tested.save_diagnostics(ROOT / "tests/output" / tested.namespace)
     return report
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """One clear line instead of many failures when there is no cluster."""
+    """Exit with one clear message if Kubernetes is not running, instead of failing every test."""
     if (
         servers.read_server_from_environment()
         and json.loads(kubectl("get", "nodes", "-o", "json", check=False) or "{}").get("items") is None
     ):
-        pytest.exit("no cluster answers: run 'make up' first", returncode=3)
+        pytest.exit("cannot reach Kubernetes: run 'make up' first", returncode=3)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """The table, above pytest's own last line."""
-    found = servers.read_server_from_environment()
+    """Print the table of measurements above pytest's final line."""
+    real_server = servers.read_server_from_environment()
     rows = [
         line
         for result, reports in terminalreporter.stats.items()
         for line in _build_table_rows(result, reports)
     ]
-    if found is None or not rows:
+    if real_server is None or not rows:
         return
-    terminalreporter.section(f"real server {found.tag}, profile {found.profile}")
-    title = f"{found.image}, updated to {found.next}"
+    terminalreporter.section(f"real server {real_server.tag}, profile {real_server.profile}")
+    title = f"{real_server.image}, updated to {real_server.next}"
     for text in table.format_table(title, sorted(rows, key=lambda line: line.test_title)):
         terminalreporter.line(text)
 

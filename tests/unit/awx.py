@@ -1,8 +1,15 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""As much of AWX's API as its own client needs for an import, in memory, and as strict where it matters:
-every key must resolve, what is required must be sent, a playbook must be in the project, and a schedule
-answers only what a survey asks. A PUT sets each field that is not sent to its default."""
+"""An in-memory fake of the part of AWX's API that awxkit needs to import assets.
+
+It validates requests as AWX does:
+
+- Every foreign key must resolve, and every required field must be sent.
+- A job template's playbook must be in the project.
+- A schedule may only set variables that the survey asks for.
+
+A PUT resets each field that is not sent to its default.
+"""
 
 from __future__ import annotations
 
@@ -17,8 +24,8 @@ import requests
 Object = dict[str, t.Any]
 BASE = "/api/v2/"
 
-# Kind as addresses have it: its type, the keys of others that it has, and its lists: "new" for things of its
-# own (and their kind), "link" for others.
+# For each kind, as spelled in URLs: its type name, its foreign keys, and its related lists. A list has a mode
+# and a kind: "new" creates child objects, "link" refers to existing objects, and "blob" stores a document.
 KINDS: dict[str, tuple[str, tuple[str, ...], dict[str, tuple[str, str]]]] = {
     "organizations": ("organization", (), {}),
     "execution_environments": ("execution_environment", ("organization",), {}),
@@ -63,8 +70,8 @@ UNUSED_KINDS = (
     "system_job_templates",
 )
 REQUIRED = object()
-# What can be written of each kind, and the value of what is not sent. Of the keys of others those that a PUT
-# must send, too; the rest stay as they are.
+# The writable fields of each kind, with their defaults. Foreign keys are listed only if a PUT must send them;
+# the other foreign keys keep their values.
 FIELDS: dict[str, Object] = {
     "execution_environments": {"name": REQUIRED, "description": "", "image": REQUIRED, "pull": ""},
     "credential_types": {
@@ -129,33 +136,31 @@ PARENTS = {
 
 
 class FakeAwx:
-    """What the client calls a connection; ``refused`` has whatever a real one would have refused."""
+    """Replaces awxkit's connection. ``validation_errors`` lists what a real AWX would have rejected."""
 
     server = "http://awx.invalid"
 
-    def __init__(self, playbooks: t.Collection[str], *there: tuple[str, Object]) -> None:
+    def __init__(self, playbooks: t.Collection[str], *existing: tuple[str, Object]) -> None:
         self.playbooks, self.validation_errors = playbooks, list[str]()
         self.objects: dict[str, list[Object]] = {kind: [] for kind in (*KINDS, *UNUSED_KINDS)}
-        self.related_lists: dict[
-            str, list[t.Any]
-        ] = {}  # address of a list of another object: ids, or what was sent
-        for kind, fields in there:
+        self.related_lists: dict[str, list[t.Any]] = {}  # by URL: object IDs, or the posted documents
+        for kind, fields in existing:
             self._store(kind, fields)
 
     def find_by_name(self, kind: str, name: str) -> Object:
-        """What is there under this name or identifier."""
-        (found,) = (o for o in self.objects[kind] if name in (o.get("name"), o.get("identifier")))
-        return found
+        """Return the only object of this kind that has this name or identifier."""
+        (match,) = (o for o in self.objects[kind] if name in (o.get("name"), o.get("identifier")))
+        return match
 
-    def list_related(self, kind: str, name: str, which: str) -> list[t.Any]:
-        """What a list of it holds; things by name."""
-        kept = self.related_lists.get(f"{self.find_by_name(kind, name)['url']}{which}/", [])
-        if KINDS[kind][2][which][0] == "blob":
-            return kept
-        others = self.objects[KINDS[kind][2][which][1]]
-        return [str(o.get("identifier") or o.get("name")) for o in others if o["id"] in kept]
+    def list_related(self, kind: str, name: str, relation: str) -> list[t.Any]:
+        """Return the names of the objects in a related list, or the posted documents if it is a "blob"."""
+        entries = self.related_lists.get(f"{self.find_by_name(kind, name)['url']}{relation}/", [])
+        if KINDS[kind][2][relation][0] == "blob":
+            return entries
+        candidates = self.objects[KINDS[kind][2][relation][1]]
+        return [str(o.get("identifier") or o.get("name")) for o in candidates if o["id"] in entries]
 
-    # The client's verbs
+    # The HTTP methods that awxkit calls
 
     def get(self, address: str, query_parameters: t.Any = None, headers: t.Any = None) -> requests.Response:
         return _build_response("GET", address, 200, self._read(address))
@@ -170,92 +175,101 @@ class FakeAwx:
     def post(
         self, address: str, json: Object, data: t.Any = None, headers: t.Any = None
     ) -> requests.Response:
-        kind, owner, which = (
+        kind, owner, relation = (
             _parse_kind(address),
             _parse_owner_url(address),
             address.rstrip("/").rpartition("/")[2],
         )
         if not owner:
             return _build_response("POST", address, *self._validate_and_create(kind, json))
-        how, of = KINDS[_parse_kind(owner)][2][which]
-        kept = self.related_lists.setdefault(address, [])
-        if how == "new":
-            code, made = self._validate_and_create(
-                of, {**json, PARENTS[of]: int(owner.rstrip("/").rpartition("/")[2])}
+        relation_type, child_kind = KINDS[_parse_kind(owner)][2][relation]
+        entries = self.related_lists.setdefault(address, [])
+        if relation_type == "new":
+            code, created = self._validate_and_create(
+                child_kind, {**json, PARENTS[child_kind]: int(owner.rstrip("/").rpartition("/")[2])}
             )
-            kept += [made["id"]] if code == 201 else []
-            return _build_response("POST", address, code, made)
-        kept.append(json["id"] if how == "link" else json)
-        return _build_response("POST", address, 204 if how == "link" else 200, {})
+            entries += [created["id"]] if code == 201 else []
+            return _build_response("POST", address, code, created)
+        entries.append(json["id"] if relation_type == "link" else json)
+        return _build_response("POST", address, 204 if relation_type == "link" else 200, {})
 
     def put(self, address: str, json: Object) -> requests.Response:
-        kind, found = _parse_kind(address), self._read(address)
-        fields = {**found, **_build_defaults(kind), **json}
-        wrong = self._validate(kind, json, fields)
-        if wrong:
-            return _build_response("PUT", address, 400, wrong)
-        found.update(fields)
-        return _build_response("PUT", address, 200, found)
+        kind, stored = _parse_kind(address), self._read(address)
+        fields = {**stored, **_build_defaults(kind), **json}
+        errors = self._validate(kind, json, fields)
+        if errors:
+            return _build_response("PUT", address, 400, errors)
+        stored.update(fields)
+        return _build_response("PUT", address, 200, stored)
 
-    # What is behind them
+    # Storage and validation
 
     def _read(self, address: str) -> Object:
-        owner, number = _parse_owner_url(address), re.fullmatch(rf"{BASE}(\w+)/(\d+)/", address)
-        if number:
-            return next(o for o in self.objects[number[1]] if o["id"] == int(number[2]))
-        kept = self.objects[_parse_kind(address)]
-        mine = [o for o in kept if not owner or o["id"] in self.related_lists.get(address, [])]
-        return {"count": len(mine), "next": None, "previous": None, "results": mine}
+        owner, match = _parse_owner_url(address), re.fullmatch(rf"{BASE}(\w+)/(\d+)/", address)
+        if match:
+            return next(o for o in self.objects[match[1]] if o["id"] == int(match[2]))
+        objects = self.objects[_parse_kind(address)]
+        results = [o for o in objects if not owner or o["id"] in self.related_lists.get(address, [])]
+        return {"count": len(results), "next": None, "previous": None, "results": results}
 
     def _validate_and_create(self, kind: str, sent: Object) -> tuple[int, Object]:
         fields = {**_build_defaults(kind), **sent}
-        wrong = self._validate(kind, sent, fields)
-        return (400, wrong) if wrong else (201, self._store(kind, fields))
+        errors = self._validate(kind, sent, fields)
+        return (400, errors) if errors else (201, self._store(kind, fields))
 
     def _store(self, kind: str, fields: Object) -> Object:
         name, keys, lists = KINDS[kind]
         if kind == "job_templates":
             project = next(p for p in self.objects["projects"] if p["id"] == fields["project"])
             fields, keys = {**fields, "organization": project["organization"]}, (*keys, "organization")
-        number = sum(map(len, self.objects.values())) + 1
-        url = f"{BASE}{kind}/{number}/"
-        related = {which: f"{url}{which}/" for which in lists}
+        object_id = sum(map(len, self.objects.values())) + 1
+        url = f"{BASE}{kind}/{object_id}/"
+        related = {relation: f"{url}{relation}/" for relation in lists}
         related |= {
             key: f"{BASE}{self._find_kind_by_id(key, fields[key])}/{fields[key]}/"
             for key in keys
             if fields.get(key) is not None
         }
-        made = {
+        obj = {
             **fields,
-            "id": number,
+            "id": object_id,
             "type": name,
             "url": url,
             "related": related,
             "status": "successful",
             "created": "2026-01-01T00:00:00.000000Z",
         }
-        self.objects[kind].append(made)
-        return made
+        self.objects[kind].append(obj)
+        return obj
 
-    def _find_kind_by_id(self, key: str, number: int) -> str:
-        return next(kind for kind, kept in self.objects.items() for o in kept if o["id"] == number)
+    def _find_kind_by_id(self, key: str, object_id: int) -> str:
+        return next(kind for kind, objects in self.objects.items() for o in objects if o["id"] == object_id)
 
     def _validate(self, kind: str, sent: Object, fields: Object) -> Object:
-        """What is wrong, by field, in AWX's words where it has some. :param fields: as they would be."""
-        needed = [name for name, default in FIELDS[kind].items() if default is REQUIRED]
-        wrong = {key: "names nothing" for key in KINDS[kind][1] if key in sent and sent[key] is None}
-        wrong |= {name: "This field is required." for name in needed if sent.get(name) in (None, "")}
+        """Record and return the validation errors by field, in AWX's wording where AWX has one.
+
+        :param fields: the object's fields as they would be after the request.
+        """
+        required = [name for name, default in FIELDS[kind].items() if default is REQUIRED]
+        errors = {
+            key: "This key refers to no object."
+            for key in KINDS[kind][1]
+            if key in sent and sent[key] is None
+        }
+        errors |= {name: "This field is required." for name in required if sent.get(name) in (None, "")}
 
         if kind == "job_templates":
-            wrong |= self._validate_playbook(fields)
+            errors |= self._validate_playbook(fields)
 
-        unasked = self._list_unknown_answers(fields) if fields.get("extra_data") and not wrong else []
-        if unasked:
-            wrong["extra_data"] = f"nobody asks for {', '.join(unasked)}"
+        unknown = self._list_unknown_answers(fields) if fields.get("extra_data") and not errors else []
+        if unknown:
+            errors["extra_data"] = f"The survey does not ask for {', '.join(unknown)}"
 
-        what = fields.get("name") or fields.get("identifier")
-        self.validation_errors += [f"{kind} {what}: {name}: {words}" for name, words in wrong.items()]
-        return {name: [words] for name, words in wrong.items()}
+        object_name = fields.get("name") or fields.get("identifier")
+        self.validation_errors += [
+            f"{kind} {object_name}: {name}: {message}" for name, message in errors.items()
+        ]
+        return {name: [message] for name, message in errors.items()}
 
     def _validate_playbook(self, fields: Object) -> Object:
         if not fields.get("project"):
@@ -267,9 +281,9 @@ class FakeAwx:
         return {}
 
     def _list_unknown_answers(self, fields: Object) -> list[str]:
-        """Answers to what the survey of its template does not ask."""
-        number = fields["unified_job_template"]
-        address = f"{BASE}{self._find_kind_by_id('', number)}/{number}/survey_spec/"
+        """Return the variables in ``extra_data`` that the template's survey does not ask for."""
+        object_id = fields["unified_job_template"]
+        address = f"{BASE}{self._find_kind_by_id('', object_id)}/{object_id}/survey_spec/"
         survey = self.related_lists.get(address, [{"spec": []}])[-1]
         return sorted(fields["extra_data"].keys() - {q["variable"] for q in survey["spec"]})
 
@@ -279,9 +293,9 @@ def _build_defaults(kind: str) -> Object:
 
 
 def _parse_owner_url(address: str) -> str:
-    """Whose list it is; empty for a list of all."""
-    found = re.fullmatch(rf"({BASE}\w+/\d+/)\w+/", address)
-    return found[1] if found else ""
+    """Return the URL of the object that owns a related list, or "" for a top-level list."""
+    match = re.fullmatch(rf"({BASE}\w+/\d+/)\w+/", address)
+    return match[1] if match else ""
 
 
 def _parse_kind(address: str) -> str:
@@ -290,8 +304,12 @@ def _parse_kind(address: str) -> str:
 
 
 def _build_response(method: str, address: str, code: int, body: Object) -> requests.Response:
-    made = requests.Response()
-    made.status_code, made._content, made.elapsed = code, json.dumps(body).encode(), datetime.timedelta(0)
-    made.headers["Allow"] = "GET, POST"
-    made.request = requests.Request(method, FakeAwx.server + address).prepare()
-    return made
+    response = requests.Response()
+    response.status_code, response._content, response.elapsed = (
+        code,
+        json.dumps(body).encode(),
+        datetime.timedelta(0),
+    )
+    response.headers["Allow"] = "GET, POST"
+    response.request = requests.Request(method, FakeAwx.server + address).prepare()
+    return response

@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the plugins say to people, read from their source: messages, hints and next steps.
+"""Extract all messages, hints and next steps from the source code of the plugins.
 
-Any of them may tell somebody what to type, so all are read, and a new one is among them by itself.
+Any of them may contain a command or a variable name, so the tests check all of them. New messages are
+included automatically.
 """
 
 from __future__ import annotations
@@ -12,24 +13,24 @@ import pathlib
 import typing as t
 
 PLUGINS = pathlib.Path(__file__).parents[2] / "plugins"
-PLACEHOLDER = "{}"  # what is only known when it is told
+PLACEHOLDER = "{}"  # replaces each expression in an f-string
 DOCUMENTATION_NAMES = ("DOCUMENTATION", "EXAMPLES", "RETURN")
 
 
 class MessageText(t.NamedTuple):
-    """Words for people, and the file that has them."""
+    """A string that users may see, and the path of the file that contains it."""
 
     path: str
     text: str
 
 
 def list_message_texts() -> t.Iterator[MessageText]:
-    """Every text of more than one word, but for comments and documentation."""
+    """Yield every string of more than one word in the plugins, except for docstrings and documentation."""
     for path in sorted(set(PLUGINS.rglob("*.py")) - set(PLUGINS.glob("doc_fragments/*.py"))):
-        for text in _find_strings(ast.parse(path.read_text())):
-            words = _render_string(text)
-            if " " in words.strip() and "{%" not in words:  # a Jinja template is not a message
-                yield MessageText(str(path.relative_to(PLUGINS)), words)
+        for node in _find_strings(ast.parse(path.read_text())):
+            text = _render_string(node)
+            if " " in text.strip() and "{%" not in text:  # a Jinja template is not a message
+                yield MessageText(str(path.relative_to(PLUGINS)), text)
 
 
 def _find_strings(node: ast.AST) -> t.Iterator[ast.expr]:
@@ -41,12 +42,12 @@ def _find_strings(node: ast.AST) -> t.Iterator[ast.expr]:
 
 
 def _is_documentation(node: ast.AST) -> bool:
-    """A text that stands alone, or is a module's documentation."""
-    names = {each.id for each in getattr(node, "targets", []) if isinstance(each, ast.Name)}
-    alone = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
-    return alone or bool(names & {*DOCUMENTATION_NAMES})
+    """Return whether the node is a docstring or the assignment of a module's documentation."""
+    names = {target.id for target in getattr(node, "targets", []) if isinstance(target, ast.Name)}
+    is_docstring = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
+    return is_docstring or bool(names & {*DOCUMENTATION_NAMES})
 
 
-def _render_string(text: ast.expr) -> str:
-    parts = text.values if isinstance(text, ast.JoinedStr) else [text]
+def _render_string(node: ast.expr) -> str:
+    parts = node.values if isinstance(node, ast.JoinedStr) else [node]
     return "".join(str(part.value) if isinstance(part, ast.Constant) else PLACEHOLDER for part in parts)

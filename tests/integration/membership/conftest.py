@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Three members of each generation; under ``make real`` those of the real server."""
+"""A three-member cluster for each server generation. ``make real`` uses the real server instead."""
 
 from __future__ import annotations
 
@@ -16,5 +16,5 @@ from .support import REAL_SERVER, deploy_generation
     params=[REAL_SERVER.profile] if REAL_SERVER else [profile for profile, _image, _groups in GENERATIONS]
 )
 def three(request: pytest.FixtureRequest, cluster: Cluster) -> RealCluster:
-    """They serve."""
+    """Deploy three members and return the cluster once it is healthy."""
     return deploy_generation(cluster, request.param)

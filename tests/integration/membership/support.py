@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the stories of members that come and go share."""
+"""Helpers for the tests that add, remove, stop and recover members."""
 
 from __future__ import annotations
 
@@ -15,41 +15,41 @@ from tests.real.support.members import STEP_TIMEOUTS, RealCluster, RealWriter
 from tests.real.support.servers import Server, read_server_from_environment
 
 REAL_SERVER = read_server_from_environment()
-KILLED_RUN_OPTIONS: Object = {
-    "stable_seconds": 0,
-    "step_timeout": 120,
-    "wait_patience": 8,
-}  # options of a module
+# Module options for the runs that are killed after each write.
+KILLED_RUN_OPTIONS: Object = {"stable_seconds": 0, "step_timeout": 120, "wait_patience": 8}
 
 
 def deploy_generation(cluster: Cluster, profile: str, **variables: t.Any) -> RealCluster:
-    """The real server where one is given, else the reference member of that generation."""
+    """Deploy the real server if one is configured, or else the reference member for this profile."""
     if REAL_SERVER:
-        REAL_SERVER.skip_unless_profile(profile, "it is a story of another generation")
+        REAL_SERVER.skip_unless_profile(profile, "the test is for another server generation")
     image = next(image for name, image, _groups in GENERATIONS if name == profile)
-    made = RealCluster.for_server(REAL_SERVER or Server(profile, image, image), cluster.namespace)
-    made.ordinals = cluster.ordinals = (0, 1, 2) if profile == "contract" else made.ordinals
-    made.play_successfully("deploy", **variables)
-    return made
+    deployed = RealCluster.for_server(REAL_SERVER or Server(profile, image, image), cluster.namespace)
+    deployed.ordinals = cluster.ordinals = (0, 1, 2) if profile == "contract" else deployed.ordinals
+    deployed.play_successfully("deploy", **variables)
+    return deployed
 
 
 def run_successfully(cluster: RealCluster, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
-    """With nothing but what a person would give."""
+    """Run a playbook with short timeouts but no other test defaults, and assert that it succeeds."""
     return cluster.play_successfully(playbook, *flags, quick=False, **{**STEP_TIMEOUTS, **variables})
 
 
 def run_expecting_refusal(cluster: RealCluster, playbook: str, **variables: t.Any) -> str:
-    """The code with which it is refused; nothing was changed."""
+    """Assert that a playbook fails without changing anything, and return its reason code."""
     failure = cluster.play(playbook, quick=playbook == "deploy", **{**STEP_TIMEOUTS, **variables}).failure()
     assert not failure["changed"], failure
     return str(failure["reason"])
 
 
 def assert_member_count(cluster: RealCluster, count: int) -> None:
-    """It has so many members, and each knows all as voters of every group."""
+    """Assert that the cluster is healthy with ``count`` members, and that all are voters in every group.
+
+    Updates ``cluster.ordinals`` to match.
+    """
     first = cluster.ordinals[0]
     cluster.ordinals = tuple(range(first, first + count))
-    assert [m["ordinal"] for m in cluster.wait_until_healthy()["members"]] == list(cluster.ordinals)
+    assert [member["ordinal"] for member in cluster.wait_until_healthy()["members"]] == list(cluster.ordinals)
     for ordinal in cluster.ordinals:
         assert {tuple(voters) for voters in cluster.read_voters(ordinal).values()} == {
             tuple(range(1, count + 1))
@@ -57,16 +57,16 @@ def assert_member_count(cluster: RealCluster, count: int) -> None:
 
 
 def list_pod_restarts(cluster: RealCluster) -> list[tuple[str, int]]:
-    """Who runs: any restart changes it."""
+    """Return the UID and restart count of each member's pod. Any restart changes the result."""
     return [
-        (p["metadata"]["uid"], p["status"]["containerStatuses"][0]["restartCount"])
-        for p in cluster.list_member_pods()
+        (pod["metadata"]["uid"], pod["status"]["containerStatuses"][0]["restartCount"])
+        for pod in cluster.list_member_pods()
     ]
 
 
 @contextlib.contextmanager
 def expect_no_lost_writes(cluster: RealCluster, pause: float = 0.1) -> t.Iterator[RealWriter]:
-    """Somebody writes meanwhile, and every member has in the end what was acknowledged."""
+    """Write continuously during the block, then assert that every member has all acknowledged writes."""
     writer = RealWriter(cluster)
     writer.pause = pause
     with writer:
@@ -78,27 +78,29 @@ def expect_no_lost_writes(cluster: RealCluster, pause: float = 0.1) -> t.Iterato
 
 
 def write_past_log_retention(cluster: RealCluster) -> WriteFlood:
-    """More is written than the log of 0.4 keeps."""
+    """Write more entries than RobustMQ 0.4 keeps in its raft log. Other versions get only 50 writes."""
     with WriteFlood(cluster, "old") as flood:
         flood.wait_for_count(1300 if cluster.profile == "v0_4" else 50, 180)
     return flood
 
 
 def read_pv_name(cluster: Cluster, ordinal: int) -> str:
-    """The name of a member's."""
+    """Return the name of the PersistentVolume that a member's PVC is bound to."""
     return str(cluster.get("pvc", f"data-{NAME}-{ordinal}")["spec"]["volumeName"])
 
 
 def stop_all_members(cluster: RealCluster) -> None:
-    """All at once, past the collection."""
+    """Stop all members at once with kubectl, without the collection."""
     cluster.scale(0)
     wait_until(lambda: cluster.get("statefulset", NAME)["status"]["observedGeneration"] > 1)
     kubectl("delete", "pods", "-l", f"component={NAME}", "-n", cluster.namespace, check=False)
-    wait_until(lambda: not any(cluster.find("pod", f"{NAME}-{o}") for o in cluster.ordinals), seconds=90)
+    wait_until(
+        lambda: not any(cluster.find("pod", f"{NAME}-{ordinal}") for ordinal in cluster.ordinals), seconds=90
+    )
 
 
 def delete_member_volumes(cluster: Cluster, *ordinals: int) -> None:
-    """Claims and volumes of members that have stopped."""
+    """Delete the PVCs and PersistentVolumes of these members, which must already be stopped."""
     for ordinal in ordinals:
         kubectl(
             "patch",

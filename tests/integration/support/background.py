@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What runs in the background of a test for as long as a block lasts."""
+"""Threads that run in the background for the duration of a ``with`` block."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import typing as t
 
 
 class Background(threading.Thread):
-    """A thread as a context; ``run`` goes on until ``ended`` is set."""
+    """A thread that is also a context manager. ``run`` must return when ``stop_event`` is set."""
 
     def __init__(self) -> None:
         super().__init__(daemon=True)
@@ -27,23 +27,25 @@ class Background(threading.Thread):
 
 
 class PeakMemory(Background):
-    """The most memory that any process has had of whose command line one of ``words`` is a part, in MiB.
+    """Records in ``mib`` the peak memory of any process whose command line contains one of the fragments.
 
-    ``field``: of the kernel's status of a process, such as VmHWM.
+    :param field: the field of ``/proc/PID/status`` to read, such as VmHWM.
     """
 
-    def __init__(self, *words: bytes, field: str) -> None:
+    def __init__(self, *command_fragments: bytes, field: str) -> None:
         super().__init__()
-        self.command_fragments, self.field, self.mib = words, field, 0.0
+        self.command_fragments, self.field, self.mib = command_fragments, field, 0.0
 
     def run(self) -> None:
         while not self.stop_event.wait(0.1):
             for folder in pathlib.Path("/proc").glob("[0-9]*"):
                 with contextlib.suppress(OSError, StopIteration):
-                    if any(word in (folder / "cmdline").read_bytes() for word in self.command_fragments):
+                    if any(
+                        fragment in (folder / "cmdline").read_bytes() for fragment in self.command_fragments
+                    ):
                         line = next(
-                            x
-                            for x in (folder / "status").read_text().splitlines()
-                            if x.startswith(self.field)
+                            entry
+                            for entry in (folder / "status").read_text().splitlines()
+                            if entry.startswith(self.field)
                         )
                         self.mib = max(self.mib, int(line.split()[1]) / 1024)

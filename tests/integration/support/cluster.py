@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands as a user types them, and what kubectl says afterwards."""
+"""Run playbooks and modules as a user does, and inspect the cluster independently of the collection."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ from tests.integration.support.playbooks import playbook_runs
 Object = dict[str, t.Any]
 NAME = "placement-center"
 COLLECTION = "robustmq.placement_center"
-STATE_DIR = pathlib.Path(__file__).parents[3] / "tests/output/state"  # not the home of whoever runs the tests
+STATE_DIR = pathlib.Path(__file__).parents[3] / "tests/output/state"  # keeps state out of the user's home
 
-# Small and quick, so that tests run side by side on two cores.
+# Small resource requests and short waits, so that tests can run in parallel on two cores.
 QUICK_VARIABLES: Object = {
     "pc_probes": {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}},
     "pc_resources": {
@@ -39,13 +39,13 @@ QUICK_VARIABLES: Object = {
     "pc_step_timeout": 120,
 }
 
-# The kernel grows a mounted ext4 only for whoever has CAP_SYS_RESOURCE, and xfs for every root.
+# Growing a mounted ext4 file system needs CAP_SYS_RESOURCE. Growing XFS only needs root.
 XFS = {
     "pc_storage_class": "ssd-xfs",
     "pc_storage_parameters": {"type": "gp3", "csi.storage.k8s.io/fstype": "xfs"},
 }
 
-# A profile, an image that it runs, and how many raft groups its members have.
+# For each server generation: the profile, an image, and the number of raft groups.
 GENERATIONS = [
     ("contract", "robustmq/placement-center:0.4.0", 1),
     ("v0_1", "robustmq/placement-center:0.1.28", 1),
@@ -53,14 +53,14 @@ GENERATIONS = [
 ]
 
 
-def kubectl(*words: str, check: bool = True, text: str | None = None) -> str:
-    """Output of one kubectl command."""
-    done = subprocess.run(
-        ["kubectl", *words], check=False, input=text, capture_output=True, text=True, timeout=120
+def kubectl(*args: str, check: bool = True, text: str | None = None) -> str:
+    """Run kubectl and return its standard output. ``text`` is its standard input."""
+    process = subprocess.run(
+        ["kubectl", *args], check=False, input=text, capture_output=True, text=True, timeout=120
     )
-    if check and done.returncode:
-        raise AssertionError(f"kubectl {' '.join(words)}: {done.stderr}")
-    return done.stdout
+    if check and process.returncode:
+        raise AssertionError(f"kubectl {' '.join(args)}: {process.stderr}")
+    return process.stdout
 
 
 # The kinds that tests read without kubectl, because each start of it takes 0.15 s of processor time.
@@ -82,15 +82,15 @@ API_PATHS = {
 
 @functools.cache
 def _connect_to_api_server() -> tuple[str, urllib3.PoolManager]:
-    """Its address, and connections with the certificate that kubectl has."""
+    """Return the API server's URL and a connection pool that uses kubectl's client certificate."""
     config = json.loads(kubectl("config", "view", "--raw", "--minify", "-o", "json"))
     server, user = config["clusters"][0]["cluster"], config["users"][0]["user"]
     tls = ssl.create_default_context(cadata=base64.b64decode(server["certificate-authority-data"]).decode())
-    with tempfile.NamedTemporaryFile(buffering=0) as login:
-        login.write(
+    with tempfile.NamedTemporaryFile(buffering=0) as pem_file:
+        pem_file.write(
             b"".join(base64.b64decode(user[f"client-{part}-data"]) for part in ("certificate", "key"))
         )
-        tls.load_cert_chain(login.name)
+        tls.load_cert_chain(pem_file.name)
     return server["server"], urllib3.PoolManager(ssl_context=tls, maxsize=16, timeout=120)
 
 
@@ -103,16 +103,16 @@ def _request(method: str, path: str, patch: Object | None = None) -> Object:
     if reply.status == 404:
         return {}
 
-    found: Object = json.loads(reply.data)
-    for each in found.get("items", [found]):
-        each |= {"apiVersion": found["apiVersion"], "kind": found["kind"].removesuffix("List")}
-        each["metadata"].pop("managedFields", None)
-    return found
+    obj: Object = json.loads(reply.data)
+    for item in obj.get("items", [obj]):
+        item |= {"apiVersion": obj["apiVersion"], "kind": obj["kind"].removesuffix("List")}
+        item["metadata"].pop("managedFields", None)
+    return obj
 
 
 @dataclass(frozen=True)
 class PlaybookResult:
-    """One ansible-playbook run: its exit code, what a person sees, and the results by task."""
+    """The exit code, console output and task results of one ansible-playbook run."""
 
     exit_code: int
     output: str
@@ -120,34 +120,34 @@ class PlaybookResult:
 
     @property
     def changed(self) -> int:
-        """Number of tasks that changed something."""
+        """The number of tasks that reported a change."""
         return sum(bool(task.get("changed")) for task in self.tasks)
 
     def last_result(self, action: str) -> Object:
-        """The newest result of a module."""
+        """Return the result of the last task that ran this module."""
         return [task for task in self.tasks if task["action"].endswith(action)][-1]
 
     def failure(self) -> Object:
-        """The result that ended the play."""
+        """Assert that the playbook failed, and return the result of the first failed task."""
         assert self.exit_code, self.output
         return next(task for task in self.tasks if task.get("failed"))
 
 
 @dataclass
 class Cluster:
-    """One placement-center in a namespace of its own."""
+    """One placement-center cluster in its own namespace."""
 
     namespace: str
     env: dict[str, str] = field(default_factory=dict)
     profile: str = "contract"
     ordinals: tuple[int, ...] = (0, 1, 2)
-    service: str = SERVICE  # that keeps keys and values
+    service: str = SERVICE  # the gRPC service of the key-value store
 
     def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> PlaybookResult:
-        """``ansible-playbook robustmq.placement_center.PLAYBOOK`` with these variables."""
-        given = {"pc_namespace": self.namespace, **(QUICK_VARIABLES if quick else {}), **variables}
+        """Run a playbook of the collection with these variables. ``quick`` adds ``QUICK_VARIABLES``."""
+        extra_vars = {"pc_namespace": self.namespace, **(QUICK_VARIABLES if quick else {}), **variables}
         run = self._run_ansible(
-            ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(given), *flags]
+            ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(extra_vars), *flags]
         )
         # `make test` reads this file to check that every playbook was tested.
         if run.exit_code == 0 and "--check" not in flags and (path := os.environ.get("PLAYBOOK_LOG")):
@@ -156,7 +156,7 @@ class Cluster:
         return run
 
     def run_module(self, name: str, *flags: str, **options: t.Any) -> Object:
-        """One module's result, called by itself."""
+        """Run one module in a play of its own, and return its result."""
         play = {
             "hosts": "localhost",
             "connection": "local",
@@ -167,50 +167,50 @@ class Cluster:
         assert run.tasks, run.output
         return run.tasks[-1]
 
-    def _run_ansible(self, words: list[str], text: str = "") -> PlaybookResult:
-        done = playbook_runs.run(words, {"XDG_STATE_HOME": str(STATE_DIR), **self.env}, text)
-        lines = done.stdout.splitlines()
+    def _run_ansible(self, args: list[str], text: str = "") -> PlaybookResult:
+        process = playbook_runs.run(args, {"XDG_STATE_HOME": str(STATE_DIR), **self.env}, text)
+        lines = process.stdout.splitlines()
         results = [
             json.loads(line.removeprefix(RESULT_PREFIX)) for line in lines if line.startswith(RESULT_PREFIX)
         ]
-        screen = "\n".join(line for line in lines if not line.startswith(RESULT_PREFIX)) + done.stderr
-        return PlaybookResult(done.returncode, screen, results)
+        output = "\n".join(line for line in lines if not line.startswith(RESULT_PREFIX)) + process.stderr
+        return PlaybookResult(process.returncode, output, results)
 
     def get(self, kind: str, name: str = "") -> Object:
-        """An object, or the list of its kind, as kubectl tells it."""
-        found = self.find(kind, name)
-        assert found, f"there is no {kind} {name} in namespace {self.namespace}"
-        return found
+        """Return a Kubernetes object, which must exist. Without a name, return the list of that kind."""
+        obj = self.find(kind, name)
+        assert obj, f"there is no {kind} {name} in namespace {self.namespace}"
+        return obj
 
     def find(self, kind: str, name: str = "") -> Object:
-        """The same; empty where there is no such object."""
+        """Return a Kubernetes object, or an empty dict if it is missing. Without a name, list the kind."""
         if kind in API_PATHS:
             return _request("GET", self._build_api_path(kind, name))
-        named = [name, "--ignore-not-found"] if name else []
+        name_args = [name, "--ignore-not-found"] if name else []
         return t.cast(
-            Object, json.loads(kubectl("get", kind, *named, "-n", self.namespace, "-o", "json") or "{}")
+            Object, json.loads(kubectl("get", kind, *name_args, "-n", self.namespace, "-o", "json") or "{}")
         )
 
     def _build_api_path(self, kind: str, name: str) -> str:
         return API_PATHS[kind].format(f"namespaces/{self.namespace}") + (name and f"/{name}")
 
-    def _patch(self, kind: str, found: Object, patch: Object) -> None:
+    def _patch(self, kind: str, obj: Object, patch: Object) -> None:
         with contextlib.suppress(AssertionError):  # a controller may be deleting the object
-            _request("PATCH", self._build_api_path(kind, found["metadata"]["name"]), patch)
+            _request("PATCH", self._build_api_path(kind, obj["metadata"]["name"]), patch)
 
     def read_resource_versions(self) -> dict[str, str]:
-        """Every object of the cluster with its resourceVersion: what a write would move."""
+        """Return the resourceVersion of each of the cluster's objects, so that a test can detect writes."""
         kinds = (
             "statefulset,service,configmap,persistentvolumeclaim,poddisruptionbudget,networkpolicy,"
             "serviceaccount,secret,resourcequota"
         )
         items = self.get(kinds)["items"]
-        return {f"{o['kind']}/{o['metadata']['name']}": o["metadata"]["resourceVersion"] for o in items}
+        return {
+            f"{obj['kind']}/{obj['metadata']['name']}": obj["metadata"]["resourceVersion"] for obj in items
+        }
 
     def read_raft_metrics(self, ordinal: int) -> Object:
-        """A member's raft metrics, straight from its pod's address, decoded here without the collection's
-        code.
-        """
+        """Return a member's raft metrics, read from its pod IP without the collection's code."""
         return read_metrics(self.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"])
 
     def scale(self, replicas: int) -> None:
@@ -223,17 +223,17 @@ class Cluster:
             if content["spec"]["volumeSnapshotRef"]["namespace"] == self.namespace:
                 self._patch("volumesnapshotcontent", content, {"spec": {"deletionPolicy": "Delete"}})
         kubectl("delete", "namespace", self.namespace, "--wait=false", "--ignore-not-found", check=False)
-        for claim in self.get("pvc")["items"]:
-            finalizers = claim["metadata"].get("finalizers", [])
+        for pvc in self.get("pvc")["items"]:
+            finalizers = pvc["metadata"].get("finalizers", [])
             others = [name for name in finalizers if not name.startswith("placement-center.robustmq.io/")]
-            if others != finalizers:  # a finalizer of ours would keep the namespace
-                self._patch("pvc", claim, {"metadata": {"finalizers": others or None}})
+            if others != finalizers:  # the collection's finalizers would block the namespace deletion
+                self._patch("pvc", pvc, {"metadata": {"finalizers": others or None}})
         for volume in self.get("pv")["items"]:
             if volume["spec"].get("claimRef", {}).get("namespace") == self.namespace:
                 self._patch("pv", volume, {"spec": {"persistentVolumeReclaimPolicy": "Delete"}})
 
     def save_diagnostics(self, folder: pathlib.Path) -> None:
-        """Logs, events and health of every member."""
+        """Write the cluster's objects, Events, member logs and health check result to the folder."""
         folder.mkdir(parents=True, exist_ok=True)
         kinds = "all,pvc,configmap,networkpolicy,pdb"
         (folder / "objects.yaml").write_text(
@@ -244,9 +244,9 @@ class Cluster:
         )
         for ordinal in self.ordinals:
             pod = f"{NAME}-{ordinal}"
-            for suffix, more in (("", []), (".previous", ["--previous"])):
+            for suffix, flags in (("", []), (".previous", ["--previous"])):
                 (folder / f"{pod}{suffix}.log").write_text(
-                    kubectl("logs", pod, "-n", self.namespace, *more, check=False)
+                    kubectl("logs", pod, "-n", self.namespace, *flags, check=False)
                 )
         (folder / "health.json").write_text(json.dumps(self.run_module("pc_health"), indent=1))
 
@@ -255,17 +255,17 @@ RESULT_PREFIX = "RESULT "
 
 
 def wait_healthy(cluster: Cluster) -> Object:
-    """What ``pc_health`` says once the cluster is healthy; a failure where it does not become so."""
-    found = cluster.run_module("pc_health", wait_timeout=90, stable_seconds=1, must_pass=True)
-    assert found.get("healthy"), found
-    return found
+    """Wait up to 90 s until ``pc_health`` reports a healthy cluster, and return its result."""
+    health = cluster.run_module("pc_health", wait_timeout=90, stable_seconds=1, must_pass=True)
+    assert health.get("healthy"), health
+    return health
 
 
 def ready_since(pod: Object) -> datetime:
-    """When a pod that is Ready became so."""
-    (found,) = [
-        c["lastTransitionTime"]
-        for c in pod["status"]["conditions"]
-        if c["type"] == "Ready" and c["status"] == "True"
+    """Return the time at which a Ready pod became Ready."""
+    (timestamp,) = [
+        condition["lastTransitionTime"]
+        for condition in pod["status"]["conditions"]
+        if condition["type"] == "Ready" and condition["status"] == "True"
     ]
-    return datetime.fromisoformat(found)
+    return datetime.fromisoformat(timestamp)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Waiting for something to become true, with what was seen last where it never does."""
+"""Poll until a condition is true, and report the last value on a timeout."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import time
 import typing as t
 
 T = t.TypeVar("T")
-MAX_PAUSE_SECONDS = 0.5  # seconds
+MAX_PAUSE_SECONDS = 0.5
 
 
 def wait_until(
@@ -20,16 +20,17 @@ def wait_until(
     pause: float = 0.1,
     message: str = "",
 ) -> T:
-    """Return the first answer that is ``true``. On a timeout, fail with ``what`` or with the last answer.
+    """Call ``poll`` until ``accept`` is true for its result, and return that result.
 
-    An expensive question, such as a health check, is asked less often: it would slow down the cluster.
+    On a timeout, fail with ``message`` or else with the last result. An expensive ``poll``, such as a health
+    check, is called less often, because it would slow down the cluster.
     """
-    end, cpu = time.monotonic() + seconds, _read_cpu_seconds()
-    while not accept(found := poll()):
-        assert time.monotonic() < end, message or pprint.pformat(found)[-3000:]
+    deadline, cpu = time.monotonic() + seconds, _read_cpu_seconds()
+    while not accept(value := poll()):
+        assert time.monotonic() < deadline, message or pprint.pformat(value)[-3000:]
         time.sleep(max(pause, min(6 * (_read_cpu_seconds() - cpu), MAX_PAUSE_SECONDS)))
         cpu = _read_cpu_seconds()
-    return found
+    return value
 
 
 def _read_cpu_seconds() -> float:

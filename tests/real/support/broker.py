@@ -32,17 +32,17 @@ HTTP_PORT = 58080
 def read_block(name: str) -> str:
     """Return the named code block of the documentation."""
     text = "".join((RST / page).read_text() for page in ("broker.rst", "node_addresses.rst"))
-    (found,) = re.findall(rf"    :name: {name}\n\n((?:    .*\n|\n)+)", text)
-    return textwrap.dedent(found)
+    (block,) = re.findall(rf"    :name: {name}\n\n((?:    .*\n|\n)+)", text)
+    return textwrap.dedent(block)
 
 
 def _run_block(name: str, replacements: dict[str, str], folder: pathlib.Path) -> str:
     script = re.sub(r"^[$>] ", "", read_block(name), flags=re.MULTILINE)
     for old, new in replacements.items():
         script = script.replace(old, new)
-    done = subprocess.run(["bash", "-ec", script], cwd=folder, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    result = subprocess.run(["bash", "-ec", script], cwd=folder, capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stderr
+    return result.stdout
 
 
 @contextlib.contextmanager
@@ -52,9 +52,9 @@ def forward_port(namespace: str, pod: str, port: int = HTTP_PORT) -> t.Iterator[
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout
-            found = re.search(r"127\.0\.0\.1:\d+", process.stdout.readline())
-            assert found, f"kubectl cannot forward a port of {pod}"
-            yield found[0]
+            match = re.search(r"127\.0\.0\.1:\d+", process.stdout.readline())
+            assert match, f"kubectl cannot forward a port of {pod}"
+            yield match[0]
         finally:
             process.terminate()
 
@@ -67,13 +67,13 @@ class Broker:
 
     @classmethod
     def install(cls, cluster: RealCluster, folder: pathlib.Path, storage_class: str = "ssd") -> Broker:
-        """Follow the steps of the page, and wait until the broker is Ready.
+        """Follow the steps in ``broker.rst``, and wait until the broker is Ready.
 
         :param folder: receives the certificate files.
         """
         with forward_port(cluster.namespace, f"{NAME}-1") as address:
-            answers = _run_block("broker-default-user", {f"127.0.0.1:{HTTP_PORT}": address}, folder)
-        assert answers.count('"code":0') == 2, answers
+            responses = _run_block("broker-default-user", {f"127.0.0.1:{HTTP_PORT}": address}, folder)
+        assert responses.count('"code":0') == 2, responses
         _run_block("broker-secrets", {"-n robustmq": f"-n {cluster.namespace}"}, folder)
         manifest = (
             read_block("broker-manifest")
@@ -92,7 +92,7 @@ class Broker:
 
     @property
     def secrets(self) -> dict[str, str]:
-        """The values that the page's commands generated."""
+        """The passwords and other values that the commands in ``broker.rst`` generated."""
         return login.read_secret(self.cluster, "broker-credentials")
 
     @property
@@ -101,7 +101,7 @@ class Broker:
         return Credentials(SUPERUSER, self.secrets["mqtt-password"])
 
     def connect(self, client_id: str = "", *, resume: bool = False, keep_session: bool = False) -> Connection:
-        """Connect as the superuser. See ``Connection`` for the options."""
+        """Connect as the superuser. ``resume`` and ``keep_session`` are passed to ``Connection``."""
         return Connection(self.address, self.superuser, client_id, resume=resume, keep_session=keep_session)
 
     def create(self, kind: str, records: t.Iterable[Object]) -> None:
@@ -114,8 +114,8 @@ class Broker:
                     {"Content-Type": "application/json"},
                 )
                 with urllib.request.urlopen(request, timeout=60) as response:
-                    answer = json.load(response)
-                assert answer["code"] == 0, answer
+                    body = json.load(response)
+                assert body["code"] == 0, body
 
     def restart(self) -> None:
         """Delete the pod, and wait until its successor is Ready."""
@@ -128,7 +128,7 @@ class Broker:
         wait_until(lambda: not self.cluster.find("pod", POD), seconds=90)
 
     def start(self) -> None:
-        """Undo ``stop``."""
+        """Scale the StatefulSet to 1, and wait until the broker is Ready."""
         kubectl("scale", "statefulset/broker", "--replicas=1", "-n", self.cluster.namespace)
         self.wait_until_ready()
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long one member takes no connection, whatever raft makes of it."""
+"""Measure how long a member does not accept TCP connections, regardless of its raft state."""
 
 from __future__ import annotations
 
@@ -19,24 +19,24 @@ POLL_SECONDS = 0.02
 
 
 class DowntimeMonitor(Background):
-    """Knocks at a member's raft port all the time, as a context."""
+    """Connects to a member's raft port repeatedly in the background, and records the longest outage."""
 
     def __init__(self, cluster: RealCluster, ordinal: int) -> None:
         super().__init__()
-        self.seconds = 0.0  # the longest time without an answer
+        self.seconds = 0.0  # the longest time between two successful connections
         self._cluster = cluster
         self._ordinal = ordinal
         self._port = PROFILES[cluster.profile].grpc_port
 
     def run(self) -> None:
         address = read_member_ip(self._cluster, self._ordinal)
-        last = time.monotonic()
+        last_success = time.monotonic()
         while not self.stop_event.wait(POLL_SECONDS):
             if self._accepts_connection(address):
-                self.seconds = max(self.seconds, time.monotonic() - last)
-                last = time.monotonic()
+                self.seconds = max(self.seconds, time.monotonic() - last_success)
+                last_success = time.monotonic()
             else:
-                with contextlib.suppress(KeyError, AssertionError):  # its pod is gone, or has no address yet
+                with contextlib.suppress(KeyError, AssertionError):  # the pod is missing or has no IP yet
                     address = read_member_ip(self._cluster, self._ordinal)
 
     def _accepts_connection(self, address: str) -> bool:

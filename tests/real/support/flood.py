@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Several writers at once, as fast as the server acknowledges; what was acknowledged is kept."""
+"""Write from several threads as fast as the server allows, and record the acknowledged keys."""
 
 from __future__ import annotations
 
@@ -16,8 +16,9 @@ from .members import RealCluster
 
 
 class WriteFlood:
-    """As a context: ``writers`` threads, each with a key of its own for every number; whoever takes a write
-    gets the next ones too.
+    """A context manager that writes unique keys from ``writers`` threads.
+
+    Each thread keeps using the member that accepted its last write.
     """
 
     def __init__(
@@ -28,8 +29,11 @@ class WriteFlood:
         value: str = "",
         max_rate: float | None = None,
     ) -> None:
-        """``value`` is what each key gets behind its own name; ``pace``: writes a second of all together,
-        at the most.
+        """Prepare the writer threads.
+
+        :param name: the prefix of all keys.
+        :param value: each key's value is the key itself followed by this text.
+        :param max_rate: the limit in writes per second for all threads together; None for no limit.
         """
         self.name, self.acknowledged, self.seconds = name, list[str](), 0.0
         self._cluster, self._value, self._pause = cluster, value, writers / max_rate if max_rate else 0.0
@@ -49,26 +53,26 @@ class WriteFlood:
         self.seconds = time.monotonic() - self._started_at
 
     def wait_for_count(self, count: int, seconds: float = 60) -> None:
-        """Wait until so many are acknowledged."""
+        """Wait until at least ``count`` writes are acknowledged."""
         wait_until(lambda: len(self.acknowledged), lambda n: n >= count, seconds)
 
     @property
     def rate(self) -> float:
-        """Acknowledged writes a second."""
+        """The acknowledged writes per second. Available after the block has ended."""
         return len(self.acknowledged) / self.seconds
 
     def _write(self, writer: int) -> None:
-        number, ordinals, line = 0, list(self._cluster.ordinals), None
+        number, ordinals, connection = 0, list(self._cluster.ordinals), None
         while not self._stop_event.is_set():
             key = f"{self.name}{writer}-{number}"
             due = time.monotonic() + self._pause
             try:
-                line = line or MemberConnection(
+                connection = connection or MemberConnection(
                     read_member_ip(self._cluster, ordinals[0]), service=self._cluster.service
                 )
-                line.put(key, key + self._value)
-            except (OSError, KeyError, AssertionError):  # it does not lead, it is away, or it has no address
-                line = None
+                connection.put(key, key + self._value)
+            except (OSError, KeyError, AssertionError):  # the member is a follower, is down, or has no IP
+                connection = None
                 ordinals.append(ordinals.pop(0))
                 self._stop_event.wait(0.05)
                 continue

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Three members of a real server: its playbooks with its profile, its own answers, and a client that knows
-nothing of the collection.
-"""
+"""A three-member cluster of a real RobustMQ server, and a writer that checks it for lost writes."""
 
 from __future__ import annotations
 
@@ -30,7 +28,7 @@ from tests.integration.support.playbooks.upgrade_runs import PlaybookProcess
 
 from .servers import Server
 
-# Quick probes and small claims, so that a story is short; all else is the profile's own.
+# Fast probes and small PVCs keep the tests short. All other settings are the profile's defaults.
 QUICK_VARIABLES: Object = {
     "pc_probes": {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}},
     "pc_resources": {
@@ -47,127 +45,132 @@ NO_SERVER = Server("", "", "")
 
 @dataclass
 class RealCluster(Cluster):
-    """A cluster of the server that ``make real`` was given."""
+    """A cluster of the server that was passed to ``make real``."""
 
     server: Server = NO_SERVER
 
     @classmethod
     def for_server(cls, server: Server, namespace: str) -> RealCluster:
-        """A namespace that need not exist yet."""
+        """Return a cluster of this server. The namespace does not have to exist yet."""
         service = V0_1_KV_SERVICE if server.profile == "v0_1" else SERVICE
         return cls(namespace, profile=server.profile, ordinals=(1, 2, 3), service=service, server=server)
 
     def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> PlaybookResult:
-        """A playbook with the server's profile; ``deploy`` with its image too."""
+        """Run a playbook with the server's profile. ``deploy`` also gets the server's image."""
         image = {"pc_image": self.server.image} if playbook == "deploy" else {}
-        given = {"pc_profile": self.profile, **(QUICK_VARIABLES if quick else {}), **image, **variables}
-        return super().play(playbook, *flags, quick=False, **given)
+        extra_vars = {"pc_profile": self.profile, **(QUICK_VARIABLES if quick else {}), **image, **variables}
+        return super().play(playbook, *flags, quick=False, **extra_vars)
 
     def play_successfully(self, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
-        """A playbook that must succeed."""
+        """Run a playbook and assert that it succeeds."""
         run = self.play(playbook, *flags, **variables)
         assert run.exit_code == 0, run.output
         return run
 
     def start_playbook(self, playbook: str, **variables: t.Any) -> PlaybookProcess:
-        """Begin one, and return at once."""
+        """Start a playbook in the background, with the server's profile and short timeouts."""
         return PlaybookProcess(self, playbook, {"pc_profile": self.profile, **STEP_TIMEOUTS, **variables})
 
     def run_module(self, name: str, *flags: str, **options: t.Any) -> Object:
-        """One module's result, with the server's profile."""
+        """Run one module with the server's profile, and return its result."""
         return super().run_module(name, *flags, **{"profile": self.profile, **options})
 
     def read_raft_metrics(self, ordinal: int) -> Object:
-        """A member's own raft metrics by group."""
+        """Return a member's raft metrics by group."""
         address = read_member_ip(self, ordinal)
         return read_v0_1_metrics(address) if self.profile == "v0_1" else read_metrics(address)
 
     def probe_health(self, **options: t.Any) -> Object:
-        """What ``pc_health`` says now."""
+        """Run one health check in the test process, and return its result."""
         return probe_health(
             self.namespace,
             **{"profile": self.profile, "request_timeout": 2, "min_free_percent": 0, **options},
         )
 
     def wait_until_healthy(self, seconds: float = 150) -> Object:
-        """The first healthy answer; a follower that came back under another address may be cut off for two
-        minutes.
+        """Wait until a health check passes, and return its result.
+
+        The default timeout is long, because a follower that restarts with a new IP address can be cut off
+        from its leader for two minutes.
         """
         return poll_until_healthy(self, seconds, request_timeout=2, min_free_percent=0)
 
     def wait_for_leaders(self) -> dict[str, int]:
-        """Group -> the ordinal that leads it; waited for."""
-        found = wait_until(
+        """Wait until every raft group has a leader, and return the leader's ordinal by group."""
+        health = wait_until(
             self.probe_health,
-            lambda said: said["groups"] and all(g["leader"] is not None for g in said["groups"]),
+            lambda now: now["groups"] and all(group["leader"] is not None for group in now["groups"]),
             60,
         )
-        return {g["name"]: g["leader"] for g in found["groups"]}
+        return {group["name"]: group["leader"] for group in health["groups"]}
 
     def read_voters(self, ordinal: int) -> dict[str, list[int]]:
-        """Group -> the voters that a member knows, by raft id."""
-        found = {}
-        for group, said in self.read_raft_metrics(ordinal).items():
-            configs = said["membership_config"]["membership"]["configs"]
-            found[group] = sorted({i for config in configs for i in config})
-        return found
+        """Return the raft IDs of each group's voters, as this member reports them."""
+        voters = {}
+        for group, metrics in self.read_raft_metrics(ordinal).items():
+            configs = metrics["membership_config"]["membership"]["configs"]
+            voters[group] = sorted({raft_id for config in configs for raft_id in config})
+        return voters
 
     def read_applied_indexes(self, ordinal: int) -> dict[str, int]:
-        """Group -> the newest entry that a member has applied."""
+        """Return a member's last applied log index by raft group."""
         return {
-            group: (said["last_applied"] or {}).get("index", 0)
-            for group, said in self.read_raft_metrics(ordinal).items()
+            group: (metrics["last_applied"] or {}).get("index", 0)
+            for group, metrics in self.read_raft_metrics(ordinal).items()
         }
 
     def list_values(self, ordinal: int, prefix: str = "w") -> list[str]:
-        """What a member itself holds under the keys that begin so."""
+        """Return the values in a member's own store for all keys with the prefix."""
         return list_values(read_member_ip(self, ordinal), prefix, service=self.service)
 
     def write_key(self, key: str, value: str = "x", seconds: float = 60) -> None:
-        """One acknowledged write, through whoever takes it."""
-        wait_until(lambda: accepts_writes(self, key, value), seconds=seconds, message=f"nobody takes {key}")
+        """Write a key, and retry until a member acknowledges it."""
+        wait_until(
+            lambda: accepts_writes(self, key, value), seconds=seconds, message=f"no member acknowledged {key}"
+        )
 
     def list_member_pods(self) -> list[Object]:
-        """The members' pods, by ordinal."""
-        return [self.get("pod", f"{NAME}-{o}") for o in self.ordinals]
+        """Return the members' pods in ordinal order."""
+        return [self.get("pod", f"{NAME}-{ordinal}") for ordinal in self.ordinals]
 
 
 class RealWriter(Writer):
-    """The writer; what was acknowledged is read back from each member's own store at once."""
+    """A fast Writer for a real server, whose writes can be checked in each member's own store."""
 
     cluster: RealCluster
     _first_numbers = itertools.count(1, 1_000_000)
 
     def __init__(self, cluster: RealCluster) -> None:
         super().__init__(cluster, FAST_PAUSE_SECONDS)
-        self.first_number = next(self._first_numbers)  # what a writer before it has written would hide a loss
+        self.first_number = next(self._first_numbers)  # an earlier writer's numbers would hide a loss
 
     def count_lost_by_member(self, seconds: float = 60) -> dict[int, int]:
-        """Ordinal -> how many acknowledged numbers it does not have; followers are given a moment. Empty is
-        what it must be.
+        """Return how many acknowledged writes each member is missing, by ordinal; empty if none is lost.
+
+        :param seconds: how long followers may take to catch up.
         """
-        lacks: dict[int, int] = {}
+        lost: dict[int, int] = {}
 
-        def count() -> dict[int, int]:
-            lacks.clear()
-            wanted = {str(number) for number in self.acknowledged}
+        def count_lost() -> dict[int, int]:
+            lost.clear()
+            expected = {str(number) for number in self.acknowledged}
             for ordinal in self.cluster.ordinals:
-                if left := len(wanted - set(self.cluster.list_values(ordinal))):
-                    lacks[ordinal] = left
-            return lacks
+                if missing := len(expected - set(self.cluster.list_values(ordinal))):
+                    lost[ordinal] = missing
+            return lost
 
-        assert self.acknowledged, "the writer got nothing acknowledged"
+        assert self.acknowledged, "no write was acknowledged"
         try:
-            wait_until(count, lambda found: not found, seconds, pause=0.5)
+            wait_until(count_lost, lambda counts: not counts, seconds, pause=0.5)
         except AssertionError:
-            for ordinal in lacks:  # which they are tells when it was away
-                left = sorted(
+            for ordinal in lost:  # the missing numbers show when the member was down
+                missing = sorted(
                     {str(n) for n in self.acknowledged} - set(self.cluster.list_values(ordinal)), key=int
                 )
                 print(
-                    f"member {ordinal} lacks {len(left)} of {len(self.acknowledged)}: {left[:1]} to"
-                    f" {left[-1:]}",
+                    f"member {ordinal} is missing {len(missing)} of {len(self.acknowledged)}:"
+                    f" {missing[:1]} to {missing[-1:]}",
                     flush=True,
                 )
-            return lacks
+            return lost
         return {}

@@ -17,7 +17,7 @@ UNRELIABLE = ("queued", "live")
 
 
 class Comparison(t.NamedTuple):
-    """One row of the table. ``before`` is what the broker acknowledged."""
+    """The counts before and after an operation and its control. ``before`` counts acknowledged items."""
 
     before: Counts
     after: Counts
@@ -53,10 +53,10 @@ def compare(broker: Broker, operation: t.Callable[[Sample], str], *, restores: b
         f"lost without an operation: {control_before}, {before}"
     )
 
-    def read(each: Sample) -> Counts:
+    def read(written: Sample) -> Counts:
         if restores:
             broker.restart()
-        return each.read(subscribes_again=restores)
+        return written.read(subscribes_again=restores)
 
     control = read(control_sample)
 

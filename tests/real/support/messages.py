@@ -67,7 +67,7 @@ class Sample:
         return Counts(topics, 2 * topics, topics, topics, USERS, USERS, topics)
 
     def write(self) -> Counts:
-        """Write the sample and return what is there. ``queued`` counts acknowledgements, not deliveries."""
+        """Write the sample and return its counts. ``queued`` counts acknowledgements, not deliveries."""
         self._create_users()
         with self.broker.connect(self.name, keep_session=True) as session:
             session.subscribe(self._filter)
@@ -117,31 +117,31 @@ class Sample:
             results = pool.map(
                 lambda topic: wait_for(lambda: publish(topic), deadline - time.monotonic()), self.topics
             )
-        done = {
+        acknowledged = {
             Message(topic, payload) for topic, is_done in zip(self.topics, results, strict=True) if is_done
         }
-        self.acknowledged |= done
-        return done
+        self.acknowledged |= acknowledged
+        return acknowledged
 
     def _count_stored(self, reader: Connection) -> int:
         wait_for(lambda: self.acknowledged <= set(reader.received), RECOVERY_SECONDS)
         return len(self.acknowledged & set(reader.received))
 
     def _count_retained(self) -> int:
-        wanted = {Message(topic, "first", is_retained=True) for topic in self.topics}
-        found: set[Message] = set()
+        expected = {Message(topic, "first", is_retained=True) for topic in self.topics}
+        received: set[Message] = set()
 
         def subscribe_again() -> bool:
             with contextlib.suppress(OSError), contextlib.ExitStack() as stack:
                 readers = [stack.enter_context(self.broker.connect()) for _group in GROUPS]
                 for reader, group in zip(readers, GROUPS, strict=True):
                     reader.request_retained(f"{self.name}/{group}/#")
-                wait_for(lambda: wanted <= {m for r in readers for m in r.received}, DELIVERY_SECONDS)
-                found.update(message for reader in readers for message in reader.received)
-            return wanted <= found
+                wait_for(lambda: expected <= {m for r in readers for m in r.received}, DELIVERY_SECONDS)
+                received.update(message for reader in readers for message in reader.received)
+            return expected <= received
 
         wait_for(subscribe_again, RECOVERY_SECONDS)
-        return len(wanted & found)
+        return len(expected & received)
 
     def _create_users(self) -> None:
         users = [{"username": u.user, "password": u.password, "is_superuser": False} for u in self.users]
@@ -158,11 +158,11 @@ class Sample:
         user_lists = [records.list_users(member) for member in self._list_members()]
         acl_lists = [records.list_acl_names(member) for member in self._list_members()]
         users = acls = 0
-        for each in self.users:
-            with contextlib.suppress(OSError), Connection(self.broker.address, each) as connection:
-                users += all(each.user.encode() in listed for listed in user_lists)
+        for credentials in self.users:
+            with contextlib.suppress(OSError), Connection(self.broker.address, credentials) as connection:
+                users += all(credentials.user.encode() in listed for listed in user_lists)
                 if connection.publish(self.topics[0], "denied") == NOT_AUTHORIZED:
-                    acls += all(f"{each.user}-acl" in listed for listed in acl_lists)
+                    acls += all(f"{credentials.user}-acl" in listed for listed in acl_lists)
         return users, acls
 
     def _count_offsets(self) -> int:

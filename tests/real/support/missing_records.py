@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Members that raft's numbers call whole and that are not, proven from what each member itself holds."""
+"""Create and detect members that are missing records although their raft indexes are up to date."""
 
 from __future__ import annotations
 
@@ -13,76 +13,93 @@ from tests.integration.support.playbooks.call_health import reason_codes
 from .flood import WriteFlood
 from .members import STEP_TIMEOUTS, RealCluster
 
-WRITES_TO_FORCE_SNAPSHOT = 2500  # values; a member that misses more than 1,000 is filled by a snapshot
-CATCH_UP_SECONDS = 60  # seconds
+WRITES_TO_FORCE_SNAPSHOT = 2500  # a member that is more than 1,000 entries behind receives a snapshot
+CATCH_UP_SECONDS = 60
 
 
 def list_followers(cluster: RealCluster) -> list[int]:
-    """Who leads no group, the highest ordinal first."""
-    leading = set(cluster.wait_for_leaders().values())
-    return [o for o in sorted(cluster.ordinals, reverse=True) if o not in leading]
+    """Return the members that lead no raft group, highest ordinal first."""
+    leaders = set(cluster.wait_for_leaders().values())
+    return [ordinal for ordinal in sorted(cluster.ordinals, reverse=True) if ordinal not in leaders]
 
 
 def wait_for_catch_up(cluster: RealCluster, seconds: float = CATCH_UP_SECONDS) -> None:
-    """Every member has applied the same entries of every group, as it says."""
+    """Wait until all members report the same applied index in every raft group."""
 
-    def applied() -> list[dict[str, int]]:
+    def read_all_indexes() -> list[dict[str, int]]:
         try:
-            return [cluster.read_applied_indexes(o) for o in cluster.ordinals]
-        except OSError:  # one does not listen yet
+            return [cluster.read_applied_indexes(ordinal) for ordinal in cluster.ordinals]
+        except OSError:  # a member is not listening yet
             return []
 
-    wait_until(applied, lambda found: found and all(each == found[0] for each in found), seconds)
+    wait_until(
+        read_all_indexes,
+        lambda indexes: indexes and all(member_indexes == indexes[0] for member_indexes in indexes),
+        seconds,
+    )
 
 
 def count_missing_values(cluster: RealCluster, flood: WriteFlood) -> dict[int, int]:
-    """Ordinal -> how many of the acknowledged values it does not hold, though it has caught up; whoever has
-    all of them is left out.
+    """Wait until all members have caught up, and return how many acknowledged values each is missing.
+
+    The result is keyed by ordinal. It omits the members that have all values.
     """
     wait_for_catch_up(cluster)
-    wanted = set(flood.acknowledged)
-    found = {o: len(wanted - set(cluster.list_values(o, flood.name))) for o in cluster.ordinals}
-    return {ordinal: missing for ordinal, missing in found.items() if missing}
+    expected = set(flood.acknowledged)
+    counts = {
+        member: len(expected - set(cluster.list_values(member, flood.name))) for member in cluster.ordinals
+    }
+    return {ordinal: missing for ordinal, missing in counts.items() if missing}
 
 
-def format_health(found: t.Mapping[str, t.Any]) -> str:
-    """What ``pc_health`` makes of a cluster, in one line."""
+def format_health(health: t.Mapping[str, t.Any]) -> str:
+    """Return a one-line summary of a ``pc_health`` result."""
     return (
-        f"healthy: {found['healthy']}; reasons {sorted({r['code'] for r in found['reasons']})}; concerns"
-        f" {[c['code'] for c in found['concerns']]}"
+        f"healthy: {health['healthy']};"
+        f" reasons {sorted({reason['code'] for reason in health['reasons']})};"
+        f" concerns {[concern['code'] for concern in health['concerns']]}"
     )
 
 
 class IncompleteMember(t.NamedTuple):
-    """A follower that lacks ``missing`` of what was acknowledged."""
+    """A follower that is missing ``missing`` of the values that ``flood`` wrote."""
 
     ordinal: int
     missing: int
     flood: WriteFlood
 
 
-def make_follower_miss_records(members: RealCluster, ordinal: int, keys: str) -> IncompleteMember:
-    """Stop a follower's process while many values are written under keys that begin so."""
-    with WriteFlood(members, keys) as flood, faults.suspend_members(members, ordinal):
+def make_follower_miss_records(members: RealCluster, ordinal: int, key_prefix: str) -> IncompleteMember:
+    """Suspend a follower while many keys are written, and assert that only this follower is missing some."""
+    with WriteFlood(members, key_prefix) as flood, faults.suspend_members(members, ordinal):
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
-    # A hollow member starts again only once it has made a snapshot of its own, as after each 100 entries.
-    with WriteFlood(members, "more") as more:
-        more.wait_for_count(300)
-    found = count_missing_values(members, flood)
-    assert set(found) == {ordinal}, (
-        f"the frozen member {ordinal} is not hollow: {found} missing after {flood.seconds:.1f} s"
+    # An incomplete member can restart only after it has taken its own snapshot, as it does every 100 entries.
+    with WriteFlood(members, "more") as extra_flood:
+        extra_flood.wait_for_count(300)
+    missing = count_missing_values(members, flood)
+    assert set(missing) == {ordinal}, (
+        f"expected only member {ordinal} to be missing values, but found {missing}"
+        f" after {flood.seconds:.1f} s"
     )
-    return IncompleteMember(ordinal, found[ordinal], flood)
+    return IncompleteMember(ordinal, missing[ordinal], flood)
 
 
 def repair_incomplete_members(cluster: RealCluster) -> None:
-    """Back when all are whole. A member of 0.4 may hang for a while after its leader's restart, whoever has
-    caused that, and fall out of the log: this does what ``status`` says then.
+    """Replace any member that is missing records, and wait until the cluster is healthy.
+
+    After any restart of its leader, a RobustMQ 0.4 member can hang until the entries that it needs have left
+    the raft log. The ``status`` playbook recommends replacing the member in that case.
     """
     wait_until(
-        cluster.probe_health, lambda said: said["healthy"] or reason_codes(said) == {"content_missing"}, 150
+        cluster.probe_health,
+        lambda health: health["healthy"] or reason_codes(health) == {"content_missing"},
+        150,
     )
-    for ordinal in {r["member"] for r in cluster.probe_health()["reasons"] if r["code"] == "content_missing"}:
+    for ordinal in {
+        reason["member"]
+        for reason in cluster.probe_health()["reasons"]
+        if reason["code"] == "content_missing"
+    }:
         cluster.play_successfully(
             "replace_member", quick=False, pc_ordinal=ordinal, pc_pause_writes=60, **STEP_TIMEOUTS
         )

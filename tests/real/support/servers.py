@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which real server the tests run on: what ``make real`` packed, told by one variable of the environment."""
+"""The real server under test, which ``make real`` passes to pytest in one environment variable."""
 
 from __future__ import annotations
 
@@ -16,35 +16,35 @@ SERVER_VARIABLE = "PC_REAL"
 
 @dataclass(frozen=True)
 class Server:
-    """A server's images in the cluster and the profile that they are deployed with."""
+    """The images of a real server, and the profile to deploy them with."""
 
     profile: str
     image: str
-    next: str  # the release after it; without one, the same image under another tag
-    program: str = ""  # where it lies on this machine; empty where only an image of it does
+    next: str  # the image of the next release, or else the same image under another tag
+    program: str = ""  # the path of the server binary; empty if only an image is available
 
     @property
     def tag(self) -> str:
-        """The release as its tag names it."""
+        """The tag of the image, which names the release."""
         return self.image.rpartition(":")[2]
 
     @property
     def has_next(self) -> bool:
-        """Whether an update changes the program."""
+        """Whether ``next`` is a different release, and not only another tag of the same image."""
         return not self.next.startswith(self.image)
 
-    def skip_unless_profile(self, profile: str, why: str) -> None:
-        """Skip the test on the other generation."""
+    def skip_unless_profile(self, profile: str, reason: str) -> None:
+        """Skip the test unless the server has this profile."""
         if self.profile != profile:
-            pytest.skip(f"not on {self.profile}: {why}")
+            pytest.skip(f"not on {self.profile}: {reason}")
 
 
 def build_server_environment(server: Server) -> dict[str, str]:
-    """The environment that tells the tests of a server."""
+    """Return the environment variable that passes this server to the tests."""
     return {SERVER_VARIABLE: json.dumps(asdict(server))}
 
 
 def read_server_from_environment() -> Server | None:
-    """The server that the environment tells of."""
+    """Return the server that ``PC_REAL`` describes, or None if the variable is not set."""
     text = os.environ.get(SERVER_VARIABLE, "")
     return Server(**t.cast(dict[str, str], json.loads(text))) if text else None

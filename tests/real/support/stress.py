@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What members of a real server go through in the makers' own drill: a process at full load beside one, and a
-slow network.
-"""
+"""The stress conditions of RobustMQ's own failure drill: full CPU load and a slow network."""
 
 from __future__ import annotations
 
@@ -15,7 +13,7 @@ import typing as t
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.members.member_processes import list_pod_pids, wait_for_server_pid
 
-PROXY_PORT = 15128  # inside the pod's network, where nobody else listens
+PROXY_PORT = 15128  # an unused port in the pod's network namespace
 NFT_TABLE = "ip pc_delay"
 NFT_REDIRECT_TEMPLATE = """
 table {table} {{
@@ -28,12 +26,13 @@ table {table} {{
 
 
 class CpuLoad:
-    """A process that computes until the block ends; beside everybody, or within what one member's pod may
-    use.
-    """
+    """A context manager that runs a busy loop, either on the host or within one pod's CPU limit."""
 
     def __init__(self, pod_pid: int | None = None) -> None:
-        """:param within: a process of the pod."""
+        """Prepare the load.
+
+        :param pod_pid: the PID of a process in the pod whose CPU limit is shared; None to run on the host.
+        """
         self._pod_pid = pod_pid
 
     def __enter__(self) -> t.Self:
@@ -47,19 +46,19 @@ class CpuLoad:
         self._process.wait()
 
 
-def _join_cpu_cgroup(pid: int, other: int) -> None:
-    """Move a process into the control group that limits another's processor time."""
-    for line in pathlib.Path(f"/proc/{other}/cgroup").read_text().splitlines():
+def _join_cpu_cgroup(pid: int, target_pid: int) -> None:
+    """Move process ``pid`` into the CPU cgroup of process ``target_pid``."""
+    for line in pathlib.Path(f"/proc/{target_pid}/cgroup").read_text().splitlines():
         _number, controllers, path = line.split(":", 2)
         if "cpu" in controllers.split(",") or not controllers:
             mount = pathlib.Path("/sys/fs/cgroup") / controllers
             (mount / path.lstrip("/") / "cgroup.procs").write_text(str(pid))
             return
-    raise AssertionError(f"no control group limits the processor time of {other}")
+    raise AssertionError(f"found no CPU cgroup for process {target_pid}")
 
 
 def saturate_member_cpu(cluster: Cluster, ordinal: int) -> CpuLoad:
-    """One member at full processor load, as a process in its own pod would do it."""
+    """Return a context manager that uses up a member's CPU limit, as a busy process in its pod would."""
     return CpuLoad(wait_for_server_pid(cluster, ordinal))
 
 
@@ -67,30 +66,35 @@ def saturate_member_cpu(cluster: Cluster, ordinal: int) -> CpuLoad:
 def delay_peer_traffic(
     cluster: Cluster, ordinal: int, milliseconds: int = 100, jitter: int = 10
 ) -> t.Iterator[None]:
-    """What a member sends to its peers over connections that it opens arrives later. Those that are open
-    already end, and are made anew.
+    """Delay the data that a member sends to its peers over connections that it opens.
+
+    Existing connections are closed, so that the member reconnects through the delay proxy.
     """
-    inside = ["nsenter", "-t", str(min(list_pod_pids(cluster, f"{NAME}-{ordinal}"))), "-n"]
-    program = [
+    in_pod_network = ["nsenter", "-t", str(min(list_pod_pids(cluster, f"{NAME}-{ordinal}"))), "-n"]
+    proxy_command = [
         sys.executable,
         str(pathlib.Path(__file__).with_name("delay.py")),
         str(PROXY_PORT),
         str(milliseconds),
         str(jitter),
     ]
-    with subprocess.Popen([*inside, *program], stdout=subprocess.PIPE, text=True) as proxy:
+    with subprocess.Popen([*in_pod_network, *proxy_command], stdout=subprocess.PIPE, text=True) as proxy:
         try:
-            assert proxy.stdout and proxy.stdout.readline() == "listens\n", "the proxy does not listen"
+            assert proxy.stdout and proxy.stdout.readline() == "listens\n", "the delay proxy did not start"
             subprocess.run(
-                [*inside, "nft", "-f", "-"],
+                [*in_pod_network, "nft", "-f", "-"],
                 check=True,
                 input=NFT_REDIRECT_TEMPLATE.format(table=NFT_TABLE, port=PROXY_PORT),
                 text=True,
             )
-            subprocess.run([*inside, "ss", "-K", "dport", "=", ":1228"], check=False, capture_output=True)
+            subprocess.run(
+                [*in_pod_network, "ss", "-K", "dport", "=", ":1228"], check=False, capture_output=True
+            )
             yield
         finally:
             subprocess.run(
-                [*inside, "nft", "delete", "table", *NFT_TABLE.split()], check=False, capture_output=True
+                [*in_pod_network, "nft", "delete", "table", *NFT_TABLE.split()],
+                check=False,
+                capture_output=True,
             )
             proxy.kill()

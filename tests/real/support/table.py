@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table in the last lines of a run: each story, how it ended, how long it took, and what it measured.
-Pure.
-"""
+"""Format the summary table of ``make real``: each test's result, duration and measurements."""
 
 from __future__ import annotations
 
@@ -10,7 +8,7 @@ import typing as t
 
 
 class ResultRow(t.NamedTuple):
-    """One story."""
+    """One test's row in the summary table."""
 
     test_title: str
     result: str
@@ -19,21 +17,21 @@ class ResultRow(t.NamedTuple):
 
 
 def format_test_title(nodeid: str) -> str:
-    """A test's name as words; what it is parametrized with stays in brackets."""
+    """Return a test's name with spaces instead of underscores. Its parameters stay in brackets."""
     return nodeid.rpartition("::")[2].removeprefix("test_").replace("_", " ")
 
 
 def format_table(title: str, rows: t.Sequence[ResultRow]) -> list[str]:
-    """The table as text: a head, and a line for each story with its figures below one another."""
+    """Return the lines of the table: the title, the header, and each test with one line per measurement."""
     width = max([len(row.test_title) for row in rows] + [len("story")])
-    found = [title, f"{'story':{width}}  {'result':8}  {'took':>6}  measured"]
+    lines = [title, f"{'story':{width}}  {'result':8}  {'took':>6}  measured"]
     for row in rows:
-        first, *more = row.figures or ("",)
-        found.append(
+        first, *other_figures = row.figures or ("",)
+        lines.append(
             f"{row.test_title:{width}}  {row.result:8}  {_format_duration(row.seconds):>6}  {first}".rstrip()
         )
-        found += [f"{'':{width}}  {'':8}  {'':6}  {figure}" for figure in more]
-    return found
+        lines += [f"{'':{width}}  {'':8}  {'':6}  {figure}" for figure in other_figures]
+    return lines
 
 
 def _format_duration(seconds: float) -> str:

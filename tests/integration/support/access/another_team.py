@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What another team has in the same Kubernetes, and wants to keep."""
+"""A PersistentVolume that belongs to another team, which the collection must never touch."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ import typing as t
 
 from tests.integration.support.cluster import Object, kubectl
 
-OTHER_NAMESPACE = "team-b"  # no namespace that there is
+OTHER_NAMESPACE = "team-b"  # this namespace does not exist
 
 
 def build_released_pv(namespace: str, name: str) -> Object:
-    """A volume that no claim is bound to any more; its data is somewhere."""
+    """Return a retained PersistentVolume whose PVC in ``namespace`` no longer exists."""
     spec = {
         "accessModes": ["ReadWriteOnce"],
         "capacity": {"storage": "1Gi"},
@@ -28,7 +28,7 @@ def build_released_pv(namespace: str, name: str) -> Object:
 
 @contextlib.contextmanager
 def temporary_released_pv(name: str, namespace: str = OTHER_NAMESPACE) -> t.Iterator[None]:
-    """Such a volume, for a while."""
+    """Create a released PersistentVolume, and delete it when the block ends."""
     kubectl("apply", "-f", "-", text=json.dumps(build_released_pv(namespace, name)))
     try:
         yield
@@ -37,7 +37,7 @@ def temporary_released_pv(name: str, namespace: str = OTHER_NAMESPACE) -> t.Iter
 
 
 def read_pv_spec(name: str) -> Object:
-    """What somebody might change of it."""
-    found = json.loads(kubectl("get", "pv", name, "-o", "json"))
-    assert "deletionTimestamp" not in found["metadata"]
-    return t.cast(Object, found["spec"])
+    """Return the spec of a PersistentVolume, after asserting that the volume is not being deleted."""
+    pv = json.loads(kubectl("get", "pv", name, "-o", "json"))
+    assert "deletionTimestamp" not in pv["metadata"]
+    return t.cast(Object, pv["spec"])

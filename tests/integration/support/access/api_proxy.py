@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A proxy in front of the API server that is slow, answers failures, or cuts connections."""
+"""A proxy for the API server that delays requests, returns errors or drops connections."""
 
 from __future__ import annotations
 
@@ -26,37 +26,35 @@ ResponseEditor = t.Callable[[str, Object], None]
 
 @dataclass
 class ProxyFaults:
-    """What the proxy does to requests: seconds of delay, shares that fail or are cut, and lies told in JSON
-    answers.
-    """
+    """The faults that the proxy injects, and its request counters. Rates are fractions from 0 to 1."""
 
     delay_seconds: float = 0.0
     failure_rate: float = 0.0
     disconnect_rate: float = 0.0
-    clock_skew_seconds: float = 0.0  # seconds by which it is ahead of ours
-    is_down: bool = False  # every connection is closed without an answer
-    edit: ResponseEditor | None = None  # given the path and the answer's object, which it changes
-    rejects: t.Callable[[str, str, bytes], bool] | None = None  # given method, path and body; True is a 400
+    clock_skew_seconds: float = 0.0  # how far the Date header is ahead of the local clock
+    is_down: bool = False  # close every connection without a response
+    edit: ResponseEditor | None = None  # receives the path and the JSON response, and changes the response
+    rejects: t.Callable[[str, str, bytes], bool] | None = None  # (method, path, body): True sends a 400
     random: random.Random = field(default_factory=lambda: random.Random(5))
     disrupted_requests: int = 0
     requests: int = 0
     lock: threading.Lock = field(default_factory=threading.Lock)
 
     def choose_fault(self) -> str:
-        """What becomes of the next request: ``fail``, ``cut``, ``away`` or nothing special."""
+        """Count a request and return its fault: ``fail``, ``cut``, ``down``, or empty for no fault."""
         with self.lock:
             self.requests += 1
-            drawn = self.random.random()
-            fate = (
+            sample = self.random.random()
+            fault = (
                 "fail"
-                if drawn < self.failure_rate
+                if sample < self.failure_rate
                 else "cut"
-                if drawn < self.failure_rate + self.disconnect_rate
+                if sample < self.failure_rate + self.disconnect_rate
                 else ""
             )
-            fate = "away" if self.is_down else fate
-            self.disrupted_requests += bool(fate)
-            return fate
+            fault = "down" if self.is_down else fault
+            self.disrupted_requests += bool(fault)
+            return fault
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -64,20 +62,20 @@ class _Handler(BaseHTTPRequestHandler):
     server: _Server
 
     def _handle(self) -> None:
-        mood = self.server.faults
+        faults = self.server.faults
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        fate = mood.choose_fault()
-        time.sleep(mood.delay_seconds)
-        if mood.rejects and mood.rejects(self.command, self.path, body):
+        fault = faults.choose_fault()
+        time.sleep(faults.delay_seconds)
+        if faults.rejects and faults.rejects(self.command, self.path, body):
             self._send_status(400, "BadRequest")
-        elif fate == "fail" and mood.disrupted_requests % 2:
+        elif fault == "fail" and faults.disrupted_requests % 2:
             self._send_status(429, "TooManyRequests")
-        elif fate == "fail":
+        elif fault == "fail":
             self._send_status(500, "InternalError")
-        elif fate == "away" or (fate == "cut" and mood.disrupted_requests % 2):
+        elif fault == "down" or (fault == "cut" and faults.disrupted_requests % 2):
             self.close_connection = True
         else:
-            self._forward(body, cut=fate == "cut")
+            self._forward(body, cut=fault == "cut")
 
     do_GET = do_POST = do_PATCH = do_DELETE = _handle
 
@@ -85,11 +83,11 @@ class _Handler(BaseHTTPRequestHandler):
         upstream = self.server.connect()
         headers = {k: v for k, v in self.headers.items() if k.lower() not in DROPPED_HEADERS}
         upstream.request(self.command, self.path, body or None, headers)
-        answer = upstream.getresponse()
-        data = self._edit_response(answer.read())
+        response = upstream.getresponse()
+        data = self._edit_response(response.read())
         upstream.close()
-        self.send_response(answer.status)
-        for name, value in answer.getheaders():
+        self.send_response(response.status)
+        for name, value in response.getheaders():
             if name.lower() not in DROPPED_HEADERS | {"date", "server"}:
                 self.send_header(name, value)
         self.send_header("Content-Length", str(len(data)))
@@ -98,7 +96,7 @@ class _Handler(BaseHTTPRequestHandler):
         self.close_connection = self.close_connection or cut
 
     def date_time_string(self, timestamp: float | None = None) -> str:
-        """What the answer says of the time."""
+        """Return the value of the ``Date`` header, shifted by the configured clock skew."""
         return super().date_time_string(
             time.time() + self.server.faults.clock_skew_seconds if timestamp is None else timestamp
         )
@@ -108,11 +106,11 @@ class _Handler(BaseHTTPRequestHandler):
         if edit is None:
             return data
         try:
-            said = json.loads(data)
+            obj = json.loads(data)
         except ValueError:
             return data
-        edit(self.path, said)
-        return json.dumps(said).encode()
+        edit(self.path, obj)
+        return json.dumps(obj).encode()
 
     def _send_status(self, status: int, reason: str) -> None:
         body = json.dumps(
@@ -134,16 +132,16 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, *args: t.Any) -> None:
-        """Silence: what matters is counted."""
+        """Suppress the request log. ``ProxyFaults`` counts the requests instead."""
 
 
 class _Server(ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = 64
 
-    def __init__(self, mood: ProxyFaults) -> None:
+    def __init__(self, faults: ProxyFaults) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
-        self.faults = mood
+        self.faults = faults
         config = kubernetes.client.Configuration()
         kubernetes.config.load_kube_config(client_configuration=config)
         self.upstream = urllib.parse.urlsplit(config.host)
@@ -151,19 +149,19 @@ class _Server(ThreadingHTTPServer):
         self.tls.load_cert_chain(config.cert_file, config.key_file)
 
     def connect(self) -> http.client.HTTPSConnection:
-        """A connection to the real API server, as the administrator of the kubeconfig."""
+        """Return a connection to the real API server, with the administrator's client certificate."""
         return http.client.HTTPSConnection(
             self.upstream.hostname or "", self.upstream.port or 443, timeout=30, context=self.tls
         )
 
     def handle_error(self, request: t.Any, client_address: t.Any) -> None:
-        """Clients that gave up are what these tests are about."""
+        """Ignore errors, because clients are expected to disconnect in these tests."""
 
 
 @contextlib.contextmanager
-def faulty_api_proxy(**mood: t.Any) -> t.Iterator[tuple[Object, ProxyFaults]]:
-    """Options that lead a module through the proxy, and what it does there."""
-    server = _Server(ProxyFaults(**mood))
+def faulty_api_proxy(**faults: t.Any) -> t.Iterator[tuple[Object, ProxyFaults]]:
+    """Start the proxy. Yield the module options that connect through it, and its ``ProxyFaults``."""
+    server = _Server(ProxyFaults(**faults))
     thread = threading.Thread(target=server.serve_forever, daemon=True)
     thread.start()
     try:
@@ -174,9 +172,7 @@ def faulty_api_proxy(**mood: t.Any) -> t.Iterator[tuple[Object, ProxyFaults]]:
 
 
 def build_connection_options(address: str, **user: str) -> Object:
-    """Options of a module for an API server at this address; nothing of the environment's kubeconfig is
-    used.
-    """
+    """Return module options with an inline kubeconfig for this API server, ignoring the environment's."""
     return {
         "kubeconfig": {
             "apiVersion": "v1",

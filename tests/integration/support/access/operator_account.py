@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A user of the cluster with the documented Roles and no other right."""
+"""A Kubernetes account that has the documented Roles and no other permissions."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 from tests.integration.support.cluster import Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 
-POLICY_DENIAL = "writes to its own namespaces alone"  # by the policy of fence.yml
+POLICY_DENIAL = "writes to its own namespaces alone"  # part of the message of the policy in fence.yml
 PERMISSIONS_DIR = pathlib.Path(__file__).parents[4] / "docs/permissions"
 
 
 class Operator:
-    """A service account with the rights of some files, and a kubeconfig of its own."""
+    """A ServiceAccount with the Roles from some files in docs/permissions, and its own kubeconfig."""
 
     def __init__(
         self, cluster: Cluster, folder: pathlib.Path, *files: str, without: Permission | None = None
@@ -33,38 +33,39 @@ class Operator:
         self.kubeconfig = write_kubeconfig(cluster.namespace, "operator", folder)
 
     def grant_in_namespace(self, namespace: str, file: str) -> None:
-        """The Roles of a file in another namespace than the cluster's."""
+        """Grant the Roles from a file in a namespace other than the cluster's."""
         for role in load_documented_roles(file):
             self.grant({**role, "metadata": {**role["metadata"], "namespace": namespace}})
 
     def apply_admission_policy(self, *namespaces: str) -> None:
-        """The documented policy, with this account's name and these namespaces put in."""
+        """Apply ``fence.yml`` to limit this account to these namespaces, and wait until it is enforced."""
         text = (PERMISSIONS_DIR / "fence.yml").read_text()
-        own = f"system:serviceaccount:{self.cluster.namespace}:operator"
-        for said, meant in (
-            ("system:serviceaccount:robustmq:operator", own),
+        username = f"system:serviceaccount:{self.cluster.namespace}:operator"
+        for example, replacement in (
+            ("system:serviceaccount:robustmq:operator", username),
             ("['robustmq', 'robustmq-drill']", str(list(namespaces))),
             ("placement-center-fence", f"placement-center-fence-{self.cluster.namespace}"),
         ):
-            assert said in text
-            text = text.replace(said, meant)
+            assert example in text
+            text = text.replace(example, replacement)
         kubectl("apply", "-f", "-", text=text)
-        for made in yaml.safe_load(text)["items"]:
+        for obj in yaml.safe_load(text)["items"]:
             self.created_objects.insert(
-                0, {"kind": made["kind"], "name": made["metadata"]["name"], "namespace": ""}
+                0, {"kind": obj["kind"], "name": obj["metadata"]["name"], "namespace": ""}
             )
 
         rule = {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["create"]}
         role = {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "rules": [rule]}
         self.grant({**role, "metadata": {"name": "fence-trial", "namespace": "default"}})
-        trial = ("create", "configmap", "fence-trial", "-n", "default", "--dry-run=server")
+        probe_args = ("create", "configmap", "fence-trial", "-n", "default", "--dry-run=server")
         wait_until(
-            lambda: POLICY_DENIAL in run_kubectl_as(self.kubeconfig, *trial), message="the fence stands"
+            lambda: POLICY_DENIAL in run_kubectl_as(self.kubeconfig, *probe_args),
+            message="the admission policy is not enforced",
         )
 
     def grant(self, role: Object, without: Permission | None = None) -> None:
-        """Make a Role of its own name, and bind it."""
-        space = role["metadata"].get("namespace", self.cluster.namespace)
+        """Create a copy of the Role under a unique name, and bind it to this account."""
+        namespace = role["metadata"].get("namespace", self.cluster.namespace)
         name = f"{role['metadata']['name']}-{self.cluster.namespace}"
         role = {**role, "metadata": {"name": name}, "rules": remove_permission(role["rules"], without)}
         binding = {
@@ -74,18 +75,18 @@ class Operator:
             "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": role["kind"], "name": name},
             "subjects": [{"kind": "ServiceAccount", "name": "operator", "namespace": self.cluster.namespace}],
         }
-        for made in (role, binding):
-            kubectl("apply", "-n", space, "-f", "-", text=json.dumps(made))
-            self.created_objects.append({"kind": made["kind"], "name": name, "namespace": space})
+        for obj in (role, binding):
+            kubectl("apply", "-n", namespace, "-f", "-", text=json.dumps(obj))
+            self.created_objects.append({"kind": obj["kind"], "name": name, "namespace": namespace})
 
     def remove(self) -> None:
-        for made in self.created_objects:
-            space = ("-n", made["namespace"]) if made["namespace"] else ()
-            kubectl("delete", made["kind"], made["name"], *space, check=False)
+        for obj in self.created_objects:
+            namespace_flags = ("-n", obj["namespace"]) if obj["namespace"] else ()
+            kubectl("delete", obj["kind"], obj["name"], *namespace_flags, check=False)
 
 
 def write_kubeconfig(namespace: str, account: str, folder: pathlib.Path) -> str:
-    """A file with the login of a service account."""
+    """Write a kubeconfig with a token for the ServiceAccount, and return its path."""
     token = kubectl("create", "token", account, "-n", namespace).strip()
     config = json.loads(kubectl("config", "view", "--raw", "-o", "json"))
     config["users"] = [{"name": account, "user": {"token": token}}]
@@ -96,28 +97,28 @@ def write_kubeconfig(namespace: str, account: str, folder: pathlib.Path) -> str:
     return str(path)
 
 
-def run_kubectl_as(login: str, *words: str, text: str | None = None) -> str:
-    """What kubectl tells who has this kubeconfig, whether he may or not."""
-    command = ["kubectl", "--kubeconfig", login, *words]
-    done = subprocess.run(command, check=False, input=text, capture_output=True, text=True, timeout=60)
-    return done.stdout + done.stderr
+def run_kubectl_as(kubeconfig: str, *args: str, text: str | None = None) -> str:
+    """Run kubectl with this kubeconfig, and return stdout and stderr even if the command fails."""
+    command = ["kubectl", "--kubeconfig", kubeconfig, *args]
+    result = subprocess.run(command, check=False, input=text, capture_output=True, text=True, timeout=60)
+    return result.stdout + result.stderr
 
 
 def load_documented_roles(file: str) -> list[Object]:
-    """The Roles and ClusterRoles of a file."""
-    found = yaml.safe_load((PERMISSIONS_DIR / f"{file}.yml").read_text())
-    return list(found.get("items", [found]))
+    """Return the Roles and ClusterRoles from a file in docs/permissions."""
+    document = yaml.safe_load((PERMISSIONS_DIR / f"{file}.yml").read_text())
+    return list(document.get("items", [document]))
 
 
 def remove_permission(rules: list[Object], without: Permission | None) -> list[Object]:
-    """The rules without one verb on one resource."""
-    kept = []
+    """Return the RBAC rules without one verb on one resource. None removes nothing."""
+    remaining = []
     for rule in rules:
         for resource in rule["resources"]:
             verbs = [
-                v
-                for v in rule["verbs"]
-                if without is None or (v, resource) != (without.verb, without.resource)
+                verb
+                for verb in rule["verbs"]
+                if without is None or (verb, resource) != (without.verb, without.resource)
             ]
-            kept += [{**rule, "resources": [resource], "verbs": verbs}] if verbs else []
-    return kept
+            remaining += [{**rule, "resources": [resource], "verbs": verbs}] if verbs else []
+    return remaining

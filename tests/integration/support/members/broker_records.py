@@ -16,7 +16,7 @@ MQTT = "/meta.service.mqtt.MqttService"
 MQ9 = "/meta.service.mq9.Mq9Service"
 TENANT = "default"
 NO, YES = b"\0", b"\1"  # a flag, or the tag of an optional field
-FIRST_VARIANT = bytes(4)  # variant of an enumeration
+FIRST_VARIANT = bytes(4)  # the bincode tag of an enum's first variant
 DAY_SECONDS = 86400
 
 
@@ -62,7 +62,7 @@ def commit_offset(host: str, group: str, offset: int) -> None:
 
 
 def create_one_of_each(host: str, name: str) -> dict[str, int]:
-    """Store a record of each kind, and return how many there are of each, as a backup manifest names them."""
+    """Store a record of each kind, and return the counts under the keys that a backup manifest uses."""
     now, scope = int(time.time()), encode_field(1, TENANT)
     named = scope + encode_field(2, name)
     partitions = b"".join(

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A client that knows nothing of the collection: it writes numbers all the time and keeps those that were
-acknowledged.
-"""
+"""A client, independent of the collection, that writes continuously and records the acknowledged writes."""
 
 from __future__ import annotations
 
@@ -12,42 +10,42 @@ from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.members.raw_grpc import MemberConnection, list_values
 
-WRITE_TIMEOUT_SECONDS = 0.5  # seconds; the address of a pod that is gone may swallow a connection for longer
+WRITE_TIMEOUT_SECONDS = 0.5  # short, because a connection to a deleted pod's IP can hang
 STALL_THRESHOLD_SECONDS = 0.25
 # Seconds between writes for a measurement or a test of load. The default rate needs less processor time.
 FAST_PAUSE_SECONDS = 0.02
 
 
 class Writer(Background):
-    """Writes through whoever accepts it, as a context; ``missing`` reads everything back."""
+    """Writes increasing numbers in the background, through any member that accepts them."""
 
     def __init__(self, cluster: Cluster, pause: float = 0.1) -> None:
-        """``pause``: seconds between two writes."""
+        """Prepare a writer that waits ``pause`` seconds between writes."""
         super().__init__()
         self.cluster = cluster
         self.pause = pause
         self.connections: dict[str, MemberConnection] = {}  # open connections, by address
-        self.first_number = 1  # of its numbers
+        self.first_number = 1
         self.acknowledged: list[int] = []
         self.timed_out: list[int] = []  # a number for each attempt that a member may still have stored
-        self.longest_gap_seconds = 0.0  # seconds, the longest without an acknowledgement
-        self.stalled_seconds = 0.0  # seconds, the sum of all that were longer than a quarter of one
+        self.longest_gap_seconds = 0.0  # the longest time without an acknowledgement
+        self.stalled_seconds = 0.0  # the sum of all gaps of STALL_THRESHOLD_SECONDS or more
 
     def run(self) -> None:
-        number, last, hosts = self.first_number - 1, time.monotonic(), self.list_member_ips()
+        number, last_ack_time, hosts = self.first_number - 1, time.monotonic(), self.list_member_ips()
         while not self.stop_event.wait(self.pause):
             number += 1
             if self._put(hosts, number):
                 self.acknowledged.append(number)
-                gap, last = time.monotonic() - last, time.monotonic()
+                gap, last_ack_time = time.monotonic() - last_ack_time, time.monotonic()
                 self.longest_gap_seconds, self.stalled_seconds = (
                     max(self.longest_gap_seconds, gap),
                     self.stalled_seconds + (gap if gap >= STALL_THRESHOLD_SECONDS else 0),
                 )
             else:
                 hosts = self.list_member_ips()
-        for line in self.connections.values():
-            line.close()
+        for connection in self.connections.values():
+            connection.close()
 
     def _put(self, hosts: list[str], number: int) -> bool:
         for host in list(hosts):
@@ -60,31 +58,31 @@ class Writer(Background):
             except OSError as error:
                 if isinstance(error.__cause__, TimeoutError):
                     self.timed_out.append(number)
-                hosts.append(hosts.pop(0))  # whoever accepts it stands first
+                hosts.append(hosts.pop(0))  # so that the member that accepts writes ends up first
                 continue
             return True
         return False
 
     def list_member_ips(self) -> list[str]:
-        """Addresses of the members that have one."""
+        """Return the IP addresses of the member pods, except for pods that are being deleted."""
         pods = [
-            p
-            for p in self.cluster.get("pods")["items"]
-            if p["metadata"]["name"].removeprefix(f"{NAME}-").isdecimal()
+            pod
+            for pod in self.cluster.get("pods")["items"]
+            if pod["metadata"]["name"].removeprefix(f"{NAME}-").isdecimal()
         ]
         return [
-            p["status"]["podIP"]
-            for p in pods
-            if p["status"].get("podIP") and not p["metadata"].get("deletionTimestamp")
+            pod["status"]["podIP"]
+            for pod in pods
+            if pod["status"].get("podIP") and not pod["metadata"].get("deletionTimestamp")
         ]
 
     def find_lost_writes(self, seconds: float = 30) -> list[int]:
-        """Acknowledged numbers that some member does not have; followers are given a moment."""
-        end = time.monotonic() + seconds
+        """Return the acknowledged numbers that any member is missing, after up to ``seconds`` to catch up."""
+        deadline = time.monotonic() + seconds
         hosts = self.list_member_ips()
-        while (left := self.find_missing(hosts)) and time.monotonic() < end:
+        while (missing := self.find_missing(hosts)) and time.monotonic() < deadline:
             time.sleep(0.5)
-        return left
+        return missing
 
     def find_missing(self, hosts: list[str]) -> list[int]:
         """Return the acknowledged numbers that one of these members does not have now."""

@@ -28,8 +28,10 @@ def make_leader(cluster: Cluster, winner: int) -> None:
     does. The old leader is cut off, because a stopped one's kernel would deliver the entry to both followers.
     """
 
-    def wait_for_leader(*among: int) -> int:
-        return wait_until(lambda: [each for each in among if _is_leader(cluster, each)], seconds=90)[0]
+    def wait_for_leader(*candidates: int) -> int:
+        return wait_until(
+            lambda: [ordinal for ordinal in candidates if _is_leader(cluster, ordinal)], seconds=90
+        )[0]
 
     for _attempt in range(ATTEMPTS):  # a member that reconnects can force another election
         wait_until(

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ways to hurt members from outside, each undone when its block ends. They need root on the node that runs
-the members.
-"""
+"""Inject faults into members from outside their pods. Needs root on the node that runs the members."""
 
 from __future__ import annotations
 
@@ -40,35 +38,35 @@ table {table} {{
 """
 
 
-# Faults that end with their block
+# Context managers that undo their fault when the block ends
 
 
 def fail_volume_expansion(
-    cluster: Cluster, ordinal: int, where: str, words: str
+    cluster: Cluster, ordinal: int, stage: str, error: str
 ) -> contextlib.AbstractContextManager[pathlib.Path]:
-    """The driver refuses to grow a member's volume, in its ``controller`` or on the ``node``; a gRPC code's
-    name comes first.
+    """Make the CSI driver fail to expand a member's volume during the block.
+
+    :param stage: ``controller`` or ``node``.
+    :param error: the name of a gRPC status code, followed by the message.
     """
-    return _inject_csi_fault(cluster, ordinal, where, words)
+    return _inject_csi_fault(cluster, ordinal, stage, error)
 
 
 def fail_snapshots(
-    cluster: Cluster, ordinal: int, words: str
+    cluster: Cluster, ordinal: int, error: str
 ) -> contextlib.AbstractContextManager[pathlib.Path]:
-    """The driver makes no snapshot of a member's volume until the block ends, or the file that it gives is
-    removed.
-    """
-    return _inject_csi_fault(cluster, ordinal, "snapshot", words)
+    """Make snapshots of a member's volume fail until the block ends or the yielded file is deleted."""
+    return _inject_csi_fault(cluster, ordinal, "snapshot", error)
 
 
 @contextlib.contextmanager
-def _inject_csi_fault(cluster: Cluster, ordinal: int, what: str, words: str) -> t.Iterator[pathlib.Path]:
+def _inject_csi_fault(cluster: Cluster, ordinal: int, operation: str, error: str) -> t.Iterator[pathlib.Path]:
     volume = cluster.get("pvc", f"data-{NAME}-{ordinal}")["spec"]["volumeName"]
-    found = json.loads(kubectl("get", "pv", volume, "-o", "json"))["spec"]["csi"]
+    csi = json.loads(kubectl("get", "pv", volume, "-o", "json"))["spec"]["csi"]
     state = pathlib.Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed"))
-    file = state / "csi" / found["driver"] / "volumes" / f"{found['volumeHandle']}.{what}-fault"
+    file = state / "csi" / csi["driver"] / "volumes" / f"{csi['volumeHandle']}.{operation}-fault"
     try:
-        file.write_text(words)
+        file.write_text(error)
         yield file
     finally:
         file.unlink(missing_ok=True)
@@ -76,8 +74,8 @@ def _inject_csi_fault(cluster: Cluster, ordinal: int, what: str, words: str) -> 
 
 @contextlib.contextmanager
 def suspend_members(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
-    """SIGSTOP: the ports are open, connections are made, nobody answers."""
-    pids = [wait_for_server_pid(cluster, o) for o in ordinals]
+    """Suspend the members with SIGSTOP. Their ports still accept connections, but never respond."""
+    pids = [wait_for_server_pid(cluster, ordinal) for ordinal in ordinals]
     try:
         for pid in pids:
             os.kill(pid, signal.SIGSTOP)
@@ -90,30 +88,33 @@ def suspend_members(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
 
 @contextlib.contextmanager
 def _filter_packets(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t.Iterator[None]:
-    # A sandbox outlives its container: the first process of it leads to the pod's network, also when the
-    # member dies meanwhile.
-    inside = [["nsenter", "-t", str(min(list_pod_pids(cluster, pod))), "-n", "nft"] for pod in pods]
+    # Enter the pod's network namespace through its first process, the sandbox. The sandbox keeps running
+    # if the member's container exits.
+    nft_commands = [["nsenter", "-t", str(min(list_pod_pids(cluster, pod))), "-n", "nft"] for pod in pods]
     try:
-        for words in inside:
-            _run([*words, "-f", "-"], NFT_RULES_TEMPLATE.format(table=NFT_TABLE, **chains))
+        for command in nft_commands:
+            _run([*command, "-f", "-"], NFT_RULES_TEMPLATE.format(table=NFT_TABLE, **chains))
         yield
     finally:
-        for words in inside:
-            subprocess.run([*words, "delete", "table", *NFT_TABLE.split()], check=False, capture_output=True)
+        for command in nft_commands:
+            subprocess.run(
+                [*command, "delete", "table", *NFT_TABLE.split()], check=False, capture_output=True
+            )
 
 
 def isolate_members(
     cluster: Cluster, *ordinals: int, keep: tuple[str, ...] = ()
 ) -> contextlib.AbstractContextManager[None]:
-    """Packets of these members are dropped both ways, but for those of the addresses kept; it outlives their
-    processes.
+    """Drop all packets to and from these members, except for the IP addresses in ``keep``.
+
+    The packet filter stays in place if a member's process restarts.
     """
     incoming, outgoing = (
         f"ip {side} {{ {', '.join(keep)} }} accept" if keep else "" for side in ("saddr", "daddr")
     )
     return _filter_packets(
         cluster,
-        [f"{NAME}-{o}" for o in ordinals],
+        [f"{NAME}-{ordinal}" for ordinal in ordinals],
         policy="drop",
         incoming=f'iifname "lo" accept\n{incoming}',
         outgoing=f'oifname "lo" accept\n{outgoing}',
@@ -123,8 +124,9 @@ def isolate_members(
 def reject_node_connections(
     cluster: Cluster, ordinal: int, *ports: int, state: str = "new"
 ) -> contextlib.AbstractContextManager[None]:
-    """The node's connections to these ports are refused, as where nobody listens; with ``established`` they
-    are made, and then cut.
+    """Reject the node's connections to these ports of a member, as if the ports were closed.
+
+    With ``state="established"``, a connection is accepted and then reset.
     """
     numbers = ", ".join(map(str, ports))
     incoming = f"ip saddr {read_node_ip()} tcp dport {{ {numbers} }} ct state {state} reject with tcp reset"
@@ -134,31 +136,31 @@ def reject_node_connections(
 def reject_outgoing_connections(
     cluster: Cluster, ordinal: int, port: int
 ) -> contextlib.AbstractContextManager[None]:
-    """The member answers other pods, but its own connections to this port of theirs are refused."""
+    """Reject a member's connections to this port of other pods. The member still responds to those pods."""
     outgoing = f'oifname != "lo" tcp dport {port} reject with tcp reset'
     return _filter_packets(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming="", outgoing=outgoing)
 
 
 def reset_port_connections(cluster: Cluster, pod: str, port: int) -> contextlib.AbstractContextManager[None]:
-    """Whoever is connected to a pod's port is cut off, and nobody gets there any more."""
+    """Reset the open connections to a pod's port, and reject new ones."""
     return _filter_packets(
         cluster, [pod], policy="accept", incoming=f"tcp dport {port} reject with tcp reset", outgoing=""
     )
 
 
 @contextlib.contextmanager
-def inject_fault(cluster: Cluster, ordinal: int, *words: str) -> t.Iterator[None]:
-    """A fault that the reference member does to itself, cleared when the block ends."""
-    set_fault(cluster, ordinal, *words)
+def inject_fault(cluster: Cluster, ordinal: int, *args: str) -> t.Iterator[None]:
+    """Enable one of the reference member's built-in faults, and clear it when the block ends."""
+    set_fault(cluster, ordinal, *args)
     try:
         yield
     finally:
-        set_fault(cluster, ordinal, "clear", words[0])
+        set_fault(cluster, ordinal, "clear", args[0])
 
 
 @contextlib.contextmanager
 def fill_volume(folder: pathlib.Path) -> t.Iterator[None]:
-    """The volume is full to the last block, by a file of somebody else."""
+    """Use up every free block of the volume with a ballast file, and delete the file afterwards."""
     ballast = folder / "ballast"
     try:
         with contextlib.suppress(OSError), ballast.open("wb", buffering=0) as file:
@@ -173,20 +175,20 @@ def fill_volume(folder: pathlib.Path) -> t.Iterator[None]:
 
 @contextlib.contextmanager
 def hide_volume_contents(folder: pathlib.Path) -> t.Iterator[None]:
-    """A volume that holds nothing but ext4's own ``lost+found``; who has its files open notices nothing."""
-    away = [entry for entry in folder.iterdir() if entry.name != "lost+found"]
+    """Move all files into ext4's ``lost+found`` so that the volume looks empty. Open files keep working."""
+    hidden = [entry for entry in folder.iterdir() if entry.name != "lost+found"]
     try:
-        for entry in away:
+        for entry in hidden:
             entry.rename(folder / "lost+found" / entry.name)
         yield
     finally:
-        for entry in away:
+        for entry in hidden:
             (folder / "lost+found" / entry.name).rename(entry)
 
 
 @contextlib.contextmanager
 def freeze_volume(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
-    """The volume takes no write and refuses none: writers wait, as with a disk that went away."""
+    """Freeze a member's file system, so that writes hang without an error, as on a disconnected disk."""
     mount = str(find_data_dir(cluster, ordinal))
     _run(["fsfreeze", "--freeze", mount])
     try:
@@ -195,18 +197,16 @@ def freeze_volume(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
         _run(["fsfreeze", "--unfreeze", mount])
 
 
-# Faults that stay
+# Faults that are not undone
 
 
-def set_fault(cluster: Cluster, ordinal: int, *words: str) -> None:
-    """Set a fault of the reference member, or clear it, inside its pod."""
-    kubectl("exec", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--", MEMBER_BINARY, "fault", *words)
+def set_fault(cluster: Cluster, ordinal: int, *args: str) -> None:
+    """Set or clear one of the reference member's built-in faults, by running a command in its pod."""
+    kubectl("exec", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--", MEMBER_BINARY, "fault", *args)
 
 
 def kill_member(cluster: Cluster, ordinal: int) -> int:
-    """End a member's process without a warning; its container starts again. Returns the process that is
-    gone.
-    """
+    """Kill a member's process with SIGKILL and return its PID. The kubelet restarts the container."""
     pid = wait_for_server_pid(cluster, ordinal)
     os.kill(pid, signal.SIGKILL)
     return pid
@@ -215,10 +215,9 @@ def kill_member(cluster: Cluster, ordinal: int) -> int:
 def restart_with_changed_data(
     cluster: Cluster, ordinal: int, change: t.Callable[[pathlib.Path], None]
 ) -> int:
-    """Change a member's data while its process stands still, then end that, so that the next begins with what
-    is there.
+    """Suspend a member, call ``change`` on its data directory, then kill the member so that it restarts.
 
-    :returns: the process that is gone.
+    :returns: the PID of the killed process.
     """
     pid = wait_for_server_pid(cluster, ordinal)
     os.kill(pid, signal.SIGSTOP)
@@ -228,12 +227,10 @@ def restart_with_changed_data(
 
 
 def corrupt_member(cluster: Cluster, ordinal: int) -> None:
-    """What a broken disk leaves of a member's data: files of nonsense, on which its process ends at every
-    start.
-    """
+    """Corrupt a member's data as a broken disk would, and wait until its pod is in CrashLoopBackOff."""
 
     restart_with_changed_data(cluster, ordinal, corrupt_files)
-    pod = [
+    get_waiting_reason = [
         "get",
         "pod",
         f"{NAME}-{ordinal}",
@@ -242,17 +239,19 @@ def corrupt_member(cluster: Cluster, ordinal: int) -> None:
         "-o",
         "jsonpath={.status.containerStatuses[0].state.waiting.reason}",
     ]
-    eventually.wait_until(lambda: kubectl(*pod), lambda said: said == "CrashLoopBackOff", 30)
+    eventually.wait_until(
+        lambda: kubectl(*get_waiting_reason), lambda reason: reason == "CrashLoopBackOff", 30
+    )
 
 
 def corrupt_files(folder: pathlib.Path) -> None:
-    """Nonsense in every file of a data directory."""
+    """Overwrite every file in a data directory with invalid content."""
     for file in (f for f in folder.rglob("*") if f.is_file()):
         file.write_bytes(b"nonsense")
 
 
 def wipe_directory(folder: pathlib.Path) -> None:
-    """Remove all that is in a data directory; the directory itself is the mount."""
+    """Delete the contents of a data directory. The directory stays, because it is the mount point."""
     for entry in folder.iterdir():
         if entry.is_dir():
             shutil.rmtree(entry)
@@ -261,7 +260,7 @@ def wipe_directory(folder: pathlib.Path) -> None:
 
 
 def make_directory_replacer(source: pathlib.Path) -> t.Callable[[pathlib.Path], None]:
-    """Make a data directory a copy of another, owners included."""
+    """Return a function that replaces a directory's contents with a copy of ``source``, with its owners."""
 
     def change(folder: pathlib.Path) -> None:
         wipe_directory(folder)
@@ -270,9 +269,9 @@ def make_directory_replacer(source: pathlib.Path) -> t.Callable[[pathlib.Path], 
     return change
 
 
-def _run(words: list[str], text: str | None = None) -> None:
-    done = subprocess.run(words, check=False, input=text, capture_output=True, text=True)
-    assert done.returncode == 0, f"{' '.join(words)}: {done.stderr}"
+def _run(command: list[str], text: str | None = None) -> None:
+    result = subprocess.run(command, check=False, input=text, capture_output=True, text=True)
+    assert result.returncode == 0, f"{' '.join(command)}: {result.stderr}"
 
 
 def try_to_evict(cluster: Cluster, pod: str) -> str:

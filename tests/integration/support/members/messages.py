@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Messages in the shards of the reference member's ``v0_4`` shape, without the collection's code.
+"""Publish and read messages in the shards of the ``v0_4`` reference member, without the collection's code.
 
-Placement is read with RobustMQ's calls. Messages travel over the engine port in the reference member's own
-protocol, so this does not work on a real server.
+Shard placement is read with RobustMQ's own gRPC calls. Messages use the reference member's private protocol
+on the engine port, so this does not work on a real server.
 """
 
 from __future__ import annotations
@@ -45,23 +45,26 @@ def encode_field(number: int, value: str | bytes | int) -> bytes:
 
 
 def _decode(message: bytes, into: Fields) -> None:
-    at = 0
-    while at < len(message):
-        tag, value, shift = message[at], 0, 0
+    offset = 0
+    while offset < len(message):
+        tag, value, shift = message[offset], 0, 0
         while True:
-            at += 1
-            value |= (message[at] & 127) << shift
+            offset += 1
+            value |= (message[offset] & 127) << shift
             shift += 7
-            if message[at] < 128:
+            if message[offset] < 128:
                 break
-        at += 1
+        offset += 1
         size = value if tag & 7 == 2 else 0
-        into.setdefault(tag >> 3, []).append(message[at : at + size] if tag & 7 == 2 else value)
-        at += size
+        into.setdefault(tag >> 3, []).append(message[offset : offset + size] if tag & 7 == 2 else value)
+        offset += size
 
 
 def call_grpc(host: str, path: str, message: bytes = b"", port: int = GRPC_PORT) -> Fields:
-    """Return the values of all messages of the reply by field number. :raises OSError: the call failed."""
+    """Make a gRPC-web call, and return the values in all reply messages by field number.
+
+    :raises OSError: the call failed.
+    """
     frame = b"\0" + len(message).to_bytes(4, "big") + message
     request = urllib.request.Request(f"http://{host}:{port}{path}", frame, GRPC_WEB_HEADERS)
     try:
@@ -72,12 +75,12 @@ def call_grpc(host: str, path: str, message: bytes = b"", port: int = GRPC_PORT)
     if not body.endswith(b"grpc-status:0\r\n") and headers.get("grpc-status") != "0":
         raise OSError(f"{path} on {host}: {headers.get('grpc-message')} {body[-80:]!r}")
 
-    found: Fields = {}
+    fields: Fields = {}
     while body and not body[0]:
         end = 5 + int.from_bytes(body[1:5], "big")
-        _decode(body[5:end], found)
+        _decode(body[5:end], fields)
         body = body[end:]
-    return found
+    return fields
 
 
 class _BincodeReader:
@@ -94,12 +97,12 @@ class _BincodeReader:
         return value.decode()
 
     def read_list(self, read: t.Callable[[], T]) -> list[T]:
-        return [read() for _each in range(self.read_int())]
+        return [read() for _ in range(self.read_int())]
 
 
 @dataclass(frozen=True)
 class Shard:
-    """Where a shard is. The numbers are node ids."""
+    """The placement of a shard. The numbers are node IDs."""
 
     name: str
     topic: str
@@ -119,18 +122,18 @@ def _parse_segment(record: bytes, topics: dict[str, str]) -> Shard:
 
 
 def _retry(action: t.Callable[[], T], seconds: float = TIMEOUT_SECONDS) -> T:
-    end = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds
     while True:
         try:
             return action()
         except OSError:
-            if time.monotonic() > end:
+            if time.monotonic() > deadline:
                 raise
         time.sleep(0.3)
 
 
 class Messages:
-    """Publishes messages and finds those that were acknowledged and are gone.
+    """Publishes messages and detects acknowledged messages that were lost.
 
     Set ``cluster`` to look for the messages in a cluster that was restored elsewhere.
     """
@@ -140,7 +143,7 @@ class Messages:
         self.acknowledged: dict[tuple[str, str], list[str]] = {}  # by topic and shard
 
     def publish(self, topics: int = 6, replicas: int = 1, per_topic: int = 3) -> None:
-        """Write ``each`` messages to ``$retain-message`` and to the topics ``topic-REPLICAS-NUMBER``.
+        """Write ``per_topic`` messages to ``$retain-message`` and to each ``topic-REPLICAS-NUMBER``.
 
         The server places new topics on the least loaded members. Member 1 has the seven system shards, so
         topics with one replica go to the other members first. Returns when all in-sync replicas have the
@@ -149,7 +152,7 @@ class Messages:
         names = [f"topic-{replicas}-{number}" for number in range(topics)]
         _retry(lambda: self._create_shards(names, replicas))
         for topic in [RETAINED_TOPIC, *names]:
-            batch = [uuid.uuid4().hex for _each in range(per_topic)]
+            batch = [uuid.uuid4().hex for _ in range(per_topic)]
             shard = _retry(partial(self._write, topic, batch))
             self.acknowledged.setdefault((topic, shard), []).extend(batch)
         _retry(self._check_replicated)
@@ -159,11 +162,11 @@ class Messages:
 
         :param seconds: how long to wait for a leader that is unavailable. Its messages then count as missing.
         """
-        end = time.monotonic() + seconds
+        deadline = time.monotonic() + seconds
         lost: dict[str, int] = {}
         for (topic, name), messages in self.acknowledged.items():
             try:
-                stored = _retry(partial(self._read_leader, name), end - time.monotonic())
+                stored = _retry(partial(self._read_leader, name), deadline - time.monotonic())
             except OSError:
                 stored = set()
             if count := len(set(messages) - stored):
@@ -171,7 +174,10 @@ class Messages:
         return lost
 
     def list_shards(self) -> list[Shard]:
-        """Return the placement as the leader of the metadata group lists it. :raises OSError: no leader."""
+        """Return the shard placement, as the leader of the metadata group reports it.
+
+        :raises OSError: the group has no leader.
+        """
         host = _retry(self._find_raft_leader)
         topics = {}
         for record in call_grpc(host, f"{SHARD_SERVICE}/ListShard").get(1, []):
@@ -183,17 +189,19 @@ class Messages:
 
     def read_registered_hosts(self) -> dict[int, str]:
         """Return the host that each node has registered, by node id."""
-        return {node: each.rpartition(":")[0] for node, each in _retry(self._read_engine_addresses).items()}
+        return {
+            node: address.rpartition(":")[0] for node, address in _retry(self._read_engine_addresses).items()
+        }
 
     def _read_member_ips(self) -> dict[int, str]:
         """Return the members' addresses by ordinal, which is also the node id in this profile."""
-        found = {}
+        addresses = {}
         for pod in self.cluster.get("pods")["items"]:
             ordinal = pod["metadata"]["name"].removeprefix(f"{NAME}-")
             address = pod["status"].get("podIP")
             if ordinal.isdecimal() and address and not pod["metadata"].get("deletionTimestamp"):
-                found[int(ordinal)] = address
-        return found
+                addresses[int(ordinal)] = address
+        return addresses
 
     def _find_raft_leader(self) -> str:
         for host in self._read_member_ips().values():
@@ -206,16 +214,16 @@ class Messages:
 
     def _read_engine_addresses(self) -> dict[int, str]:
         """Return the ``host:port`` that each node has registered."""
-        found = {}
+        addresses = {}
         for record in call_grpc(self._find_raft_leader(), f"{SERVICE}/NodeList").get(1, []):
             fields = _BincodeReader(record)
             _roles, _listeners = (
                 fields.read_list(fields.read_string),
-                [fields.read_string() for _each in range(11)],
+                [fields.read_string() for _ in range(11)],
             )
             node = fields.read_int()
-            _ip, _grpc, _http, found[node] = (fields.read_string() for _each in range(4))
-        return found
+            _ip, _grpc, _http, addresses[node] = (fields.read_string() for _ in range(4))
+        return addresses
 
     def _call_engine(self, node: int, method: str, message: bytes) -> Fields:
         host, address = self._read_member_ips().get(node), self._read_engine_addresses().get(node)
@@ -237,20 +245,22 @@ class Messages:
 
     def _write(self, topic: str, batch: list[str]) -> str:
         """Write through a member other than the leader, so that the engine port is used between pods."""
-        shard = next((each for each in self.list_shards() if each.topic == topic), None)
+        shard = next((shard for shard in self.list_shards() if shard.topic == topic), None)
         if shard is None:
             raise OSError(f"topic {topic} has no shard")
         node = min(self._read_member_ips().keys() - {shard.leader}, default=shard.leader)
         self._call_engine(
-            node, "Write", encode_field(1, shard.name) + b"".join(encode_field(2, each) for each in batch)
+            node, "Write", encode_field(1, shard.name) + b"".join(encode_field(2, text) for text in batch)
         )
         return shard.name
 
     def _read(self, node: int, shard: str) -> set[str]:
-        return {each.decode() for each in self._call_engine(node, "Read", encode_field(1, shard)).get(2, [])}
+        return {
+            message.decode() for message in self._call_engine(node, "Read", encode_field(1, shard)).get(2, [])
+        }
 
     def _read_leader(self, name: str) -> set[str]:
-        shard = next((each for each in self.list_shards() if each.name == name), None)
+        shard = next((shard for shard in self.list_shards() if shard.name == name), None)
         if shard is None:
             return set()
         if not shard.is_available:

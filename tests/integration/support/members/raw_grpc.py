@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member's calls as gRPC-web, written here from the protocol, without the collection's code."""
+"""A minimal gRPC-web client for members, which shares no code with the collection."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import urllib.request
 
 SERVICE = "/meta.service.common.MetaServiceService"
 V0_1_RAFT_SERVICE = "/placement.center.openraft.OpenRaftService"
-# the real server of the older generation; the reference member answers to both
+# The real RobustMQ 0.1 server needs these service names. The reference member accepts both these and SERVICE.
 V0_1_KV_SERVICE = "/placement.center.kv.KvService"
 V0_1_STATUS_SERVICE = "/placement.center.inner.PlacementCenterService"
 GRPC_WEB_HEADERS = {"Content-Type": "application/grpc-web+proto"}
@@ -32,33 +32,33 @@ def _encode_frame(message: bytes) -> bytes:
 
 
 def _call(address: str, method: str, message: bytes, service: str = SERVICE, timeout: float = 5) -> bytes:
-    asked = urllib.request.Request(
+    request = urllib.request.Request(
         f"http://{address}{service}/{method}", _encode_frame(message), GRPC_WEB_HEADERS
     )
-    with urllib.request.urlopen(asked, timeout=timeout) as answer:
-        return _parse_response(method, answer.headers, answer.read())
+    with urllib.request.urlopen(request, timeout=timeout) as response:
+        return _parse_response(method, response.headers, response.read())
 
 
-def _parse_response(method: str, headers: http.client.HTTPMessage, found: bytes) -> bytes:
-    """The message of an answer, or OSError."""
+def _parse_response(method: str, headers: http.client.HTTPMessage, body: bytes) -> bytes:
+    """Return the protobuf message in a gRPC-web response. Raise OSError if the call failed."""
     status = headers.get("grpc-status", "0")
-    if status != "0" or b"grpc-status:0" not in found:
+    if status != "0" or b"grpc-status:0" not in body:
         raise OSError(
             f"{method}: grpc-status {status},"
-            f" {urllib.parse.unquote(headers.get('grpc-message', ''))}{found[-60:]!r}"
+            f" {urllib.parse.unquote(headers.get('grpc-message', ''))}{body[-60:]!r}"
         )
-    return found[5 : 5 + int.from_bytes(found[1:5], "big")]
+    return body[5 : 5 + int.from_bytes(body[1:5], "big")]
 
 
 def read_metrics(host: str, port: int = 1228) -> dict[str, t.Any]:
-    """A member's raft metrics by group."""
+    """Return a member's raft metrics by group."""
     message = _call(f"{host}:{port}", "ClusterStatus", b"", timeout=2)
-    # A brace alone may be a length before it.
+    # Search for '{"', because a length byte before the JSON can have the value of a brace.
     return t.cast(dict[str, t.Any], json.loads(message[message.index(b'{"') :]))
 
 
 def read_v0_1_metrics(host: str, port: int = 1228) -> dict[str, t.Any]:
-    """The same of the older generation, whose one group has no name."""
+    """Return the raft metrics of a RobustMQ 0.1 member. Its only group is unnamed, so a fixed key is used."""
     message = _call(f"{host}:{port}", "ClusterStatus", b"", service=V0_1_STATUS_SERVICE, timeout=2)
     return {"placement_center": json.loads(message[message.index(b'{"') :])}
 
@@ -66,7 +66,7 @@ def read_v0_1_metrics(host: str, port: int = 1228) -> dict[str, t.Any]:
 def put_key(
     host: str, key: str, value: str, port: int = 1228, timeout: float = 5, service: str = SERVICE
 ) -> None:
-    """An acknowledged write, or OSError."""
+    """Write a key. Raise OSError if the member does not acknowledge the write."""
     _call(
         f"{host}:{port}",
         "Set",
@@ -77,12 +77,12 @@ def put_key(
 
 
 def delete_key(host: str, key: str, port: int = 1228, service: str = SERVICE) -> None:
-    """An acknowledged deletion, or OSError."""
+    """Delete a key. Raise OSError if the member does not acknowledge the deletion."""
     _call(f"{host}:{port}", "Delete", _encode_field(1, key), service=service)
 
 
 class MemberConnection:
-    """A connection to one member that stays open, for whoever writes much."""
+    """A persistent connection to one member, for clients that write many keys."""
 
     def __init__(self, host: str, port: int = 1228, timeout: float = 2, service: str = SERVICE) -> None:
         self._connection, self._service = http.client.HTTPConnection(host, port, timeout=timeout), service
@@ -96,35 +96,35 @@ class MemberConnection:
                 _encode_frame(_encode_field(1, key) + _encode_field(2, value)),
                 GRPC_WEB_HEADERS,
             )
-            answer = self._connection.getresponse()
-            _parse_response("Set", answer.headers, answer.read())
+            response = self._connection.getresponse()
+            _parse_response("Set", response.headers, response.read())
         except (OSError, http.client.HTTPException) as exc:
             self.close()
             raise OSError(str(exc)) from exc
 
     def close(self) -> None:
-        """Hang up."""
+        """Close the connection."""
         self._connection.close()
 
 
 def get_key(host: str, key: str, port: int = 1228, service: str = SERVICE) -> str:
-    """The member's own value; empty where it has none."""
+    """Return a key's value from this member's own store, or an empty string if the key is missing."""
     message = _call(f"{host}:{port}", "Get", _encode_field(1, key), service=service)
     return message[2 : 2 + message[1]].decode() if message else ""
 
 
 def list_values(host: str, prefix: str, port: int = 1228, service: str = SERVICE) -> list[str]:
-    """The member's own values under all keys that begin so, of fewer than 128 bytes each."""
+    """Return this member's own values for all keys with the prefix. Each must be shorter than 128 bytes."""
     message = _call(f"{host}:{port}", "GetPrefix", _encode_field(1, prefix), service=service, timeout=30)
-    found, at = [], 0
-    while at < len(message):
-        found.append(message[at + 2 : at + 2 + message[at + 1]].decode())
-        at += 2 + message[at + 1]
-    return found
+    values, offset = [], 0
+    while offset < len(message):
+        values.append(message[offset + 2 : offset + 2 + message[offset + 1]].decode())
+        offset += 2 + message[offset + 1]
+    return values
 
 
 def set_voters(host: str, raft_ids: set[int], port: int = 1228) -> None:
-    """Who votes from now on; the others stay as learners. ``host`` must lead. The older generation's call."""
+    """Set the raft voters on RobustMQ 0.1; the other members become learners. ``host`` must be the leader."""
     packed = bytes(sorted(raft_ids))
     _call(
         f"{host}:{port}",
@@ -135,12 +135,10 @@ def set_voters(host: str, raft_ids: set[int], port: int = 1228) -> None:
 
 
 def leave_cluster(host: str, raft_id: int, port: int = 1228) -> None:
-    """Take a member out of every group; the newer generation's call, whose leader goes on until a group
-    refuses.
-    """
+    """Remove a member from every raft group on RobustMQ 0.4. The server stops at the first failure."""
     _call(f"{host}:{port}", "LeaveCluster", bytes([1 << 3, raft_id]), timeout=30)
 
 
 def join_cluster(host: str, raft_id: int, address: str, port: int = 1228) -> None:
-    """Bring a member into every group, the same way."""
+    """Add a member to every raft group on RobustMQ 0.4. The server stops at the first failure."""
     _call(f"{host}:{port}", "JoinCluster", bytes([1 << 3, raft_id]) + _encode_field(2, address), timeout=30)

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The reference member of v0.1 in an image that has a shell, as images that are built on a distribution
-have.
-"""
+"""An image of the 0.1 reference member that includes a shell, like images based on a Linux distribution."""
 
 from __future__ import annotations
 
@@ -17,13 +15,13 @@ IMAGE = "robustmq/placement-center:0.1.28-shell"
 
 
 def load_shell_image() -> str:
-    """Give the node the image; returns its name."""
+    """Import the image into the node and return its name."""
     (spec,) = [
-        s
-        for s in images.build_release_specs(
+        release_spec
+        for release_spec in images.build_release_specs(
             artifacts.ensure_built([artifacts.REFERENCE_MEMBER])[artifacts.REFERENCE_MEMBER.name]
         )
-        if s.name == RELEASE.name
+        if release_spec.name == RELEASE.name
     ]
     files = images.read_host_binaries("/bin/sh")
     images.import_missing(
@@ -39,8 +37,10 @@ def load_shell_image() -> str:
 
 
 def _unpack_layer(layer: bytes) -> dict[str, bytes]:
-    """A layer's files, read back out of it."""
+    """Return the contents of the files in an image layer, by path."""
     with tarfile.open(fileobj=io.BytesIO(layer)) as archive:
         return {
-            m.name: f.read() for m in archive.getmembers() if m.isfile() and (f := archive.extractfile(m))
+            entry.name: file.read()
+            for entry in archive.getmembers()
+            if entry.isfile() and (file := archive.extractfile(entry))
         }

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``pc_health`` called where the test runs: the same code and answer, without the two seconds that Ansible
-takes to start.
-"""
+"""Call the code of ``pc_health`` in the test process, which saves Ansible's two seconds of startup time."""
 
 from __future__ import annotations
 
@@ -28,39 +26,42 @@ DEFAULTS: Object = {
 
 
 def probe_health(namespace: str, **options: t.Any) -> Object:
-    """One answer over connections of its own."""
+    """Run one health check over new connections, and return its result."""
     return run_health_check(build_health_context(namespace, **options))
 
 
 def build_health_context(namespace: str, **options: t.Any) -> ModuleContext:
-    """What a module's ``work`` is given; its connections stay open between two answers."""
+    """Return a ModuleContext for health checks. Its connections stay open between checks."""
     params = {**DEFAULTS, "namespace": namespace, **options}
     return ModuleContext(params, False)
 
 
-def run_health_check(given: ModuleContext) -> Object:
-    """One answer; an error of the collection is told as ``run`` would tell it. ``seconds`` is how long it
-    took.
+def run_health_check(ctx: ModuleContext) -> Object:
+    """Run one health check and return its result, with the duration in ``seconds``.
+
+    A ``PcError`` is returned as a failed result, as the module would report it.
     """
     start = time.monotonic()
     try:
-        found = check_health(given)
+        health = check_health(ctx)
     except PcError as exc:
-        found = {
+        health = {
             "failed": True,
             "reason": exc.reason,
             "msg": f"{exc} ({exc.hint})",
             "healthy": False,
             "reasons": [],
         }
-    return {**found, "seconds": time.monotonic() - start}
+    return {**health, "seconds": time.monotonic() - start}
 
 
-def reason_codes(found: Object) -> set[str]:
-    """The codes of an answer."""
-    return {r["code"] for r in found["reasons"]} | ({found["reason"]} if found.get("failed") else set())
+def reason_codes(health: Object) -> set[str]:
+    """Return the reason codes in a health result, including the code of a module failure."""
+    return {reason["code"] for reason in health["reasons"]} | (
+        {health["reason"]} if health.get("failed") else set()
+    )
 
 
-def reason_codes_with_members(found: Object) -> set[tuple[str, int | None]]:
-    """The codes of an answer, each with the member that it is about."""
-    return {(r["code"], r["member"]) for r in found["reasons"]}
+def reason_codes_with_members(health: Object) -> set[tuple[str, int | None]]:
+    """Return the reason code and member ordinal of each reason in a health result."""
+    return {(reason["code"], reason["member"]) for reason in health["reasons"]}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is in an archive of evidence."""
+"""Read the support bundle that the ``evidence`` playbook writes."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ import typing as t
 
 
 def read_archive(path: str) -> dict[str, bytes]:
-    """Path below the archive's one folder -> content."""
+    """Return the content of each file in the archive, by its path below the top-level folder."""
     with tarfile.open(path) as archive:
         return {
-            m.name.partition("/")[2]: t.cast(t.IO[bytes], archive.extractfile(m)).read()
-            for m in archive.getmembers()
+            entry.name.partition("/")[2]: t.cast(t.IO[bytes], archive.extractfile(entry)).read()
+            for entry in archive.getmembers()
         }

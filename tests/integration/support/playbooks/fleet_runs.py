@@ -26,7 +26,7 @@ TINY_CLUSTER_VARIABLES: Object = {
 
 
 class Fleet:
-    """Clusters named c01, c02, … in namespaces of their own."""
+    """Clusters named c01, c02 and so on, each in its own namespace."""
 
     def __init__(self, folder: pathlib.Path, count: int) -> None:
         tag = uuid.uuid4().hex[:4]
@@ -34,19 +34,19 @@ class Fleet:
         self.inventory = folder / "inventory.json"
         self.write_inventory({})
 
-    def write_inventory(self, more: dict[str, Object]) -> None:
-        """What is true of one cluster alone."""
+    def write_inventory(self, host_vars: dict[str, Object]) -> None:
+        """Write the inventory file, with extra host variables by cluster name."""
         hosts = {
-            name: {"pc_namespace": each.namespace, **more.get(name, {})}
-            for name, each in self.clusters.items()
+            name: {"pc_namespace": cluster.namespace, **host_vars.get(name, {})}
+            for name, cluster in self.clusters.items()
         }
         self.inventory.write_text(json.dumps({"all": {"hosts": hosts}}))
 
     def play(self, playbook: str, limit: str = "all", **variables: t.Any) -> tuple[int, list[str], float]:
-        """Exit code, the lines after the recap, and seconds."""
-        # Elsewhere members do not share their cores with Ansible; here they go first, or they lose their
-        # leaders to it.
-        words = [
+        """Run a playbook. Return its exit code, the lines of the cluster summary, and its seconds."""
+        # Lower Ansible's priority. Unlike in production, the members share their CPU cores with Ansible,
+        # and would lose their raft leaders under its load.
+        command = [
             "nice",
             "-n",
             "10",
@@ -63,24 +63,24 @@ class Fleet:
             "ANSIBLE_NOCOLOR": "1",
         }
         start = time.monotonic()
-        given = json.dumps({"pc_hosts": limit, "pc_evidence": False, **variables})
-        done = subprocess.run(
-            [*words, "-e", given], check=False, capture_output=True, text=True, env=env, timeout=1800
+        extra_vars = json.dumps({"pc_hosts": limit, "pc_evidence": False, **variables})
+        result = subprocess.run(
+            [*command, "-e", extra_vars], check=False, capture_output=True, text=True, env=env, timeout=1800
         )
         seconds = time.monotonic() - start
-        head, _mark, tail = done.stdout.partition("CLUSTERS ***")
-        assert tail, head + done.stderr
-        return done.returncode, [line for line in tail.splitlines()[1:] if line], seconds
+        head, _mark, tail = result.stdout.partition("CLUSTERS ***")
+        assert tail, head + result.stderr
+        return result.returncode, [line for line in tail.splitlines()[1:] if line], seconds
 
     def read_versions(self) -> dict[str, set[str]]:
-        """Cluster -> the versions that its members run."""
-        found = {name: each.get("pods")["items"] for name, each in self.clusters.items()}
+        """Return the versions that each cluster's members run, by cluster name."""
+        pods_by_cluster = {name: cluster.get("pods")["items"] for name, cluster in self.clusters.items()}
         return {
-            name: {p["spec"]["containers"][0]["image"].removeprefix(IMAGE_PREFIX) for p in pods}
-            for name, pods in found.items()
+            name: {pod["spec"]["containers"][0]["image"].removeprefix(IMAGE_PREFIX) for pod in pods}
+            for name, pods in pods_by_cluster.items()
         }
 
     def remove(self) -> None:
         """Delete every cluster."""
-        for each in self.clusters.values():
-            each.remove()
+        for cluster in self.clusters.values():
+            cluster.remove()

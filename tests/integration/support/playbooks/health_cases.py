@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A row of the table of injected states: what is done to whom, what pc_health must say, and how that is
-looked at.
-"""
+"""Table-driven health tests: each case injects a fault and checks what ``pc_health`` reports."""
 
 from __future__ import annotations
 
@@ -19,18 +17,18 @@ from tests.integration.support.playbooks.upgrade_runs import wait_for_condition
 
 Finding = tuple[str, int | None]
 
-# Kubernetes says Ready all the while: it takes notice of none of these states, so that every word is
-# pc_health's own.
+# With these probes, pods stay Ready during every fault. Each finding therefore comes from pc_health's own
+# checks and not from Kubernetes.
 TOLERANT_PROBES = {
     **QUICK_VARIABLES["pc_probes"],
     "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1, "failureThreshold": 600},
 }
-# What follows while a group chooses a leader or loses one; whether a look meets it is a matter of moments.
+# Codes that appear briefly while a raft group loses or elects a leader. A check sees them only by chance.
 ELECTION_CODES: frozenset[str] = frozenset({"no_leader", "leaders_differ", "term_behind", "quorum_stale"})
 
 
 class Roles(t.NamedTuple):
-    """Who is who when a row begins."""
+    """The ordinals of the leader and the two followers at the start of a case."""
 
     leader: int
     follower: int
@@ -39,42 +37,48 @@ class Roles(t.NamedTuple):
 
 @dataclass(frozen=True)
 class HealthCase:
-    """One state. ``says`` must all be found, each with its member; beyond them only codes of ``may``."""
+    """One injected fault and the health result that it must cause.
+
+    The result must contain every (code, member) pair in ``expected``. Any other code must be in
+    ``allowed_codes``.
+    """
 
     name: str
     fault: t.Callable[[Cluster, Roles], contextlib.AbstractContextManager[object]]
     expected: t.Callable[[Roles], set[Finding]]
     allowed_codes: frozenset[str] = frozenset()
-    # No other member may be called safe to restart.
-    restart_safe: t.Callable[[Roles], set[int]] = lambda r: {r.follower}
-    writes_possible: bool | None = None  # whether an independent writer gets anything acknowledged
-    detection_seconds: float = 12.0  # seconds until members or kubelet can know
+    # The only members that the health result may list as safe to restart.
+    restart_safe: t.Callable[[Roles], set[int]] = lambda roles: {roles.follower}
+    writes_possible: bool | None = None  # whether a client's write is acknowledged; None skips the check
+    detection_seconds: float = 12.0  # how long the members or the kubelet may take to notice the fault
     options: t.Mapping[str, t.Any] | None = None
 
 
 def poll_until_healthy(cluster: Cluster, seconds: float = 60, **options: t.Any) -> Object:
-    """The first healthy answer."""
+    """Run health checks in the test process until one passes, and return its result."""
     return eventually.wait_until(
         lambda: probe_health(cluster.namespace, profile=cluster.profile, **options),
-        lambda found: found["healthy"],
+        lambda health: health["healthy"],
         seconds,
         pause=0.3,
     )
 
 
 def read_member_ip(cluster: Cluster, ordinal: int) -> str:
-    """A member's address."""
+    """Return the IP address of a member's pod."""
     return str(cluster.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"])
 
 
-def find_roles(found: Object) -> Roles:
-    """Who leads, and two who follow."""
-    leader = found["groups"][0]["leader"]
-    return Roles(leader, *sorted({row["ordinal"] for row in found["members"]} - {leader}, reverse=True))
+def find_roles(health: Object) -> Roles:
+    """Return the leader of the first raft group and its two followers, from a health result."""
+    leader = health["groups"][0]["leader"]
+    return Roles(
+        leader, *sorted({member["ordinal"] for member in health["members"]} - {leader}, reverse=True)
+    )
 
 
 def accepts_writes(cluster: Cluster, key: str, value: str = "x") -> bool:
-    """Whether any member acknowledges a write."""
+    """Try a write on each member in turn, and return whether any member acknowledged it."""
     for ordinal in cluster.ordinals:
         with contextlib.suppress(OSError):
             put_key(read_member_ip(cluster, ordinal), key, value, service=cluster.service)
@@ -82,64 +86,79 @@ def accepts_writes(cluster: Cluster, key: str, value: str = "x") -> bool:
     return False
 
 
-def run_health_case(cluster: Cluster, row: HealthCase) -> str:
-    """Make the state, look until the answer is the row's, then see that it stays; empty if all is as it must
-    be.
+def run_health_case(cluster: Cluster, case: HealthCase) -> str:
+    """Inject the fault, wait for the expected health result, and check that a second result agrees.
+
+    :returns: a description of the mismatch, or an empty string if the case passes.
     """
-    who = find_roles(poll_until_healthy(cluster, min_free_percent=0))
-    want = row.expected(who)
+    roles = find_roles(poll_until_healthy(cluster, min_free_percent=0))
+    expected = case.expected(roles)
     start = time.monotonic()
-    with row.fault(cluster, who):
-        options = {"min_free_percent": 0, "profile": cluster.profile, **(row.options or {})}
+    with case.fault(cluster, roles):
+        options = {"min_free_percent": 0, "profile": cluster.profile, **(case.options or {})}
         while True:
-            found = probe_health(cluster.namespace, **options)
-            said = reason_codes_with_members(found)
-            if want <= said and {code for code, member in said - want} <= row.allowed_codes:
+            health = probe_health(cluster.namespace, **options)
+            reported = reason_codes_with_members(health)
+            if expected <= reported and {code for code, member in reported - expected} <= case.allowed_codes:
                 break
-            if time.monotonic() - start > row.detection_seconds:
-                told = "\n  ".join(f"{r['code']} of {r['member']}: {r['message']}" for r in found["reasons"])
-                return f"{row.name}: wanted {want} and at most {set(row.allowed_codes)} more, got\n  {told}"
+            if time.monotonic() - start > case.detection_seconds:
+                details = "\n  ".join(
+                    f"{reason['code']} of {reason['member']}: {reason['message']}"
+                    for reason in health["reasons"]
+                )
+                return (
+                    f"{case.name}: expected {expected}, also allowed {set(case.allowed_codes)},"
+                    f" got\n  {details}"
+                )
             time.sleep(0.2)
         print(
-            f"{row.name}: {sorted(code for code, member in said)} after {time.monotonic() - start:.1f} s",
+            f"{case.name}: {sorted(code for code, member in reported)}"
+            f" after {time.monotonic() - start:.1f} s",
             flush=True,
         )
-        if wrong := _check_restart_and_write_flags(cluster, row, who, found):
-            return f"{row.name}: {wrong}"
-        again = probe_health(cluster.namespace, **options)
-        if again["healthy"] or not want <= reason_codes_with_members(again):
-            return f"{row.name}: did not stay: {reason_codes_with_members(again)}"
+        if mismatch := _check_restart_and_write_flags(cluster, case, roles, health):
+            return f"{case.name}: {mismatch}"
+        recheck = probe_health(cluster.namespace, **options)
+        if recheck["healthy"] or not expected <= reason_codes_with_members(recheck):
+            return f"{case.name}: the second health check differs: {reason_codes_with_members(recheck)}"
     return ""
 
 
-def _check_restart_and_write_flags(cluster: Cluster, row: HealthCase, who: Roles, found: Object) -> str:
-    """What else the answer promises, against the row and an independent writer."""
-    if not set(found["restart_safe"]) <= row.restart_safe(who):
-        return f"calls {found['restart_safe']} safe to restart"
-    if row.writes_possible is None:
+def _check_restart_and_write_flags(cluster: Cluster, case: HealthCase, roles: Roles, health: Object) -> str:
+    """Check ``restart_safe`` and ``writes_possible`` against the case and a real write.
+
+    :returns: a description of the mismatch, or an empty string if there is none.
+    """
+    if not set(health["restart_safe"]) <= case.restart_safe(roles):
+        return f"reports members {health['restart_safe']} as safe to restart"
+    if case.writes_possible is None:
         return ""
-    if found["writes_possible"] is not row.writes_possible:
-        return f"says writes_possible={found['writes_possible']}"
-    taken = accepts_writes(cluster, "row")
-    return "" if taken is row.writes_possible else f"a writer was {'heard' if taken else 'refused'}"
+    if health["writes_possible"] is not case.writes_possible:
+        return f"reports writes_possible={health['writes_possible']}"
+    is_acknowledged = accepts_writes(cluster, "row")
+    return (
+        ""
+        if is_acknowledged is case.writes_possible
+        else f"a write was {'accepted' if is_acknowledged else 'rejected'}"
+    )
 
 
-def assert_health_cases(cluster: Cluster, rows: t.Sequence[HealthCase]) -> None:
-    """Every row, one after the other on one cluster, healed in between; fails with all that differ."""
-    wrong = []
-    for row in rows:
-        if text := run_health_case(cluster, row):
-            print(text, flush=True)
-            wrong.append(text)
+def assert_health_cases(cluster: Cluster, cases: t.Sequence[HealthCase]) -> None:
+    """Run the cases in turn on one cluster, which recovers in between. Fail with all mismatches."""
+    mismatches = []
+    for case in cases:
+        if mismatch := run_health_case(cluster, case):
+            print(mismatch, flush=True)
+            mismatches.append(mismatch)
     poll_until_healthy(cluster, min_free_percent=0)
-    assert not wrong, "\n".join(wrong)
+    assert not mismatches, "\n".join(mismatches)
 
 
 def read_member_ips(cluster: Cluster) -> list[str]:
-    """The members' addresses."""
-    return [read_member_ip(cluster, o) for o in range(3)]
+    """Return the IP addresses of members 0 to 2."""
+    return [read_member_ip(cluster, ordinal) for ordinal in range(3)]
 
 
 def write_key(cluster: Cluster, key: str, value: str) -> None:
-    """A write that the leader acknowledges, whoever it is."""
-    wait_for_condition(lambda: accepts_writes(cluster, key, value), "somebody takes a write")
+    """Write a key, and retry until the current leader acknowledges it."""
+    wait_for_condition(lambda: accepts_writes(cluster, key, value), "a member acknowledges a write")

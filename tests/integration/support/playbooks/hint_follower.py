@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Somebody who does what a message says, to the letter, and knows nothing else."""
+"""Follow the hint in a failure literally, as a user with no other knowledge would."""
 
 from __future__ import annotations
 
@@ -17,23 +17,24 @@ SETTING = re.compile(r"\b(pc_\w+)=([^\s`);,]*[^\s`);,.:])")
 def follow_hint(
     cluster: Cluster, failure: Object, playbook: str, *flags: str, **variables: Object
 ) -> PlaybookResult:
-    """Type each command that stands in the advice, then run the playbook that it names, else the same again,
-    with the variables that it gives.
+    """Run the kubectl commands in the hint, then run a playbook with the variables that the hint sets.
+
+    :param playbook: the playbook to run if the hint does not name one.
     """
-    advice = failure["hint"]
-    quoted = [literal for literal in failure.get("hint_literals", ()) if literal in advice]
-    commands = [each for each in quoted if each.startswith("kubectl ")]
+    hint = failure["hint"]
+    quoted = [literal for literal in failure.get("hint_literals", ()) if literal in hint]
+    commands = [text for text in quoted if text.startswith("kubectl ")]
     for command in commands:
         subprocess.run(["/bin/sh", "-c", command], check=True, capture_output=True, timeout=60)
 
-    named = next((each for each in quoted if each in PLAYBOOKS), "")
-    given = dict(SETTING.findall(advice))
-    assert commands or named or given, f"nothing to type in: {advice}"
-    return cluster.play(named or playbook, *flags, **{**variables, **given})
+    named_playbook = next((text for text in quoted if text in PLAYBOOKS), "")
+    settings = dict(SETTING.findall(hint))
+    assert commands or named_playbook or settings, f"the hint has no command, playbook or variable: {hint}"
+    return cluster.play(named_playbook or playbook, *flags, **{**variables, **settings})
 
 
 def parse_suggested_pause(refusal: Object) -> int:
-    """The seconds that a refusal asks writes to stand still for."""
-    named = re.search(r"pc_pause_writes=(\d+)", refusal["msg"])
-    assert named, refusal["msg"]
-    return int(named[1])
+    """Return the value of ``pc_pause_writes``, in seconds, that a failure message suggests."""
+    match = re.search(r"pc_pause_writes=(\d+)", refusal["msg"])
+    assert match, refusal["msg"]
+    return int(match[1])

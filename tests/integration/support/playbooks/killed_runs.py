@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A module in a process of its own that dies right after one of its writes.
+"""Run a module in a subprocess that kills itself right after one of its API writes.
 
-It dies after the first one that no run before it has died after. So all runs together are killed after every
-write of every action, however quick the machine is.
+Each run is killed after the first write at which no earlier run was killed. A series of runs therefore covers
+every write of every action, regardless of the machine's speed.
 """
 
 from __future__ import annotations
@@ -36,32 +36,33 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, kubectl
 
 ROOT = pathlib.Path(__file__).parents[4]
-QUIET_OPTIONS: Object = {"receipt_dest": "", "progress_file": "/dev/stderr"}  # which is told where it fails
+QUIET_OPTIONS: Object = {"receipt_dest": "", "progress_file": "/dev/stderr"}  # a failure shows stderr
 WRITE_VERBS = ("apply", "create", "patch", "delete")
 
 
-def run_replace_until_killed(cluster: Cluster, ordinal: int, died: t.Iterable[str], **options: t.Any) -> str:
-    """One run of a replacement."""
-    return run_until_killed(cluster, "pc_replace_member", died, ordinal=ordinal, **options)
+def run_replace_until_killed(
+    cluster: Cluster, ordinal: int, kill_points: t.Iterable[str], **options: t.Any
+) -> str:
+    """Call ``run_until_killed`` for ``pc_replace_member`` on this member."""
+    return run_until_killed(cluster, "pc_replace_member", kill_points, ordinal=ordinal, **options)
 
 
 def rerun_until_complete(cluster: Cluster, module: str, **options: t.Any) -> list[str]:
-    """Run a module until it ends by itself; returns the writes after which it has died."""
-    died: list[str] = []
-    while write := run_until_killed(cluster, module, died, **options):
-        died.append(write)
-    return died
+    """Rerun a module until a run finishes. Return the writes after which the earlier runs were killed."""
+    kill_points: list[str] = []
+    while write := run_until_killed(cluster, module, kill_points, **options):
+        kill_points.append(write)
+    return kill_points
 
 
-def run_until_killed(cluster: Cluster, module: str, died: t.Iterable[str], **options: t.Any) -> str:
-    """Begin an operation, or go on with it. Returns the write after which it has died, or nothing where it
-    has come to its end.
+def run_until_killed(cluster: Cluster, module: str, kill_points: t.Iterable[str], **options: t.Any) -> str:
+    """Start or resume an operation. Return the write after which it was killed, or "" if it finished.
 
-    :param died: after which writes runs before it have died.
+    :param kill_points: the writes after which earlier runs were killed. This run continues past them.
     """
-    given = {"namespace": cluster.namespace, **QUIET_OPTIONS, **options}
-    done = subprocess.run(
-        [sys.executable, "-m", __name__, module, json.dumps(given), *died],
+    params = {"namespace": cluster.namespace, **QUIET_OPTIONS, **options}
+    result = subprocess.run(
+        [sys.executable, "-m", __name__, module, json.dumps(params), *kill_points],
         capture_output=True,
         text=True,
         check=False,
@@ -69,69 +70,81 @@ def run_until_killed(cluster: Cluster, module: str, died: t.Iterable[str], **opt
         cwd=ROOT,
         env={**os.environ, "PYTHONPATH": os.pathsep.join(filter(None, sys.path))},
     )
-    killed = done.returncode == -signal.SIGKILL
-    assert killed or done.returncode == 0, done.stdout + done.stderr
-    if killed:  # who waits for the end of a dead holder's Lease is seen elsewhere
+    killed = result.returncode == -signal.SIGKILL
+    assert killed or result.returncode == 0, result.stdout + result.stderr
+    if killed:  # other tests cover waiting for a dead holder's Lease to expire
         kubectl("delete", "lease", f"{NAME}-operation", "-n", cluster.namespace, "--ignore-not-found")
-    return done.stdout.strip()
+    return result.stdout.strip()
 
 
 @contextlib.contextmanager
-def kill_after_new_write(died: t.Container[str]) -> t.Iterator[None]:
-    """End this process as ``kill -9`` does, once the API server has taken a write that is none of these."""
-    act, step, send = Replacement.act, StepwiseOperation.act, Kube._request_json
-    under_way = [""]
+def kill_after_new_write(kill_points: t.Container[str]) -> t.Iterator[None]:
+    """Kill this process with SIGKILL once the API server accepts a write that is not in ``kill_points``."""
+    original_act, original_step, original_request = Replacement.act, StepwiseOperation.act, Kube._request_json
+    current_action = [""]
 
-    def die(write: str) -> None:
-        if write not in died:
+    def kill_if_new(write: str) -> None:
+        if write not in kill_points:
             print(write, flush=True)
             os.kill(os.getpid(), signal.SIGKILL)
 
-    def stepping(operation: StepwiseOperation, action: t.Any, state: t.Any) -> bool:
-        wrote = step(operation, action, state)
+    def patched_step(operation: StepwiseOperation, action: t.Any, state: t.Any) -> bool:
+        wrote = original_step(operation, action, state)
         if wrote:
-            die(f"{type(action).__name__}: {re.sub('pvc-[-0-9a-f]+|[0-9]+', 'N', action.description)}")
+            kill_if_new(
+                f"{type(action).__name__}: {re.sub('pvc-[-0-9a-f]+|[0-9]+', 'N', action.description)}"
+            )
         return wrote
 
-    def acting(operation: Replacement, action: t.Any, state: t.Any) -> bool:
+    def patched_act(operation: Replacement, action: t.Any, state: t.Any) -> bool:
         phase = action.record.phase if isinstance(action, WriteNote) and action.record else ""
-        under_way[0] = f"{type(action).__name__} {phase}".strip()
+        current_action[0] = f"{type(action).__name__} {phase}".strip()
         try:
-            return act(operation, action, state)
+            return original_act(operation, action, state)
         finally:
-            under_way[0] = ""
+            current_action[0] = ""
 
-    def sending(kube: Kube, method: str, path: str, doing: str, *rest: t.Any, **how: t.Any) -> t.Any:
-        answer = send(kube, method, path, doing, *rest, **how)
-        verb, kind = doing.split()[:2]
+    def patched_request(
+        kube: Kube, method: str, path: str, description: str, *rest: t.Any, **kwargs: t.Any
+    ) -> t.Any:
+        response = original_request(kube, method, path, description, *rest, **kwargs)
+        verb, kind = description.split()[:2]
         body = rest[0] if rest and rest[0] else {}
-        rehearsed = "dryRun=" in path or "dryRun" in body
-        if under_way[0] and verb in WRITE_VERBS and kind != "Lease" and not rehearsed:
+        is_dry_run = "dryRun=" in path or "dryRun" in body
+        if current_action[0] and verb in WRITE_VERBS and kind != "Lease" and not is_dry_run:
             fields = " ".join(body.get("spec", ())) if verb == "patch" else ""
-            if kind == "Pod":  # a member's, the one that holds it, or one that opens a copy
-                fields = "a member's" if doing[-2:-1] == "-" else "the hold" if doing.endswith("hold") else ""
-            die(f"{under_way[0]}: {verb} {kind} {fields}".strip())
-        return answer
+            if kind == "Pod":  # a member's pod, the pod that blocks it, or a pod that opens a copy
+                fields = (
+                    "a member's"
+                    if description[-2:-1] == "-"
+                    else "the hold"
+                    if description.endswith("hold")
+                    else ""
+                )
+            kill_if_new(f"{current_action[0]}: {verb} {kind} {fields}".strip())
+        return response
 
     with (
-        mock.patch.object(Replacement, "act", acting),
-        mock.patch.object(StepwiseOperation, "act", stepping),
-        mock.patch.object(Kube, "_request_json", sending),
+        mock.patch.object(Replacement, "act", patched_act),
+        mock.patch.object(StepwiseOperation, "act", patched_step),
+        mock.patch.object(Kube, "_request_json", patched_request),
     ):
         yield
 
 
-def main(name: str, given: str, *died: str) -> None:
-    """One run."""
+def main(name: str, params_json: str, *kill_points: str) -> None:
+    """Run the module in this process. This is the entry point of the subprocess."""
     module = importlib.import_module(f"ansible_collections.{COLLECTION}.plugins.modules.{name}")
-    usual = {key: option.get("default") for key, option in (AUTH_SPEC | CLUSTER_SPEC | module.SPEC).items()}
-    job = ModuleContext({**usual, **json.loads(given)}, False)
-    with mock.patch.object(module, "run") as start:
+    defaults = {
+        key: option.get("default") for key, option in (AUTH_SPEC | CLUSTER_SPEC | module.SPEC).items()
+    }
+    ctx = ModuleContext({**defaults, **json.loads(params_json)}, False)
+    with mock.patch.object(module, "run") as run_mock:
         module.main()
-    work = start.call_args.args[0]
-    with kill_after_new_write(died):
+    work = run_mock.call_args.args[0]
+    with kill_after_new_write(kill_points):
         try:
-            work(job)
+            work(ctx)
         except PcError as exc:
             sys.exit(f"{exc.reason}: {exc} ({exc.hint})")
 

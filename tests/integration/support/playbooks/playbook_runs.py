@@ -29,7 +29,7 @@ TIMEOUT_SECONDS = 900  # seconds
 
 
 def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:
-    """Return the environment of a run: this process's own, the savings, and ``env``."""
+    """Return the environment of a run: this process's own, the cache settings, and ``env``."""
     if "ANSIBLE_COLLECTIONS_PATH" not in env:  # another release has other modules under the same names
         callbacks += ("reuse_work",)
     return {
@@ -55,17 +55,18 @@ def _create_caches() -> dict[str, str]:
     return {name: str(path) for name, path in caches.items()}
 
 
-def run(words: list[str], env: dict[str, str], text: str = "") -> subprocess.CompletedProcess[str]:
-    """What ``ansible-playbook`` ends with and prints.
+def run(command: list[str], env: dict[str, str], text: str = "") -> subprocess.CompletedProcess[str]:
+    """Run ``ansible-playbook`` and return its exit code and output.
 
-    :param words: the command, its name first.
-    :param env: added to this process's own; what Ansible itself reads is in a process of its own.
-    :param text: its standard input.
+    :param command: the command line, starting with the program name.
+    :param env: extra environment variables. If one starts with ``ANSIBLE_``, the run uses a new process
+        instead of a fork, because Ansible reads its settings on import.
+    :param text: the standard input.
     """
     environment = make_environment(env, "results_as_lines")
     if any(name.startswith("ANSIBLE_") for name in env):
         return subprocess.run(
-            words,
+            command,
             check=False,
             input=text,
             capture_output=True,
@@ -77,34 +78,34 @@ def run(words: list[str], env: dict[str, str], text: str = "") -> subprocess.Com
         files = [pathlib.Path(folder, name) for name in ("in", "out", "err")]
         for file in files:
             file.write_text(text if file.name == "in" else "")
-        process = _start_fork_server().Process(target=_run_in_fork, args=(words, environment, files))
+        process = _start_fork_server().Process(target=_run_in_fork, args=(command, environment, files))
         process.start()
         process.join(TIMEOUT_SECONDS)
         if process.exitcode is None:
             process.kill()
             raise subprocess.TimeoutExpired(
-                words, TIMEOUT_SECONDS, files[1].read_text(), files[2].read_text()
+                command, TIMEOUT_SECONDS, files[1].read_text(), files[2].read_text()
             )
         return subprocess.CompletedProcess(
-            words, process.exitcode, files[1].read_text(), files[2].read_text()
+            command, process.exitcode, files[1].read_text(), files[2].read_text()
         )
 
 
 @functools.cache
 def _start_fork_server() -> t.Any:
-    """The process that has imported Ansible, started with the first run."""
-    forks = multiprocessing.get_context("forkserver")
-    forks.set_forkserver_preload(["ansible.cli.playbook"])
+    """Start the fork server, which imports Ansible once, and return its multiprocessing context."""
+    context = multiprocessing.get_context("forkserver")
+    context.set_forkserver_preload(["ansible.cli.playbook"])
     with mock.patch.dict(os.environ, make_environment({}, "results_as_lines")):  # Ansible reads it on import
         forkserver.ensure_running()
-    return forks
+    return context
 
 
-def _run_in_fork(words: list[str], env: dict[str, str], files: list[pathlib.Path]) -> None:
-    """The fork: ansible-playbook from its first line to its exit code."""
-    from ansible.cli.playbook import PlaybookCLI  # as it was imported before the fork
+def _run_in_fork(command: list[str], env: dict[str, str], files: list[pathlib.Path]) -> None:
+    """Run ansible-playbook in the forked process, and exit with its exit code."""
+    from ansible.cli.playbook import PlaybookCLI  # already imported by the fork server
 
-    gc.freeze()  # a collection would copy every page that the fork shares
+    gc.freeze()  # garbage collection would copy every page that the fork shares
     os.environ.clear()
     os.environ.update(env)
     for descriptor, file in enumerate(files):
@@ -112,12 +113,12 @@ def _run_in_fork(words: list[str], env: dict[str, str], files: list[pathlib.Path
         os.dup2(os.open(file, flags), descriptor)
     code: t.Any = 1
     try:
-        PlaybookCLI.cli_executor(words)
-    except SystemExit as end:
-        code = end.code
-    except BaseException:  # nobody else would tell it
+        PlaybookCLI.cli_executor(command)
+    except SystemExit as exit_request:
+        code = exit_request.code
+    except BaseException:  # os._exit would hide the traceback
         traceback.print_exc()
     sys.stdout.flush()
     sys.stderr.flush()
-    # without what is registered for the exit: it would remove the folder that the forks share
+    # Skip the atexit handlers, which would remove the temporary folder that all forks share.
     os._exit(int(code or 0))

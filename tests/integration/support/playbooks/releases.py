@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The collection as an earlier release had it, taken from this repository's history."""
+"""Install an earlier release of the collection from this repository's Git history."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Replacements of a member as a person starts them, and what kubectl says of them afterwards."""
+"""Run the ``replace_member`` playbook as a user does, and inspect its progress."""
 
 from __future__ import annotations
 
@@ -15,24 +15,24 @@ REPLACE_TIMEOUTS: Object = {"pc_stable_seconds": 1, "pc_step_timeout": 90, "pc_w
 
 
 def run_replace(cluster: Cluster, ordinal: int, *flags: str, **variables: t.Any) -> PlaybookResult:
-    """The playbook with nothing but what a person would give."""
+    """Run the ``replace_member`` playbook with short timeouts but no other test defaults."""
     return cluster.play(
         "replace_member", *flags, quick=False, pc_ordinal=ordinal, **{**REPLACE_TIMEOUTS, **variables}
     )
 
 
 def start_replace(cluster: Cluster, ordinal: int, **variables: t.Any) -> PlaybookProcess:
-    """The same, to be killed."""
+    """Start the ``replace_member`` playbook in the background, so that the test can kill it."""
     return PlaybookProcess(
         cluster, "replace_member", {"pc_ordinal": ordinal, **REPLACE_TIMEOUTS, **variables}
     )
 
 
 def find_member_pvc(cluster: Cluster, ordinal: int) -> Object:
-    """A member's claim; empty where it has none."""
+    """Return a member's PVC, or an empty dict if it does not exist."""
     return cluster.find("pvc", f"data-{NAME}-{ordinal}")
 
 
 def read_replace_phase(cluster: Cluster) -> str:
-    """How far the StatefulSet says that it is."""
+    """Return the phase in the StatefulSet's ``replacing`` annotation, or "" if there is none."""
     return str(json.loads(read_annotation(cluster, "replacing") or "{}").get("phase", ""))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Restores as a person starts them, and what kubectl says of them afterwards."""
+"""Run the ``restore`` playbook as a user does, and inspect the result with kubectl."""
 
 from __future__ import annotations
 
@@ -21,50 +21,50 @@ KEPT_ANNOTATION = "placement-center.robustmq.io/kept"
 def run_restore(
     cluster: Cluster, backup: str, *flags: str, confirm: bool = True, **variables: t.Any
 ) -> PlaybookResult:
-    """The playbook; ``typed``: with both confirmations."""
+    """Run the ``restore`` playbook. ``confirm`` sets both ``pc_confirm`` and ``pc_confirm_backup``."""
     return cluster.play("restore", *flags, quick=False, **_build_variables(backup, confirm, variables))
 
 
 def start_restore(cluster: Cluster, backup: str, **variables: t.Any) -> PlaybookProcess:
-    """Begin, and return at once."""
+    """Start a confirmed restore in the background."""
     return PlaybookProcess(cluster, "restore", _build_variables(backup, True, variables))
 
 
-def _build_variables(backup: str, typed: bool, variables: Object) -> Object:
-    words = {"pc_confirm": NAME, "pc_confirm_backup": backup} if typed else {}
-    return {**RESTORE_TIMEOUTS, "pc_backup_id": backup, **words, **variables}
+def _build_variables(backup: str, confirm: bool, variables: Object) -> Object:
+    confirmations = {"pc_confirm": NAME, "pc_confirm_backup": backup} if confirm else {}
+    return {**RESTORE_TIMEOUTS, "pc_backup_id": backup, **confirmations, **variables}
 
 
 def read_journal(cluster: Cluster) -> Object:
-    """What the restore has noted; empty where there is no note."""
-    found = cluster.find("configmap", f"{NAME}-restore")
-    return t.cast(Object, json.loads(found["data"]["journal.json"])) if found else {}
+    """Return the restore journal, or an empty dict if its ConfigMap does not exist."""
+    config_map = cluster.find("configmap", f"{NAME}-restore")
+    return t.cast(Object, json.loads(config_map["data"]["journal.json"])) if config_map else {}
 
 
 def read_bound_pv_names(cluster: Cluster) -> dict[int, str]:
-    """Ordinal -> volume that its claim is bound to."""
-    found = {
-        c["metadata"]["name"].removeprefix(PVC_PREFIX): c
-        for c in cluster.get("pvc")["items"]
-        if c["metadata"]["name"].startswith(PVC_PREFIX)
+    """Return the PersistentVolume name of each member whose PVC is Bound, by ordinal."""
+    pvcs = {
+        pvc["metadata"]["name"].removeprefix(PVC_PREFIX): pvc
+        for pvc in cluster.get("pvc")["items"]
+        if pvc["metadata"]["name"].startswith(PVC_PREFIX)
     }
     return {
-        int(o): c["spec"]["volumeName"]
-        for o, c in found.items()
-        if c.get("status", {}).get("phase") == "Bound"
+        int(ordinal): pvc["spec"]["volumeName"]
+        for ordinal, pvc in pvcs.items()
+        if pvc.get("status", {}).get("phase") == "Bound"
     }
 
 
 def read_all_pvs() -> dict[str, Object]:
-    """Every volume of the cluster, by name."""
-    return {v["metadata"]["name"]: v for v in json.loads(kubectl("get", "pv", "-o", "json"))["items"]}
+    """Return every PersistentVolume in the Kubernetes cluster, by name."""
+    return {pv["metadata"]["name"]: pv for pv in json.loads(kubectl("get", "pv", "-o", "json"))["items"]}
 
 
 def destroy_members_and_data(cluster: Cluster) -> None:
-    """All members, their claims and their volumes are gone, as by somebody who had meant another cluster."""
-    mine = read_bound_pv_names(cluster)
+    """Delete all member pods, PVCs and PersistentVolumes, as an administrator might by mistake."""
+    pv_names = read_bound_pv_names(cluster)
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=0")
-    for volume in mine.values():
+    for volume in pv_names.values():
         kubectl("patch", "pv", volume, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
     kubectl(
         "delete",
@@ -77,21 +77,21 @@ def destroy_members_and_data(cluster: Cluster) -> None:
         "--force",
         check=False,
     )
-    kubectl("delete", "pvc", "-n", cluster.namespace, *(f"{PVC_PREFIX}{o}" for o in mine))
+    kubectl("delete", "pvc", "-n", cluster.namespace, *(f"{PVC_PREFIX}{ordinal}" for ordinal in pv_names))
 
 
 def roll_back_restore(cluster: Cluster, backup: str) -> PlaybookResult:
-    """The playbook, told to go back."""
+    """Run the ``restore`` playbook with ``pc_restore_rollback=true``."""
     return run_restore(cluster, backup, pc_restore_rollback=True)
 
 
 def list_restore_leftovers(
     cluster: Cluster, kinds: str = "job,pod,configmap,persistentvolumeclaim,networkpolicy"
 ) -> list[str]:
-    """What a restore has made that is neither a member's nor a kept volume."""
+    """Return the temporary objects that a restore has left behind, as ``kind/name``."""
     label = "placement-center.robustmq.io/restore"
-    found = kubectl("get", kinds, "-n", cluster.namespace, "-l", label, "-o", "name").split()
-    return sorted(name.replace(".networking.k8s.io", "").replace(".batch", "") for name in found)
+    names = kubectl("get", kinds, "-n", cluster.namespace, "-l", label, "-o", "name").split()
+    return sorted(name.replace(".networking.k8s.io", "").replace(".batch", "") for name in names)
 
 
 class LogEnd(t.NamedTuple):
@@ -115,7 +115,7 @@ def deploy_and_read_log_end(cluster: Cluster) -> LogEnd:
 
 
 def list_surviving_writes(cluster: Cluster, writer: Writer) -> list[int]:
-    """Of the acknowledged numbers those that every member has."""
+    """Return the writer's acknowledged numbers that all three members have."""
     hosts = writer.list_member_ips()
     assert len(hosts) == 3
     return sorted(set(writer.acknowledged) - set(writer.find_missing(hosts)))
@@ -130,23 +130,23 @@ def count_possible_extra_entries(timeouts: int, elections: int) -> int:
     return timeouts + 2 * elections
 
 
-def assert_writes_match_log(cluster: Cluster, writer: Writer, found: Object, before: LogEnd) -> None:
+def assert_writes_match_log(cluster: Cluster, writer: Writer, result: Object, before: LogEnd) -> None:
     """Assert that the restored cluster has a write for every log entry of the backup, except its marker."""
-    kept = list_surviving_writes(cluster, writer)
-    assert kept == writer.acknowledged[: len(kept)], "the restored writes have a gap"
-    first_lost = min(writer.acknowledged[len(kept) :], default=math.inf)
+    surviving = list_surviving_writes(cluster, writer)
+    assert surviving == writer.acknowledged[: len(surviving)], "the restored writes have a gap"
+    first_lost = min(writer.acknowledged[len(surviving) :], default=math.inf)
     extra = count_possible_extra_entries(
         sum(number <= first_lost for number in writer.timed_out),
-        found["after"]["metadata_0"]["term"] - before.term,
+        result["after"]["metadata_0"]["term"] - before.term,
     )
-    entries = found["opened"]["metadata_0"]["last_log"] - before.last_index - 1
-    assert len(kept) <= entries <= len(kept) + extra, (len(kept), entries, extra)
+    entries = result["opened"]["metadata_0"]["last_log"] - before.last_index - 1
+    assert len(surviving) <= entries <= len(surviving) + extra, (len(surviving), entries, extra)
 
 
 def list_drill_leftovers(cluster: Cluster) -> list[str]:
-    """Whatever drills of this cluster have made, anywhere."""
+    """Return the objects that this cluster's restore tests have left behind in any namespace."""
     kinds = "namespaces,persistentvolumes,persistentvolumeclaims,jobs,configmaps,services,statefulsets"
-    found = json.loads(
+    objects = json.loads(
         kubectl("get", kinds, "-A", "-l", f"{LABEL_PREFIX}/drill={cluster.namespace}", "-o", "json")
     )["items"]
-    return [f"{o['kind']}/{o['metadata']['name']}" for o in found]
+    return [f"{obj['kind']}/{obj['metadata']['name']}" for obj in objects]

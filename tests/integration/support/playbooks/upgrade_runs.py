@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Updates as a person starts them, watched while they run, and ended when a test wants it."""
+"""Run the ``upgrade`` playbook as a user does, and watch or kill a playbook while it runs."""
 
 from __future__ import annotations
 
@@ -25,27 +25,27 @@ IMAGE_PREFIX = "robustmq/placement-center:"
 STEP_TIMEOUTS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 90}
 
 
-# Whole runs
+# Playbook runs that block until they finish
 
 
 def deploy_cluster(cluster: Cluster, **variables: t.Any) -> None:
-    """Three members of 0.3.0."""
+    """Run the ``deploy`` playbook, which must succeed. The default is three members of version 0.3.0."""
     run = cluster.play("deploy", **variables)
     assert run.exit_code == 0, run.output
 
 
 def run_upgrade(cluster: Cluster, version: str = "", *flags: str, **variables: t.Any) -> PlaybookResult:
-    """The playbook with nothing but what a person would give."""
+    """Run the ``upgrade`` playbook with short timeouts and with the members in ordinal order."""
     return cluster.play("upgrade", *flags, quick=False, **_build_variables(version, variables))
 
 
 def run_rollback(cluster: Cluster, **variables: t.Any) -> PlaybookResult:
-    """The playbook, as quick as the update."""
+    """Run the ``rollback`` playbook with short timeouts and with the members in ordinal order."""
     return cluster.play("rollback", quick=False, **_build_variables("", variables))
 
 
 def _build_variables(version: str, variables: Object) -> Object:
-    """By ordinal: which order is cheaper hangs on how busy the machine is."""
+    """Return the playbook variables. The order is fixed, because the automatic choice depends on load."""
     return {
         **STEP_TIMEOUTS,
         "pc_order": "ordinal",
@@ -54,27 +54,28 @@ def _build_variables(version: str, variables: Object) -> Object:
     }
 
 
-# What the cluster shows of them
+# The state of the cluster
 
 
 def read_member_versions(cluster: Cluster) -> list[str]:
-    """The version that each member's pod runs, by ordinal; nothing where it has none."""
-    running = {}
+    """Return the version that each member's pod runs, in ordinal order; "" for a member without a pod."""
+    versions = {}
     for pod in cluster.get("pods")["items"]:
-        named = {c["name"]: c["image"] for c in pod["spec"]["containers"]}  # a sidecar may stand first
-        image = named.get(NAME) or next(iter(named.values()))
-        running[pod["metadata"]["name"]] = image.removeprefix(IMAGE_PREFIX)
-    return [running.get(f"{NAME}-{o}", "") for o in cluster.ordinals]
+        # The first container may be a sidecar.
+        images = {container["name"]: container["image"] for container in pod["spec"]["containers"]}
+        image = images.get(NAME) or next(iter(images.values()))
+        versions[pod["metadata"]["name"]] = image.removeprefix(IMAGE_PREFIX)
+    return [versions.get(f"{NAME}-{ordinal}", "") for ordinal in cluster.ordinals]
 
 
 def read_annotation(cluster: Cluster, name: str) -> str:
-    """What the operation says on the StatefulSet."""
-    notes = cluster.get("statefulset", NAME)["metadata"].get("annotations", {})
-    return str(notes.get(f"placement-center.robustmq.io/{name}", ""))
+    """Return one of the collection's annotations on the StatefulSet, or "" if it is not set."""
+    annotations = cluster.get("statefulset", NAME)["metadata"].get("annotations", {})
+    return str(annotations.get(f"placement-center.robustmq.io/{name}", ""))
 
 
 def read_partition(cluster: Cluster) -> int | None:
-    """Where the partition stands; None while the strategy is another one."""
+    """Return the StatefulSet's partition, or None if its update strategy is not RollingUpdate."""
     strategy = cluster.get("statefulset", NAME)["spec"]["updateStrategy"]
     return (
         strategy.get("rollingUpdate", {}).get("partition", 0) if strategy["type"] == "RollingUpdate" else None
@@ -82,42 +83,48 @@ def read_partition(cluster: Cluster) -> int | None:
 
 
 def list_unready_members(cluster: Cluster) -> list[str]:
-    """Members whose pod is away or not Ready."""
-    pods = {p["metadata"]["name"]: p for p in cluster.get("pods")["items"]}
-    return [name for name in (f"{NAME}-{o}" for o in cluster.ordinals) if not _is_ready(pods.get(name, {}))]
+    """Return the names of the member pods that are missing, terminating or not Ready."""
+    pods = {pod["metadata"]["name"]: pod for pod in cluster.get("pods")["items"]}
+    return [
+        name
+        for name in (f"{NAME}-{ordinal}" for ordinal in cluster.ordinals)
+        if not _is_ready(pods.get(name, {}))
+    ]
 
 
 def is_ready_on_version(cluster: Cluster, ordinal: int, version: str) -> bool:
-    """A member is Ready and runs this version."""
+    """Return whether a member's pod is Ready and runs this version."""
     pod = cluster.find("pod", f"{NAME}-{ordinal}")
     return _is_ready(pod) and pod["spec"]["containers"][0]["image"] == IMAGE_PREFIX + version
 
 
 def _is_ready(pod: Object) -> bool:
-    conditions = {each["type"]: each["status"] for each in pod.get("status", {}).get("conditions", [])}
+    conditions = {
+        condition["type"]: condition["status"] for condition in pod.get("status", {}).get("conditions", [])
+    }
     return conditions.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
 
 
 def read_pod_uid(cluster: Cluster, ordinal: int) -> str:
-    """The UID of a member's pod, or nothing where it has none that stays."""
+    """Return the UID of a member's pod, or "" if the pod is missing or terminating."""
     meta = cluster.find("pod", f"{NAME}-{ordinal}").get("metadata", {})
     return "" if "deletionTimestamp" in meta else str(meta.get("uid", ""))
 
 
 def wait_for_condition(condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
-    """Wait until it is so."""
-    eventually.wait_until(condition, seconds=seconds, message=f"never seen: {description}")
+    """Wait until the condition is true. On a timeout, fail with the description."""
+    eventually.wait_until(condition, seconds=seconds, message=f"timed out waiting for: {description}")
 
 
 def wait_for_writes(writer: Writer) -> None:
-    """Writes are acknowledged now."""
+    """Wait until more than five further writes are acknowledged."""
     before = len(writer.acknowledged)
-    wait_for_condition(lambda: len(writer.acknowledged) > before + 5, "writes go on", 30)
+    wait_for_condition(lambda: len(writer.acknowledged) > before + 5, "writes are acknowledged", 30)
 
 
-# Runs that something happens to
+# Playbook runs in the background
 
-MARKER_VARIABLE = "PC_TEST_RUN"  # in the environment of all that a run starts
+MARKER_VARIABLE = "PC_TEST_RUN"  # set in the environment of every process of a background run
 
 
 def _list_pids() -> list[int]:
@@ -130,35 +137,36 @@ def _read_environment(pid: int) -> bytes:
     return b""
 
 
-def list_marked_pids(mark: str) -> list[int]:
-    """All that has this in its environment."""
-    return [pid for pid in _list_pids() if mark.encode() in _read_environment(pid)]
+def list_marked_pids(marker: str) -> list[int]:
+    """Return the PIDs of all processes that have this marker in their environment."""
+    return [pid for pid in _list_pids() if marker.encode() in _read_environment(pid)]
 
 
-def kill_marked_processes(mark: str, reap: t.Callable[[], t.Any]) -> None:
-    """All at once, as when their machine dies; ``reap`` lets go of a child that has ended, so that it is not
-    found again.
+def kill_marked_processes(marker: str, reap: t.Callable[[], t.Any]) -> None:
+    """Kill all processes with this marker in their environment, as if their machine had crashed.
 
-    Ansible puts each task's worker, and so the module, into a session of its own: who kills the playbook's
-    group kills nothing else.
+    Killing the playbook's process group is not enough, because Ansible runs each task's worker, and so the
+    module, in a session of its own.
+
+    :param reap: collects a child process that has exited, so that it is not found again.
     """
-    while mine := list_marked_pids(mark):
-        for pid in mine:
+    while pids := list_marked_pids(marker):
+        for pid in pids:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
         reap()
 
 
 class PlaybookProcess:
-    """A playbook that can be killed with all that it started; what it says is read as it says it."""
+    """A playbook that runs in the background. A test can read its output live and kill all its processes."""
 
     def __init__(self, cluster: Cluster, playbook: str, variables: Object) -> None:
-        given = {"pc_namespace": cluster.namespace, **variables}
-        words = ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(given)]
+        extra_vars = {"pc_namespace": cluster.namespace, **variables}
+        command = ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(extra_vars)]
         self._env_marker = f"{MARKER_VARIABLE}={uuid.uuid4()}"
         env = playbook_runs.make_environment({**cluster.env, **dict([self._env_marker.split("=")])})
         self.process = subprocess.Popen(
-            words,
+            command,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
@@ -175,66 +183,69 @@ class PlaybookProcess:
 
     @property
     def output(self) -> str:
-        """All that it has said."""
+        """The playbook's console output so far."""
         return "\n".join(self.lines)
 
     @property
     def last_progress_line(self) -> str:
-        """The newest line of progress."""
+        """The latest progress line about a member, or "" if there is none yet."""
         return next(
             (line.strip() for line in reversed(self.lines) if f"{NAME}-" in line and " -> " in line), ""
         )
 
     def wait_until(self, condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
-        """Wait until it is so; a run that ends before is a failure."""
-        end = time.monotonic() + seconds
+        """Wait until the condition is true. Fail if the playbook ends first or the timeout expires."""
+        deadline = time.monotonic() + seconds
 
-        def is_seen() -> bool:
+        def is_met() -> bool:
             has_ended = self.process.poll() is not None
             if condition():
                 return True
-            assert not has_ended, f"it ended before: {description}\n{self.output}"
-            assert time.monotonic() < end, f"never seen: {description}\n{self.output}"
+            assert not has_ended, (
+                f"the playbook ended while the test was waiting for: {description}\n{self.output}"
+            )
+            assert time.monotonic() < deadline, f"timed out waiting for: {description}\n{self.output}"
             return False
 
-        eventually.wait_until(is_seen, seconds=math.inf, pause=0.05)
+        eventually.wait_until(is_met, seconds=math.inf, pause=0.05)
 
-    def wait_for_output(self, words: str) -> None:
-        """Wait until it has said this."""
-        self.wait_until(lambda: words in self.output, words, 300)
+    def wait_for_output(self, text: str) -> None:
+        """Wait until the playbook has printed this text."""
+        self.wait_until(lambda: text in self.output, text, 300)
 
-    def has_member_line(self, ordinal: int, *words: str) -> bool:
-        """One of these was said of a member."""
+    def has_member_line(self, ordinal: int, *fragments: str) -> bool:
+        """Return whether any output line about this member contains one of the fragments."""
         return any(
-            f"{NAME}-{ordinal} " in line and any(word in line for word in words) for line in list(self.lines)
+            f"{NAME}-{ordinal} " in line and any(fragment in line for fragment in fragments)
+            for line in list(self.lines)
         )
 
     def kill(self) -> str:
-        """All at once; returns the last that was said of a member."""
+        """Kill the playbook and every process that it started. Return the last progress line."""
         kill_marked_processes(self._env_marker, self.process.poll)
         self.process.wait()
         self._reader.join()
         return self.last_progress_line
 
     def kill_group(self) -> str:
-        """Only what shares the playbook's process group, as a shell and AWX do; returns the last that was
-        said of a member.
-        """
+        """Kill only the playbook's process group, as a shell or AWX does. Return the last progress line."""
         os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
         return self.last_progress_line
 
     @property
     def has_live_processes(self) -> bool:
-        """Is there anything left of it?"""
+        """Whether any process that the playbook started is still running."""
         return bool(list_marked_pids(self._env_marker))
 
     def wait_for_exit(self, seconds: float = 240) -> int:
-        """Its exit code, waited for."""
+        """Wait until the playbook ends, and return its exit code. Kill it and fail on a timeout."""
         try:
             code = self.process.wait(seconds)
         except subprocess.TimeoutExpired:
-            raise AssertionError(f"{self.kill()}: no end within {seconds:.0f} s\n{self.output}") from None
+            raise AssertionError(
+                f"{self.kill()}: the playbook did not end within {seconds:.0f} s\n{self.output}"
+            ) from None
         self._reader.join()
         return code
 
@@ -242,31 +253,33 @@ class PlaybookProcess:
 def start_upgrade(
     cluster: Cluster, version: str = "", playbook: str = "upgrade", **variables: t.Any
 ) -> PlaybookProcess:
-    """Begin, and return at once."""
+    """Start the ``upgrade`` playbook, or another playbook with the same variables, in the background."""
     return PlaybookProcess(cluster, playbook, _build_variables(version, variables))
 
 
 def wait_for_pod_deletion(cluster: Cluster, run: PlaybookProcess, ordinal: int) -> None:
-    """Wait until this member has been let go."""
+    """Wait until the playbook has deleted this member's current pod."""
     before = read_pod_uid(cluster, ordinal)
-    run.wait_until(lambda: read_pod_uid(cluster, ordinal) != before, f"member {ordinal} let go")
+    run.wait_until(
+        lambda: read_pod_uid(cluster, ordinal) != before, f"the pod of member {ordinal} is deleted"
+    )
 
 
-def wait_for_leader_among(cluster: Cluster, *among: int) -> int:
-    """Who of these leads."""
-    found: list[int] = []
+def wait_for_leader_among(cluster: Cluster, *candidates: int) -> int:
+    """Wait until one of these members leads a raft group, and return its ordinal."""
+    leaders: list[int] = []
 
-    def asked() -> bool:
-        for ordinal in among:
+    def find_leaders() -> bool:
+        for ordinal in candidates:
             with contextlib.suppress(OSError, ValueError):
-                found.extend(
+                leaders.extend(
                     [ordinal]
                     if any(
                         group["state"] == "Leader" for group in cluster.read_raft_metrics(ordinal).values()
                     )
                     else []
                 )
-        return bool(found)
+        return bool(leaders)
 
-    wait_for_condition(asked, f"a leader among {among}", 30)
-    return found[0]
+    wait_for_condition(find_leaders, f"a leader among {candidates}", 30)
+    return leaders[0]

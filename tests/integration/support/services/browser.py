@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Debian's chromium without a screen, told what to do over a pipe in its own protocol, so that no library and
-no port is needed.
-"""
+"""Control Debian's headless Chromium with the DevTools protocol over a pipe, without a library or a port."""
 
 from __future__ import annotations
 
@@ -22,7 +20,7 @@ from tools import apt
 
 Object = dict[str, t.Any]
 PACKAGES = pathlib.Path(__file__).parents[4] / "requirements/browser-packages.txt"
-# No sandbox: tests run as root. The rest keeps the browser from talking to anybody by itself.
+# The sandbox is off because tests run as root. Other flags stop the browser's own network requests.
 FLAGS = (
     "--headless=new",
     "--no-sandbox",
@@ -35,43 +33,43 @@ FLAGS = (
     "--hide-scrollbars",
     "--remote-debugging-pipe",
 )
-TIMEOUT_SECONDS = 60.0  # seconds; the machine is small
+TIMEOUT_SECONDS = 60.0  # generous, because test machines are slow
 
 
 def ensure_chromium() -> str:
-    """The browser's path; it is installed where it is missing and this user may."""
+    """Return the path of Chromium. Install it first if it is missing, which needs the right to run apt."""
     paths.CACHE_DIR.mkdir(parents=True, exist_ok=True)
-    with open(paths.CACHE_DIR / "browser.lock", "w") as lock:  # tests run side by side
+    with open(paths.CACHE_DIR / "browser.lock", "w") as lock:  # tests run in parallel
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not shutil.which("chromium"):
             apt.install_packages(PACKAGES)
-    found = shutil.which("chromium")
-    assert found, "chromium is not there"
-    return found
+    path = shutil.which("chromium")
+    assert path, "chromium is not installed"
+    return path
 
 
 class Browser:
-    """One browser with a profile of its own, gone at the end."""
+    """A Chromium process with its own profile, as a context manager that kills the process on exit."""
 
     def __init__(self, folder: pathlib.Path) -> None:
-        """:param folder: for the profile and the browser's own words."""
-        ours, theirs = os.pipe(), os.pipe()  # (read, write) each: what we say, what it says
-        words = [ensure_chromium(), *FLAGS, f"--user-data-dir={folder / 'profile'}", "about:blank"]
+        """Start Chromium, with its profile and log file in ``folder``."""
+        to_browser, from_browser = os.pipe(), os.pipe()  # each is (read end, write end)
+        command = [ensure_chromium(), *FLAGS, f"--user-data-dir={folder / 'profile'}", "about:blank"]
         log = os.open(folder / "chromium.log", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
         files = [
             (os.POSIX_SPAWN_DUP2, log, 1),
             (os.POSIX_SPAWN_DUP2, log, 2),
-            (os.POSIX_SPAWN_DUP2, ours[0], 3),
-            (os.POSIX_SPAWN_DUP2, theirs[1], 4),
+            (os.POSIX_SPAWN_DUP2, to_browser[0], 3),
+            (os.POSIX_SPAWN_DUP2, from_browser[1], 4),
         ]
-        for pipe in (*ours, *theirs):  # out of the way of 3 and 4
+        for pipe in (*to_browser, *from_browser):  # Chromium inherits only the copies at descriptors 3 and 4
             os.set_inheritable(pipe, False)
         self._pid = os.posix_spawn(
-            words[0], words, {**os.environ, "HOME": str(folder)}, file_actions=files, setsid=True
+            command[0], command, {**os.environ, "HOME": str(folder)}, file_actions=files, setsid=True
         )
-        for end in (ours[0], theirs[1], log):
-            os.close(end)
-        self._write_fd, self._read_fd = ours[1], theirs[0]
+        for descriptor in (to_browser[0], from_browser[1], log):
+            os.close(descriptor)
+        self._write_fd, self._read_fd = to_browser[1], from_browser[0]
         self._buffer, self._last_request_id = b"", 0
         self.events: list[Object] = []
 
@@ -85,41 +83,41 @@ class Browser:
         os.close(self._read_fd)
 
     def call(self, method: str, session: str = "", **parameters: t.Any) -> Object:
-        """One question and its answer; events that come meanwhile are kept."""
+        """Send a DevTools command and return its result. Events that arrive first are added to ``events``."""
         self._last_request_id += 1
-        said = {
+        request = {
             "id": self._last_request_id,
             "method": method,
             "params": parameters,
             **({"sessionId": session} if session else {}),
         }
-        os.write(self._write_fd, json.dumps(said).encode() + b"\0")
+        os.write(self._write_fd, json.dumps(request).encode() + b"\0")
         while True:
-            heard = self._read_message(method)
-            if heard.get("id") == self._last_request_id:
-                assert "error" not in heard, f"{method}: {heard['error']}"
-                return t.cast(Object, heard["result"])
-            self.events.append(heard)
+            message = self._read_message(method)
+            if message.get("id") == self._last_request_id:
+                assert "error" not in message, f"{method}: {message['error']}"
+                return t.cast(Object, message["result"])
+            self.events.append(message)
 
     def wait_for_event(self, method: str) -> None:
-        """Until an event comes, if it has not come yet."""
-        while not any(e.get("method") == method for e in self.events):
+        """Wait for a DevTools event, unless it is already in ``events``."""
+        while not any(event.get("method") == method for event in self.events):
             self.events.append(self._read_message(method))
 
-    def _read_message(self, what: str) -> Object:
-        end = time.monotonic() + TIMEOUT_SECONDS
+    def _read_message(self, waiting_for: str) -> Object:
+        deadline = time.monotonic() + TIMEOUT_SECONDS
         while b"\0" not in self._buffer:
-            ready = select.select([self._read_fd], [], [], max(0.0, end - time.monotonic()))[0]
-            assert ready, f"the browser does not answer: {what}"
-            piece = os.read(self._read_fd, 1 << 16)
-            assert piece, f"the browser has ended: {what}"
-            self._buffer += piece
+            ready = select.select([self._read_fd], [], [], max(0.0, deadline - time.monotonic()))[0]
+            assert ready, f"the browser did not respond while the test waited for {waiting_for}"
+            chunk = os.read(self._read_fd, 1 << 16)
+            assert chunk, f"the browser exited while the test waited for {waiting_for}"
+            self._buffer += chunk
         message, _end, self._buffer = self._buffer.partition(b"\0")
         return t.cast(Object, json.loads(message))
 
 
 class Tab:
-    """One page on a screen of some width, light or dark."""
+    """A page that is open at a given screen width, in light or dark mode."""
 
     def __init__(self, browser: Browser, url: str, width: int, dark: bool) -> None:
         self._browser, self._width = browser, width
@@ -145,13 +143,15 @@ class Tab:
         return self._browser.call(method, self._session, **parameters)
 
     def evaluate(self, expression: str) -> t.Any:
-        """The value of a JavaScript expression in the page; a promise is waited for."""
-        told = self._call("Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True)
-        assert "exceptionDetails" not in told, told["exceptionDetails"]
-        return told["result"].get("value")
+        """Return the value of a JavaScript expression in the page. A promise is awaited."""
+        response = self._call(
+            "Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True
+        )
+        assert "exceptionDetails" not in response, response["exceptionDetails"]
+        return response["result"].get("value")
 
     def save_screenshot(self, path: pathlib.Path) -> None:
-        """The whole page as PNG."""
+        """Save a PNG screenshot of the full page."""
         height = self.evaluate("document.documentElement.scrollHeight")
         clip = {"x": 0, "y": 0, "width": self._width, "height": height, "scale": 1}
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -165,15 +165,15 @@ class Tab:
 
     @property
     def requested_urls(self) -> list[str]:
-        """What it has asked for since it was opened."""
+        """The URLs that the page has requested since it was opened."""
         return [
-            e["params"]["request"]["url"]
-            for e in self._browser.events
-            if e.get("method") == "Network.requestWillBeSent"
+            event["params"]["request"]["url"]
+            for event in self._browser.events
+            if event.get("method") == "Network.requestWillBeSent"
         ]
 
     @property
     def console_events(self) -> list[Object]:
-        """What a browser writes onto its console, and what a script threw."""
-        told = ("Runtime.consoleAPICalled", "Runtime.exceptionThrown", "Log.entryAdded")
-        return [e for e in self._browser.events if e.get("method") in told]
+        """The page's console messages, browser log entries and uncaught exceptions."""
+        methods = ("Runtime.consoleAPICalled", "Runtime.exceptionThrown", "Log.entryAdded")
+        return [event for event in self._browser.events if event.get("method") in methods]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An S3 service inside the cluster that can be taken away, or made to fail, while its data stays."""
+"""An in-cluster S3 service that a test can make unreachable or faulty without losing its data."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ ACCESS_KEY, SECRET_KEY = "backups", "not-to-be-told-to-anybody"
 
 
 class _InternalErrorHandler(BaseHTTPRequestHandler):
-    """Whatever is asked, the server has failed."""
+    """Responds to every request with HTTP 500."""
 
     protocol_version = "HTTP/1.1"
 
@@ -42,21 +42,24 @@ class _InternalErrorHandler(BaseHTTPRequestHandler):
     do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = _fail
 
     def log_message(self, *args: t.Any) -> None:
-        """Silence."""
+        """Suppress the request log."""
 
 
 class _Server(ThreadingHTTPServer):
     daemon_threads = True
 
     def handle_error(self, request: t.Any, client_address: t.Any) -> None:
-        """Clients that gave up are what it is for."""
+        """Ignore errors, because clients are expected to disconnect in these tests."""
 
 
 class S3:
-    """rclone serves a claim's folders as buckets; who answers under the service's name is ours to say."""
+    """An rclone pod that serves a PVC's folders as S3 buckets. The test sets its Service's endpoints."""
 
     def __init__(self, cluster: Cluster, size: str = "1Gi") -> None:
-        """:param size: of the claim that holds the buckets; ext4 of 16Mi is the least."""
+        """Deploy the S3 service and wait until it responds.
+
+        :param size: the size of the PVC for the buckets. The minimum for ext4 is 16Mi.
+        """
         self.cluster = cluster
         kubectl(
             "apply",
@@ -74,89 +77,95 @@ class S3:
 
     @property
     def backup_variables(self) -> Object:
-        """A backup into it."""
+        """The playbook variables for a restic backup to this service."""
         return {
             "pc_backup_method": "restic",
             "pc_backup_repository": f"s3:http://{NAME}.{self.cluster.namespace}.svc.cluster.local:{PORT}/bucket/pc",
         }
 
     def apply_credentials(self, key: str = ACCESS_KEY) -> None:
-        """The Secret that restic finds its keys in."""
+        """Write restic's Secret with this S3 access key."""
         apply_restic_secret(
             self.cluster, RESTIC_PASSWORD=PASSWORD, AWS_ACCESS_KEY_ID=key, AWS_SECRET_ACCESS_KEY=SECRET_KEY
         )
 
     def route_to_server(self) -> None:
-        """As it should."""
-        self._set_endpoints([self._pod_ip], PORT, lambda said: said in (200, 403))
+        """Point the Service at the rclone pod, which restores normal operation."""
+        self._set_endpoints([self._pod_ip], PORT, lambda status: status in (200, 403))
 
     @contextlib.contextmanager
     def refuse_connections(self) -> t.Iterator[None]:
-        """New connections are refused, as where nobody listens."""
-        self._set_endpoints([], PORT, lambda said: said == 0)
+        """Remove the Service's endpoints during the block, so that new connections are refused."""
+        self._set_endpoints([], PORT, lambda status: status == 0)
         yield
         self.route_to_server()
 
     def reset_connections(self) -> contextlib.AbstractContextManager[None]:
-        """Connections that are there are cut, and no new ones made: it goes away in the middle."""
+        """Reset open connections and reject new ones during the block, as in an outage mid-transfer."""
         return reset_port_connections(self.cluster, NAME, PORT)
 
     @contextlib.contextmanager
     def fail_requests(self) -> t.Iterator[None]:
-        """Every request is answered with 500."""
+        """Respond to every request with HTTP 500 during the block."""
         server = _Server((read_node_ip(), 0), _InternalErrorHandler)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
-            self._set_endpoints([read_node_ip()], server.server_port, lambda said: said == 500)
+            self._set_endpoints([read_node_ip()], server.server_port, lambda status: status == 500)
             yield
             self.route_to_server()
         finally:
             server.shutdown()
             server.server_close()
 
-    def _set_endpoints(self, addresses: list[str], port: int, seen: t.Callable[[int], bool]) -> None:
-        found: Object = {
+    def _set_endpoints(
+        self, addresses: list[str], port: int, is_expected_status: t.Callable[[int], bool]
+    ) -> None:
+        endpoint_slice: Object = {
             "apiVersion": "discovery.k8s.io/v1",
             "kind": "EndpointSlice",
             "metadata": {"name": NAME, "labels": {"kubernetes.io/service-name": NAME}},
             "addressType": "IPv4",
-            "endpoints": [{"addresses": [each], "conditions": {"ready": True}} for each in addresses],
+            "endpoints": [{"addresses": [address], "conditions": {"ready": True}} for address in addresses],
             "ports": [{"port": port, "protocol": "TCP"}],
         }
-        kubectl("apply", "-n", self.cluster.namespace, "-f", "-", text=json.dumps(found))
-        wait_until(self._probe_status, seen, message="the service is not answered by whom it should be")
+        kubectl("apply", "-n", self.cluster.namespace, "-f", "-", text=json.dumps(endpoint_slice))
+        wait_until(
+            self._probe_status,
+            is_expected_status,
+            message="the S3 Service does not route to its new endpoints",
+        )
 
     def _probe_status(self) -> int:
-        """What a request without a key gets; 0 is no connection."""
-        asked = http.client.HTTPConnection(self._service_ip, PORT, timeout=2)
+        """Return an anonymous request's HTTP status; 0 if the connection is refused, -1 on other errors."""
+        connection = http.client.HTTPConnection(self._service_ip, PORT, timeout=2)
         try:
-            asked.request("GET", "/")
-            return asked.getresponse().status
+            connection.request("GET", "/")
+            return connection.getresponse().status
         except ConnectionRefusedError:
             return 0
         except OSError:
             return -1
         finally:
-            asked.close()
+            connection.close()
 
 
 def _build_objects(size: str) -> list[Object]:
-    serving = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
+    serve_args = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
     container = {
         "name": "rclone",
         "image": "rclone/rclone:1.76.0",
-        "args": serving,
+        "args": serve_args,
         "volumeMounts": [{"name": "buckets", "mountPath": "/buckets"}],
         "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 1},
     }
     volume = {"name": "buckets", "persistentVolumeClaim": {"claimName": NAME}}
-    claim = {
+    pvc_spec = {
         "accessModes": ["ReadWriteOnce"],
         "storageClassName": "ssd",
         "resources": {"requests": {"storage": size}},
     }
     return [
-        {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": NAME}, "spec": claim},
+        {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": NAME}, "spec": pvc_spec},
         {
             "apiVersion": "v1",
             "kind": "Pod",
@@ -173,20 +182,20 @@ def _build_objects(size: str) -> list[Object]:
 
 
 def deploy_self_signed_s3(cluster: Cluster, folder: pathlib.Path) -> Object:
-    """Runs an S3 service with a certificate that nobody knows; returns the variables of a backup into it."""
+    """Deploy an S3 service with a self-signed certificate, and return the variables for a backup to it."""
     host = f"safe.{cluster.namespace}.svc.cluster.local"
     key, certificate = folder / "tls.key", folder / "tls.crt"
-    words = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
-    words += ["-keyout", str(key), "-out", str(certificate), "-days", "2", "-subj", f"/CN={host}"]
-    subprocess.run([*words, "-addext", f"subjectAltName=DNS:{host}"], check=True, capture_output=True)
+    command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
+    command += ["-keyout", str(key), "-out", str(certificate), "-days", "2", "-subj", f"/CN={host}"]
+    subprocess.run([*command, "-addext", f"subjectAltName=DNS:{host}"], check=True, capture_output=True)
     files = (f"--cert={certificate}", f"--key={key}")
     kubectl("create", "secret", "tls", "safe", *files, "-n", cluster.namespace)
 
-    serving = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
+    serve_args = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
     container = {
         "name": "rclone",
         "image": "rclone/rclone:1.76.0",
-        "args": [*serving, "--cert", "/tls/tls.crt", "--key", "/tls/tls.key"],
+        "args": [*serve_args, "--cert", "/tls/tls.crt", "--key", "/tls/tls.key"],
         "volumeMounts": [{"name": "tls", "mountPath": "/tls"}, {"name": "buckets", "mountPath": "/buckets"}],
         "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 1},
     }
@@ -198,7 +207,7 @@ def deploy_self_signed_s3(cluster: Cluster, folder: pathlib.Path) -> Object:
         "metadata": {"name": "safe"},
         "spec": {"selector": meta["labels"], "ports": [{"port": PORT}]},
     }
-    items = [{"apiVersion": "v1", **each} for each in (pod, service)]
+    items = [{"apiVersion": "v1", **obj} for obj in (pod, service)]
     text = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=text)
     kubectl("wait", "-n", cluster.namespace, "pod/safe", "--for=condition=Ready", "--timeout=60s")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A callback that prints each task's result as one line of JSON, beside the usual screen."""
+"""A callback that prints each task's result as one line of JSON, in addition to the normal output."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ DOCUMENTATION = """
 name: results_as_lines
 type: aggregate
 short_description: Each result as a line of JSON
-description: For tests that read results and screen of one run.
+description: For tests that need both the task results and the console output of one run.
 """
 
 
 class CallbackModule(CallbackBase):
-    """Prints what a task returned."""
+    """Prints the result of each task."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -28,9 +28,9 @@ class CallbackModule(CallbackBase):
 
     def _print_result(self, result: t.Any, failed: bool) -> None:
         task = result.task if hasattr(result, "task") else result._task
-        found = dict(result.result if hasattr(result, "result") else result._result)
-        found |= {"failed": failed, "action": task.action, "told_at": time.time()}
-        print("RESULT " + json.dumps(found, default=str), flush=True)
+        fields = dict(result.result if hasattr(result, "result") else result._result)
+        fields |= {"failed": failed, "action": task.action, "told_at": time.time()}
+        print("RESULT " + json.dumps(fields, default=str), flush=True)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         self._print_result(result, failed=False)
