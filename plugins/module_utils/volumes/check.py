@@ -27,7 +27,7 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
             "min_free_percent",
             min_free_percent,
             "it must be a percentage from 0 to 100.",
-            "Set ``min_free_percent`` to a value from 0 to 100. The value 0 disables the free space check.",
+            "Use a value from 0 to 100. The value 0 disables the free space check.",
         )
     previous_rows = previous_result.get("claims", [])
     if (previous_result and "claims" not in previous_result) or not isinstance(previous_rows, list):
