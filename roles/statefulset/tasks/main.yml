@@ -10,6 +10,7 @@
       - "{{ statefulset_applied | default({}) }}"
       - "{{ statefulset_staged | default({}) }}"
       - "{{ upgrade_steps | default({}) if statefulset_moved else {} }}"
+      - "{{ statefulset_recorded | default({}) if statefulset_recorded | default({}) is failed else {} }}"
       - "{{ statefulset_health | default({}) }}"
     statefulset_back: "{{ upgrade_rolled_back | default({}) if statefulset_moved else {} }}"
     statefulset_archive: "{{ evidence_archive | default({}) }}"
@@ -24,6 +25,7 @@
         statefulset_protected: {changed: false, skipped: true}
         statefulset_staged: {changed: false, skipped: true}
         statefulset_health: {changed: false, skipped: true}
+        statefulset_recorded: {changed: false, skipped: true}
 
     - name: Select the steps that create or update the objects
       ansible.builtin.include_tasks: "{{ statefulset_step }}.yml"

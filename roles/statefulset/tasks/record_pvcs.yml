@@ -12,3 +12,4 @@
     force: "{{ statefulset_force }}"
     adopt: "{{ statefulset_adopt }}"
     record_claims: true
+  register: statefulset_recorded
