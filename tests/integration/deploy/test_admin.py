@@ -153,7 +153,8 @@ def test_a_secret_that_cannot_be_used_changes_nothing(cluster: Cluster) -> None:
         before = cluster.read_resource_versions()
         run = cluster.play("deploy", **V0_4, pc_admin_secret="mine")
         assert run.exit_code and run.failure()["reason"] == reason, (name, run.output)
-        assert cluster.read_resource_versions() == before and "hidden" not in run.output, name
+        assert cluster.read_resource_versions() == before, name
+        assert "hidden" not in run.output + json.dumps(run.failure()), name
     for given in (
         {"pc_config": {"admin": {"password": "hidden one"}}},
         {"pc_env": {"ROBUST_MQ_SERVER_ADMIN_PASSWORD": "hidden one"}},
