@@ -48,6 +48,7 @@ class Phrase(enum.StrEnum):
     EVICTIONS_NOT_BLOCKED = "Members can be evicted during this operation"
     START_WITHOUT_VOLUMES = " To start without the volumes, "
     UNTESTED_KUBERNETES = "is tested only on"
+    NOT_MOUNTED = "No running pod mounts"
     NO_RECEIPTS = "No receipts (operation records) were found"
     REPORT_NOT_WRITTEN = "nothing was written"
     REPORT_UNCHANGED = "nothing has changed"

@@ -22,7 +22,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import fill_volume
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.call_health import DEFAULTS
-from tests.messages import mentions
+from tests.phrases import Phrase
 
 CLAIMS = [f"data-{NAME}-{i}" for i in range(3)]
 
@@ -296,6 +296,5 @@ def test_every_way_in_which_a_claim_can_be_wrong_has_its_code(
     assert ("not_expandable", None) in codes(found["concerns"])
     assert [f["claim"] for f in found["foreign"]] == [f"data-{NAME}-2"]
     unmounted = check(cluster)
-    assert {("free_space_unknown", o) for o in (0, 2, 3)} <= codes(unmounted["reasons"]) and mentions(
-        message(unmounted, "free_space_unknown"), "pod"
-    )
+    assert {("free_space_unknown", o) for o in (0, 2, 3)} <= codes(unmounted["reasons"])
+    assert Phrase.NOT_MOUNTED in message(unmounted, "free_space_unknown")

@@ -37,7 +37,7 @@ def test_screen_layout_of_status_says_how_a_cluster_is_and_what_to_do(cluster: C
     with suspend_members(cluster, 2):  # a pod that is deleted may be back before anybody looks
         hurt = cluster.play("status", pc_must_pass=True)
     assert hurt.exit_code != 0 and "not healthy: " in hurt.output and "    next: " in hurt.output
-    assert "budget_missing: no disruption budget covers the members" in hurt.output
+    assert "budget_missing: No PodDisruptionBudget covers the members" in hurt.output
 
 
 def test_the_facts_are_left_to_programs_even_when_the_play_fails(cluster: Cluster) -> None:
