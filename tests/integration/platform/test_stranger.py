@@ -67,5 +67,6 @@ def test_the_first_page_leads_from_an_empty_folder_to_a_healthy_cluster(home: pa
         capture_output=True,
     )
     screen = typed(lines, folder, home)
-    assert re.search(r"^\s*healthy: 3 members", screen, re.MULTILINE), screen
+    # Only the status screen starts a line with this. The summary of the deployment has it indented.
+    assert re.search(r"^healthy: 3 members", screen, re.MULTILINE), screen
     print(screen)
