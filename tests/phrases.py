@@ -34,12 +34,13 @@ class Phrase(enum.StrEnum):
     NOT_READY_YET = "member has caught up, but its pod is not Ready"
     READY = "member is Ready and caught up"
 
-    # Progress of a replacement or of gathering the leaders.
+    # Progress of a replacement, of scaling or of gathering the leaders.
     POD_STOPPED = "deleting the pod to stop the member"
     PVC_SET_ASIDE = "starting to replace the member's PVC"
     GETS_COPY = "copying the volume of member "
     JOIN_RESUMED = "completing the member's stalled join"
     NODE_TAINTED = "adding the out-of-service taint to node "
+    NEW_MEMBER_STARTS = "the new member starts"
     GATHER_USES_COPY = "so it restarts on a copy"
 
     # Results and warnings that have no reason code of their own.

@@ -12,6 +12,7 @@ from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.integration.support.playbooks.upgrade_runs import read_partition
+from tests.phrases import Phrase
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values
 
@@ -87,8 +88,9 @@ def test_what_is_half_done_holds_others_up_and_is_undone_by_the_number_of_before
     assert run_expecting_refusal(three, "scale", pc_replicas=1) == "replicas_too_few"
 
     died: list[str] = []
-    while not died or not died[-1].endswith("starts"):
+    while not died or not died[-1].endswith(Phrase.NEW_MEMBER_STARTS):
         died.append(run_until_killed(three, "pc_scale", died, replicas=5, **KILLED_RUN_OPTIONS))
+        assert died[-1], f"scaling finished before the test saw a new member start: {died}"
     assert run_expecting_refusal(three, "deploy") == "scale_unfinished"
 
     run_successfully(three, "scale", pc_replicas=3)
