@@ -21,6 +21,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     list_unready_members,
     wait_for_writes,
 )
+from tests.messages import mentions
 
 NODE_COUNT, SPARE_NODE = 4, "node-4"
 # These exist in addition to the default StorageClass, whose volumes are tied to a zone.
@@ -53,6 +54,14 @@ def run_status(cluster: Cluster, **variables: t.Any) -> str:
     report = "\n".join(line["text"] for task in run.tasks for line in task.get("screen", ()))
     print(report)
     return report
+
+
+def has_member_finding(report: str, code: str, ordinal: int) -> bool:
+    """Return whether a ``status`` report has a line with this reason code that names the member."""
+    return any(
+        line.startswith(f"{code}: ") and mentions(line.lower(), f"member {ordinal}")
+        for line in report.splitlines()
+    )
 
 
 def read_member_nodes(cluster: Cluster) -> dict[int, str]:

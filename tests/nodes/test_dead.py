@@ -26,6 +26,7 @@ from .support import (
     NODE_COUNT,
     SPARE_NODE,
     expect_no_lost_writes,
+    has_member_finding,
     read_member_nodes,
     read_taint_names,
     run_expecting_refusal,
@@ -74,7 +75,7 @@ def test_a_volume_that_can_move_follows_its_member(
         stop_node(node)
         wait_until(lambda: list_unready_members(cluster))
         kubectl("delete", "pod", f"{NAME}-2", "-n", cluster.namespace)
-        assert "pod_missing: ordinal 2" in run_status(cluster)
+        assert has_member_finding(run_status(cluster), "pod_missing", 2)
 
         cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)
         plan = run_successfully(cluster, "replace_member", "--check", **given).last_result(

@@ -28,6 +28,7 @@ from .support import (
     MOVABLE_STORAGE,
     SPARE_NODE,
     expect_no_lost_writes,
+    has_member_finding,
     read_member_nodes,
     read_taint_names,
     run_expecting_refusal,
@@ -78,7 +79,7 @@ def test_a_cordon_in_the_middle_of_an_update_holds_it_before_that_member_goes(cl
         kubectl("cordon", node)
         assert run.wait_for_exit() != 0 and "nowhere_to_go" in run.output, run.output
         assert read_member_versions(cluster)[0] == "0.3.0" and not list_unready_members(cluster)
-        assert "nowhere_to_go: member 0" in run_status(cluster)
+        assert has_member_finding(run_status(cluster), "nowhere_to_go", 0)
 
         kubectl("uncordon", node)
         run_successfully(cluster, "upgrade", pc_image=f"{IMAGE_PREFIX}0.4.0")
