@@ -28,6 +28,7 @@ from tests.integration.support.playbooks.restore_runs import (
     deploy_and_read_log_end,
     destroy_members_and_data,
     read_bound_pv_names,
+    read_journal,
     run_restore,
     start_restore,
 )
@@ -138,7 +139,7 @@ def test_what_does_not_get_healthy_goes_back_by_itself_where_that_was_asked(clus
     )
     os.kill(int(new()), signal.SIGSTOP)
     assert run.wait_for_exit() == 2, run.output
-    assert "rolled_back" in run.output or "rolled back" in run.output, run.output
+    assert "state rolled_back" in run.output and read_journal(cluster)["ended"] == "rolled_back", run.output
     assert cluster.run_module("pc_health")["healthy"], run.output
     assert (
         read_bound_pv_names(cluster) == before
