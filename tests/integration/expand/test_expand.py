@@ -21,6 +21,7 @@ from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import fail_volume_expansion
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.expand_runs import run_expand, start_expand
+from tests.messages import mentions
 
 CLAIMS = [f"data-{NAME}-{o}" for o in range(3)]
 GIB = 1 << 30
@@ -102,7 +103,7 @@ def test_claims_grow_while_members_serve_and_no_pod_is_touched(cluster: Cluster)
     ), plan.output
     assert left(cluster) == written, "a plan changes nothing"
     refused = cluster.play("deploy", **{**XFS, "pc_storage_size": "2Gi"}).failure()
-    assert refused["reason"] == "claim_template_changed" and "expand" in refused["msg"]
+    assert refused["reason"] == "claim_template_changed" and mentions(refused["hint"], "expand")
     with Writer(cluster) as writer:
         run = run_expand(cluster, "2Gi")
         assert run.exit_code == 0, run.output
@@ -151,7 +152,7 @@ def test_what_cannot_work_is_refused_and_nothing_changes(cluster: Cluster) -> No
         kubectl("create", "quota", "small", "--hard=requests.storage=5Gi", "-n", cluster.namespace)
         wait_until(lambda: cluster.get("resourcequota", "small").get("status", {}).get("used"))
         failure = run_expand(cluster, "2Gi").failure()
-        assert failure["reason"] == "quota_exceeded" and "small" in failure["msg"], failure
+        assert failure["reason"] == "quota_exceeded" and mentions(failure["msg"], "small"), failure
         kubectl("delete", "quota", "small", "-n", cluster.namespace)
         assert left(cluster) == written
     finally:
