@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Check the fenced cluster
+- name: Check the hibernated cluster
   hosts: localhost
   gather_facts: false
   tasks:

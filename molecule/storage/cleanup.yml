@@ -5,5 +5,5 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Delete the Node
+    - name: Delete the StorageClass
       kubernetes.core.k8s: {api_version: storage.k8s.io/v1, kind: StorageClass, name: fast, state: absent}
