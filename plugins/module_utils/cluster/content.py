@@ -50,9 +50,10 @@ class ComparableMembers(t.NamedTuple):
 def find_comparable_members(
     members: t.Sequence[Member], group: str, snapshots: RaftSnapshotBehavior, force: bool = False
 ) -> ComparableMembers | None:
-    """Return the members to compare with the leader, or None if a comparison is impossible or unnecessary.
+    """Return the members whose records can be compared with the leader's.
 
-    It is unnecessary if no raft log has been purged, because then no member can have installed a snapshot.
+    Return None if a comparison is impossible or unnecessary. A comparison is unnecessary if no raft log has
+    been purged, because then no member can have installed a snapshot.
 
     :param group: the raft group whose leader is the reference.
     :param force: compare even if no raft log has been purged.
@@ -96,7 +97,7 @@ def has_separate_clusters(members: t.Sequence[Member], group: str) -> bool:
 
 
 def has_only_empty_separate_clusters(observation: Observation) -> bool:
-    """Return whether each member leads its own single-member cluster and none of them has any records."""
+    """Return whether every member has formed a cluster of its own, and all those clusters are empty."""
     existing = [member for member in observation.members if member.pod is not None or member.pvc is not None]
     groups = {group for member in existing for group in member.raft or {}}
     if not any(has_separate_clusters(existing, group) for group in groups):
@@ -136,10 +137,10 @@ def find_content_differences(observation: Observation) -> t.Iterator[Reason]:
 
 
 def _format_difference_location(comparison: RecordComparison, observation: Observation) -> str:
-    """Return the kinds and key prefixes of the differing records in parentheses, or an empty string.
+    """Return a note in parentheses that says which records differ, or an empty string if that is unknown.
 
-    Exact keys are unknown, because the server lists only values. The raft group is omitted for the server's
-    internal records, which may be in any group.
+    The note lists record kinds and key prefixes. It cannot list exact keys, because the server returns only
+    values. It omits the raft group for the server's internal records, which may be in any group.
     """
     locations = [kind.replace("_", " ") for kind in comparison.differing_record_kinds]
     profile = PROFILES.get(observation.profile)
@@ -155,14 +156,17 @@ def _format_difference_location(comparison: RecordComparison, observation: Obser
 
 
 def _is_kv_group_leader(member: Member, observation: Observation) -> bool:
-    """Return whether the member leads the key-value raft group, and so is the reference of a comparison."""
+    """Return whether the member leads the key-value raft group. The other members are compared with it."""
     profile = PROFILES.get(observation.profile)
     view = (member.raft or {}).get(profile.kv_raft_group) if profile else None
     return view is not None and view.state == "Leader"
 
 
 def find_unverified_content(observation: Observation) -> t.Iterator[Reason]:
-    """Yield a finding for each member whose comparison failed or that installed an empty raft snapshot."""
+    """Yield a finding for each member whose records cannot be verified.
+
+    Either the comparison with the other members failed, or the member installed an empty raft snapshot.
+    """
     for member in observation.members:
         comparison = (observation.content_comparisons or {}).get(member.ordinal)
         if comparison is not None and comparison.error:
@@ -175,17 +179,17 @@ def find_unverified_content(observation: Observation) -> t.Iterator[Reason]:
             defect, effect = SNAPSHOT_DEFECT_DESCRIPTIONS[SNAPSHOT_EMPTY]
             text = (
                 f"Member {member.ordinal} caught up from a raft snapshot in {', '.join(groups)}. On this"
-                f" server version a snapshot {defect}, so the member {effect}. Comparing the members cannot"
-                " find all of those records."
+                f" server version a snapshot {defect}, so the member {effect}. A comparison with the other"
+                " members cannot detect every missing record."
             )
             yield Reason("filled_by_snapshot", text, member.ordinal)
 
 
 def has_all_records(member: Member, observation: Observation) -> bool | None:
-    """Return whether the member has the right records, as far as is known; None if its comparison failed.
+    """Return whether the member's records are complete and correct, as far as is known.
 
-    On a server with empty snapshots, extra records do not count as damage. The member may be the only one
-    that still has them.
+    Return None if the comparison with the other members failed. Some server versions send empty raft
+    snapshots. On those, extra records do not count as damage, because all other members may have lost them.
     """
     comparison = (observation.content_comparisons or {}).get(member.ordinal)
     if comparison is not None and comparison.error:
@@ -200,10 +204,10 @@ def has_all_records(member: Member, observation: Observation) -> bool | None:
 
 
 def find_ambiguous_surplus(observation: Observation) -> Reason | None:
-    """Return the finding for a member that has extra records and lacks none, or None if there is none.
+    """Return the finding for a member that has extra records and no missing ones; otherwise None.
 
-    This only applies to a server with empty snapshots. There, either that member or the leader is wrong, and
-    the observation cannot show which.
+    This only applies to server versions that send empty raft snapshots. On those, either the member's records
+    or the leader's are wrong, and the observation cannot show which.
     """
     if observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return None
@@ -220,7 +224,7 @@ def find_ambiguous_surplus(observation: Observation) -> Reason | None:
 
 
 def check_content_identical(observation: Observation) -> tuple[Reason, ...]:
-    """Return why the members are not known to have the same records; empty if they are.
+    """Check that all members are known to have the same records, and return the problems found.
 
     A cluster with a single member needs no comparison.
     """
@@ -242,9 +246,10 @@ def check_content_identical(observation: Observation) -> tuple[Reason, ...]:
 
 
 def warn_if_content_not_compared(observation: Observation) -> t.Iterator[Reason]:
-    """Yield one warning if an incomplete snapshot may have been installed and no records were compared.
+    """Yield a warning if the members' records were not compared although they may differ.
 
-    The warning describes the server version, so it applies for as long as the cluster runs that version.
+    Records may differ if the server version sends incomplete raft snapshots and a raft log has been purged.
+    The warning therefore stays for as long as the cluster runs that version.
     """
     description = SNAPSHOT_DEFECT_DESCRIPTIONS.get(observation.snapshot_behavior.completeness)
     if (
@@ -264,10 +269,10 @@ def warn_if_content_not_compared(observation: Observation) -> t.Iterator[Reason]
 
 
 def has_installed_leader_snapshot(view: RaftGroupView, snapshots: RaftSnapshotBehavior) -> bool:
-    """Return whether the member's latest snapshot, or one shortly before it, came from the leader.
+    """Return whether the member has recently installed a raft snapshot that it received from the leader.
 
-    A member that builds its own snapshot keeps the preceding ``lag_threshold_entries`` log entries. A member
-    that installs the leader's snapshot has none of them.
+    The length of the remaining log shows this. A member that builds its own snapshot keeps the preceding
+    ``lag_threshold_entries`` log entries. A member that installs the leader's snapshot has none of them.
     """
     if view.purged is None or view.snapshot is None:
         return False
@@ -275,10 +280,10 @@ def has_installed_leader_snapshot(view: RaftGroupView, snapshots: RaftSnapshotBe
 
 
 def needs_leader_snapshot(view: RaftGroupView, leader_view: RaftGroupView) -> bool:
-    """Return whether the member depends on a snapshot from the leader to catch up.
+    """Return whether the member needs a raft snapshot from the leader to catch up.
 
-    That is the case if its applied index is at the end of a snapshot, or if it lacks entries that the leader
-    has purged.
+    That is the case if the member has applied nothing beyond its last snapshot. It is also the case if the
+    leader has purged log entries that the member lacks.
     """
     return view.applied == view.snapshot or (view.last_log or 0) < (leader_view.purged or 0)
 
@@ -305,7 +310,10 @@ def _list_groups_with_installed_snapshot(member: Member, snapshots: RaftSnapshot
 
 
 def _list_groups_missing_records(member: Member, observation: Observation) -> list[str]:
-    """Return the raft groups in which the member installed an empty snapshot, now or as recorded earlier."""
+    """Return the raft groups in which the member installed an empty snapshot, and so is missing records.
+
+    This includes earlier installs that an annotation on the StatefulSet lists.
+    """
     if observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return []
     recorded = _read_recorded_snapshot_installs(observation).get(member.pvc.uid, []) if member.pvc else []
@@ -313,7 +321,10 @@ def _list_groups_missing_records(member: Member, observation: Observation) -> li
 
 
 def _read_recorded_snapshot_installs(observation: Observation) -> dict[str, list[str]]:
-    """Return the raft groups with a recorded snapshot install, by PVC UID. Invalid entries are ignored."""
+    """Read the StatefulSet annotation that lists which members have installed an empty raft snapshot.
+
+    Return the affected raft groups by the UID of the member's PVC. Invalid entries are ignored.
+    """
     try:
         recorded = parse_json_object(
             observation.sts.annotations.get(SNAPSHOT_INSTALLS_ANNOTATION) if observation.sts else None
@@ -328,10 +339,13 @@ def _read_recorded_snapshot_installs(observation: Observation) -> dict[str, list
 
 
 def build_snapshot_installs_annotation(observation: Observation) -> str | None:
-    """Return the new value of the snapshot installs annotation, or None if there is no new install to record.
+    """Return a new value for the annotation that lists which members have installed an empty raft snapshot.
 
-    Raft's metrics show an install only for the next ``lag_threshold_entries`` entries, but the records stay
-    missing. The annotation names the PVC by its UID, so a repair, which creates a new PVC, ends the finding.
+    Return None if the annotation already lists every install.
+
+    The annotation is needed because raft's metrics show an install only for the next
+    ``lag_threshold_entries`` log entries, while the records stay missing. It identifies a member by the UID
+    of its PVC. A repair creates a new PVC, so the entry then no longer applies.
     """
     if observation.sts is None or observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return None
@@ -359,9 +373,10 @@ def has_purged_log(members: t.Iterable[Member]) -> bool:
 
 
 def format_log_window_warning(snapshots: RaftSnapshotBehavior, downtime_ms: int) -> list[str]:
-    """Return a plan line with the write rate at which a restarted member would need an incomplete snapshot.
+    """Return a warning for the plan that says which write rate makes a member's restart unsafe.
 
-    The list is empty if the server's snapshots are complete.
+    At that rate, the leader purges log entries that the member needs before the member is back. The member
+    then gets an incomplete raft snapshot. The list is empty if the server's snapshots are complete.
     """
     description = SNAPSHOT_DEFECT_DESCRIPTIONS.get(snapshots.completeness)
     if description is None:
@@ -371,7 +386,8 @@ def format_log_window_warning(snapshots: RaftSnapshotBehavior, downtime_ms: int)
     return [
         (
             f"if {snapshots.lag_threshold_entries} or more log entries are written while a member is down"
-            f" (about {entries_per_second} per second), the member then shows lag 0 but {effect}"
+            f" (about {entries_per_second} per second), the member catches up from an incomplete raft"
+            f" snapshot: it then shows lag 0 but {effect}"
         )
     ]
 
@@ -400,7 +416,7 @@ def get_leader_log_indexes(observation: Observation, health: Health) -> dict[str
 
 
 def measure_write_rate(previous: WriteRate, observation: Observation, health: Health) -> WriteRate:
-    """Return the write rate with a new sample from this observation, if enough time has passed."""
+    """Return ``previous`` with a new write rate sample added, or unchanged if it is too soon for a sample."""
     elapsed_seconds = observation.timestamp - previous.measured_at
     if previous.last_log_indexes and elapsed_seconds < MIN_RATE_SAMPLE_SECONDS:
         return previous
@@ -420,16 +436,17 @@ def measure_write_rate(previous: WriteRate, observation: Observation, health: He
 
 
 def has_incomplete_snapshots(snapshots: RaftSnapshotBehavior) -> bool:
-    """Return whether a member that catches up from a raft snapshot is left with wrong records."""
+    """Return whether this server version's raft snapshots omit data, so that members get wrong records."""
     return snapshots.completeness != SNAPSHOT_COMPLETE
 
 
 def check_write_rate(
     write_rate: WriteRate, snapshots: RaftSnapshotBehavior, ordinal: int, downtime_seconds: float
 ) -> Reason | None:
-    """Return a finding if the member would miss more entries than the raft log keeps, otherwise None.
+    """Return a finding if the write rate is too high for the member to be down this long, otherwise None.
 
-    The estimate uses the highest recent write rate. It only applies to servers with incomplete snapshots.
+    The rate is too high if the member would miss more entries than the raft log keeps. The estimate uses the
+    highest recent rate. The check only applies to server versions whose raft snapshots are incomplete.
 
     :param downtime_seconds: the total time for which the member is expected to be down.
     """
@@ -442,7 +459,7 @@ def check_write_rate(
     text = (
         f"The write rate is too high: at {rate:.0f} log entries per second, member {ordinal} would miss about"
         f" {rate * downtime_seconds:.0f} entries in {downtime_seconds:.0f} s of downtime, but the raft log"
-        f" keeps only {snapshots.lag_threshold_entries}."
+        f" keeps only {snapshots.lag_threshold_entries} entries, so the member could not catch up from it."
     )
     return Reason("log_window", text, ordinal)
 
@@ -465,7 +482,9 @@ def would_miss_log_window(
     member_log_indexes: t.Mapping[str, int],
     start_seconds: float = MEMBER_START_SECONDS,
 ) -> bool:
-    """Return whether a leader would purge the next entry that a member needs before the member has started.
+    """Return whether a stopped member would start too late to catch up from the raft log.
+
+    It is too late if a leader purges the next log entry that the member needs before the member has started.
 
     :param member_log_indexes: the member's last log index, by raft group.
     :param start_seconds: how long it takes until the member follows the leader.

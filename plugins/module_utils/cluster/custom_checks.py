@@ -57,7 +57,10 @@ def _compile_expression(source: str) -> t.Any:
     try:
         return jmespath.compile(source)
     except ValueError as exc:
-        hint = "Put literals in backquotes and strings in single quotes. See https://jmespath.org for more."
+        hint = (
+            "In a JMESPath expression, put numbers and other literals in backquotes, and strings in single"
+            " quotes. See https://jmespath.org for the syntax."
+        )
         problem = end_sentence(
             f"it is not a valid JMESPath expression: {str(exc).splitlines()[0].rstrip(':')}"
         )

@@ -28,12 +28,15 @@ class DefaultsInjector:
         return self._kube.get("StatefulSet", self._name, self._namespace)
 
     def inherit_from(self, statefulset: Object | None) -> None:
-        """Use this StatefulSet instead of the one in the cluster. With None, only the options apply."""
+        """Inherit the defaults from this StatefulSet instead of reading the StatefulSet from Kubernetes.
+
+        With None, nothing is inherited, and the defaults come only from the module options.
+        """
         self._statefulset = statefulset
         self._defaults = self._build_defaults()
 
     def inject(self, obj: Object) -> Object:
-        """Return a copy of the object with the defaults."""
+        """Return a copy of the object with the default labels, annotations and pod settings added."""
         defaults = self._defaults
         # Without a StatefulSet, a pod is only created as a dry run that tests admission for a member.
         is_helper_pod = self._statefulset is not None and obj["kind"] in object_defaults.HELPER_WORKLOAD_KINDS
@@ -54,18 +57,19 @@ class DefaultsInjector:
 
     @cached_property
     def _limit_ranges(self) -> list[Object]:
-        """The namespace's LimitRanges, or an empty list if the account may not list them.
+        """The namespace's LimitRanges, or an empty list if the account is not allowed to list them.
 
-        In that case a LimitRange only becomes visible when the API server rejects a pod.
+        Without that permission, a LimitRange is only noticed when the API server rejects a pod.
         """
         with contextlib.suppress(Forbidden):
             return self._kube.list_objects("LimitRange", self._namespace).items
         return []
 
     def _read_service_selectors(self) -> list[Object]:
-        """Return the selectors of the members' Services, if a helper pod would inherit any labels.
+        """Return the label selectors of the members' Services. Helper (non-member) pods must not match them.
 
-        An account that may not read Services creates no pod that could serve clients.
+        The list is empty if helper pods inherit no labels. A Service that the account is not allowed to read
+        is skipped, because such an account creates no pod that could serve clients.
         """
         statefulset = self._statefulset
         if statefulset is None or not object_defaults.has_inheritable_labels(statefulset):

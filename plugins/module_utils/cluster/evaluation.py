@@ -84,9 +84,9 @@ def evaluate_health(observation: Observation, limits: HealthLimits) -> Health:
 
 
 def _list_group_names(observation: Observation) -> list[str]:
-    """Return the raft groups that any member reports, plus those that the profile requires.
+    """Return the names of the raft groups that any member reports or that the server version must have.
 
-    A required group that no member reports is then found to have no leader.
+    If no member reports a required group, the health check then reports that group as leaderless.
     """
     names = {name for member in observation.members for name in member.raft or {}}
     profile = PROFILES.get(observation.profile)
@@ -108,7 +108,10 @@ def with_reasons(health: Health, reasons: t.Sequence[Reason]) -> Health:
 
 
 def without_reasons(health: Health, codes: t.Container[str]) -> Health:
-    """Return a copy of the health result without these problems, for an operation that causes them itself."""
+    """Return a copy of the health result without the problems that have these reason codes.
+
+    An operation uses this to ignore the problems that it causes itself.
+    """
     remaining = tuple(reason for reason in health.reasons if reason.code not in codes)
     return replace(health, reasons=remaining, healthy=not remaining)
 
@@ -189,7 +192,9 @@ def _evaluate_restart_safety(
         return RestartSafety(
             target.ordinal, False, observation.unschedulable_reasons[target.ordinal], "nowhere_to_go"
         )
-    return RestartSafety(target.ordinal, True, "Every raft group keeps a majority of caught-up voters.")
+    return RestartSafety(
+        target.ordinal, True, "Every raft group keeps a majority of caught-up voters without this member."
+    )
 
 
 def _explain_quorum_loss(
@@ -215,7 +220,7 @@ def _explain_quorum_loss(
     if not has_quorum(leader_view.voters, caught_up):
         return (
             f"Raft group {name} would lose its quorum. Its voters are raft ids {list(group.voters)}, and the"
-            f" healthy, caught-up members that would remain are {sorted(caught_up)}."
+            f" healthy, caught-up members that would remain are raft ids {sorted(caught_up)}."
         )
     return ""
 

@@ -23,7 +23,9 @@ from .views import RECENT_EVENT_SECONDS, parse_timestamp
 def find_health_problems(
     observation: Observation, sts: StatefulSetView, min_free_percent: int
 ) -> t.Iterator[Reason]:
-    """Yield every problem outside raft that makes the cluster unhealthy.
+    """Yield the problems with Kubernetes objects and health endpoints that make the cluster unhealthy.
+
+    Raft problems are not included.
 
     :param min_free_percent: the free space that each volume needs; 0 disables that check.
     """
@@ -42,17 +44,17 @@ def find_health_problems(
 def tolerate_missing_volume_stats(observation: Observation) -> Observation:
     """Return a copy of the observation in which unavailable volume statistics only cause a warning.
 
-    Use it when the user set no minimum free space, so that the account needs no access to node statistics.
+    Use this when the user set no minimum free space. The account then needs no access to node statistics.
     """
 
-    def mark_member_pvc(member: Member) -> Member:
+    def mark_missing_volume_stats(member: Member) -> Member:
         return (
             replace(member, pvc=pvc_findings.mark_usage_unavailable(member.pvc, observation.timestamp))
             if member.pvc
             else member
         )
 
-    return replace(observation, members=tuple(map(mark_member_pvc, observation.members)))
+    return replace(observation, members=tuple(map(mark_missing_volume_stats, observation.members)))
 
 
 def find_health_warnings(observation: Observation) -> t.Iterator[Reason]:
@@ -88,9 +90,9 @@ def find_health_warnings(observation: Observation) -> t.Iterator[Reason]:
 
 
 def _check_members_reschedulable(observation: Observation) -> t.Iterator[Reason]:
-    """Warn about members whose pod could not be scheduled again.
+    """Warn about members whose pod could not be scheduled again if it were deleted.
 
-    Members on a node that is not Ready are skipped, because ``node_not_ready`` has its own advice.
+    Members on a node that is not Ready are skipped, because the finding ``node_not_ready`` covers them.
     """
     for member in observation.members:
         node = observation.nodes.get(member.pod.node) if member.pod else None
@@ -146,8 +148,8 @@ def _check_pdbs(observation: Observation) -> t.Iterator[Reason]:
         if pdb.evictions_blocked:
             yield Reason(
                 "budget_closed",
-                f"PodDisruptionBudget {pdb.name} blocks all evictions, because an operation is in progress"
-                " or was killed.",
+                f"PodDisruptionBudget {pdb.name} blocks all evictions, because a playbook run is in progress"
+                " or was killed before it could allow evictions again.",
             )
         elif pdb.disruptions_allowed == 0 and all_ready:
             yield Reason(
@@ -208,7 +210,8 @@ def _check_statefulset(observation: Observation, sts: StatefulSetView) -> t.Iter
     for name in observation.foreign_pods:
         yield Reason(
             "foreign_pod",
-            f"Pod {name} belongs to StatefulSet {sts.name} but is outside its range of ordinals.",
+            f"Pod {name} belongs to StatefulSet {sts.name}, but its ordinal is outside the StatefulSet's"
+            " range of ordinals.",
         )
     for pod_name, ordinal in observation.foreign_pvc_writers:
         yield pvc_findings.build_shared_pvc_reason(sts.pvc_name(ordinal), ordinal, pod_name)
@@ -230,13 +233,14 @@ def _check_seed_source_stopped(
         if member.ordinal == replacement.source and (member.pod is None or not member.pod.node):
             text = (
                 f"Member {member.ordinal} is stopped so that its volume can be cloned for member"
-                f" {replacement.ordinal}. The cluster accepts no writes until it starts again."
+                f" {replacement.ordinal}. The cluster accepts no writes until the stopped member starts"
+                " again."
             )
             yield Reason("member_held", text, member.ordinal)
 
 
 def _check_services(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
-    """Check the client Service and the headless Service, without which new connections fail."""
+    """Check that the client Service and the headless Service exist and route to the members."""
     if observation.ready_endpoints is None:
         return
     views = [view for member in observation.members for view in (member.raft or {}).values()]
@@ -389,7 +393,10 @@ def _has_unqueried_endpoint(member: Member, profile: Profile | None) -> bool:
 
 
 def _get_elapsed_startup_seconds(pod: Pod, now: float) -> int | None:
-    """Return the seconds since the container started; None if it is Ready or its grace period is over."""
+    """Return how many seconds the pod's container has been starting.
+
+    Return None if the pod is Ready, or if the time that its probes allow for startup has passed.
+    """
     started_at = parse_timestamp(pod.started_at)
     if pod.ready or started_at is None or now - started_at > pod.startup_grace_seconds:
         return None

@@ -18,9 +18,9 @@ MAX_SHOWN_VALUE_CHARS = 60  # a diff shows longer values as "..."
 
 
 def has_unfinished_rollout(statefulset: Object) -> bool:
-    """Return whether an upgrade or a rollback was staged and has not finished.
+    """Return whether an upgrade or a rollback has written its pod template but has not finished.
 
-    A finished rollout stays finished even if a later run pauses or stops.
+    Once a rollout has finished, a later run that pauses or stops does not make it unfinished again.
     """
     annotations = views.read_statefulset_annotations(statefulset)
     staged = annotations.get(STAGED_ANNOTATION)
@@ -68,10 +68,15 @@ def drop_fields_with_values(tree: t.Any, empty_values: t.Container[t.Any]) -> t.
 
 
 def find_previous_revision(revisions: t.Iterable[Object], statefulset: Object) -> Object | None:
-    """Return the default revision for a rollback, or None if there is no other revision.
+    """Return the revision that a rollback returns to by default, or None if there is no other revision.
 
-    In order of preference, that is the revision recorded when the update was staged, the StatefulSet's
-    current revision, or the newest other one. It is never the StatefulSet's update revision.
+    The candidates, in order of preference:
+
+    1. The revision that the last upgrade saved in an annotation before it changed the pod template.
+    2. The StatefulSet's current revision.
+    3. The newest other revision.
+
+    The StatefulSet's update revision is never chosen.
     """
     candidates = {
         revision["metadata"]["name"]: revision for revision in list_owned_revisions(revisions, statefulset)
@@ -95,7 +100,10 @@ def find_previous_revision(revisions: t.Iterable[Object], statefulset: Object) -
 def choose_rollback_revision(
     revisions: t.Iterable[Object], statefulset: Object, requested: str | None
 ) -> Object:
-    """Return the requested revision, else the target of an unfinished rollback, else the previous revision.
+    """Return the ControllerRevision to roll back to.
+
+    That is the requested revision, if any. Otherwise it is the target of an unfinished rollback, or else the
+    previous revision.
 
     :param revisions: the ControllerRevisions that the StatefulSet owns.
     :raises BadInput: no revision has the requested name.
@@ -265,7 +273,7 @@ def _get_status_field(statefulset: Object, field: str) -> str:
 
 
 def format_history_table(result: Object) -> list[str]:
-    """Return a table of members, a table of revisions, and the state of the last operation, as lines."""
+    """Return the lines of the history output: a member table, a revision table and the operation state."""
     member_rows = [("NAME", "READY", "AGE", "VERSION", "REVISION", "PHASE")]
     member_rows += [
         (

@@ -24,7 +24,10 @@ def is_serving(member: Member) -> bool:
 
 
 def describe_pod_stage(member: Member) -> str:
-    """Return a one-word key for the lifecycle stage of the member's pod. A new key counts as progress."""
+    """Return one word for the lifecycle stage of the member's pod, such as ``gone`` or ``ready``.
+
+    An operation counts it as progress when the pod reaches a stage that it has not been in before.
+    """
     if member.pod is None:
         return "gone"
     if member.pod.terminating:
@@ -68,7 +71,10 @@ def list_outdated_members(observation: Observation, sts: StatefulSetView) -> lis
 
 
 def is_released_for_update(member: Member, sts: StatefulSetView) -> bool:
-    """Return whether the member has an old revision and the partition lets the controller update it."""
+    """Return whether the StatefulSet controller is allowed to update this member now.
+
+    That is the case if the member has an old revision and its ordinal is at or above the update partition.
+    """
     return not _has_update_revision(member, sts) and is_at_or_above_partition(member.ordinal, sts)
 
 
@@ -132,9 +138,9 @@ def is_ordinal_running(observation: Observation, ordinal: int) -> bool:
 
 
 def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Yield a finding for each unfinished operation that has changed which members run.
+    """Yield a finding for each unfinished first deployment, hibernation, scaling or fencing of a member.
 
-    No other operation may change the StatefulSet until that operation has finished.
+    These operations change which members run, so no other operation may change the StatefulSet meanwhile.
     """
     if BOOTSTRAP_ANNOTATION in annotations:
         yield Reason("bootstrap_unfinished", "The first deployment has not started all members yet.")
@@ -145,12 +151,15 @@ def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[
     if FENCED_ANNOTATION in annotations:
         yield Reason(
             "member_fenced",
-            "A member is fenced (kept from starting), so the cluster cannot afford to lose another one.",
+            "A member is fenced (kept from starting), so the cluster cannot afford to lose another member.",
         )
 
 
 def find_restart_obstacle(member: Member, observation: Observation) -> str:
-    """Return why the member would not restart unchanged after a stop, or an empty string if it would."""
+    """Return why the member could not be stopped and started again with the same PVC and revision.
+
+    Return an empty string if nothing prevents that.
+    """
     if member.pod is None or observation.sts is None:
         return f"Member {member.ordinal} has no pod."
     if member.pvc is None or member.pvc.terminating:
@@ -170,7 +179,10 @@ def find_restart_obstacle(member: Member, observation: Observation) -> str:
 
 
 def check_no_update_in_progress(observation: Observation) -> t.Iterator[Refused]:
-    """Yield a failed precondition during a rolling update, when a recreated pod may change its revision."""
+    """Yield a failed precondition if a rolling update is in progress.
+
+    During an update, a pod that is recreated could come back with a different revision.
+    """
     sts = observation.sts
     if sts is None:
         return

@@ -75,7 +75,7 @@ class PvcMount(t.NamedTuple):
 
 @dataclass(frozen=True)
 class Pvc:
-    """A PersistentVolumeClaim whose name assigns it to a StatefulSet ordinal."""
+    """A member's PersistentVolumeClaim. The member's ordinal comes from the PVC's name."""
 
     name: str
     ordinal: int
@@ -101,7 +101,7 @@ class Pvc:
 
 
 class Node(t.NamedTuple):
-    """The health conditions of a node. ``ready`` is None if it could not be read."""
+    """The health conditions of a node. ``ready`` is None if the node could not be read."""
 
     name: str
     ready: bool | None
@@ -263,12 +263,12 @@ class Health:
 
 
 class EvaluatedState(t.Protocol):
-    """An observation with its health result. The state of every operation has both."""
+    """Anything that has an observation and its health result, such as the state of an operation."""
 
     @property
     def observation(self) -> Observation:
-        """The cluster at one moment."""
+        """The observed state of the cluster at one moment."""
 
     @property
     def health(self) -> Health:
-        """The health result for that observation."""
+        """The result of running the health checks on ``observation``."""

@@ -60,7 +60,7 @@ def get_annotation(statefulset: Object, name: str) -> str:
 
 
 def get_bootstrap_replicas(statefulset: Object) -> int:
-    """Return the final number of members of a StatefulSet that is being bootstrapped, otherwise 0."""
+    """Return how many members the first deployment will start, or 0 if no first deployment is in progress."""
     return (
         parse_non_negative_int(
             (statefulset.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP_ANNOTATION, "")
@@ -70,7 +70,10 @@ def get_bootstrap_replicas(statefulset: Object) -> int:
 
 
 def check_no_controller_owner(statefulset: Object) -> list[Refused]:
-    """Reject a StatefulSet that another controller owns. Labels of Helm or Argo CD do not count."""
+    """Return a failed precondition if an ownerReference shows that a controller manages the StatefulSet.
+
+    Helm or Argo CD labels alone do not make a StatefulSet controlled.
+    """
     metadata = statefulset["metadata"]
     return [
         Refused(
@@ -93,14 +96,15 @@ UNREADABLE_RESTORE = "(unknown: unreadable journal)"  # shown in place of a back
 
 
 def restore_config_map_name(name: str) -> str:
-    """Return the name of the ConfigMap that stores the journal of a restore."""
+    """Return the name of the ConfigMap in which a restore saves its progress (the restore journal)."""
     return f"{name}-restore"
 
 
 def get_unfinished_restore_backup(config_map: Object | None) -> str:
-    """Return the backup id of an unfinished restore, or an empty string if there is none.
+    """Return the id of the backup that an unfinished restore is using, or an empty string if there is none.
 
-    A journal that cannot be parsed may belong to an unfinished restore, so it gives ``UNREADABLE_RESTORE``.
+    Return ``UNREADABLE_RESTORE`` if the restore journal in the ConfigMap cannot be parsed, because that
+    restore may be unfinished.
     """
     if not config_map:
         return ""
@@ -120,8 +124,12 @@ MEMBER_CONTAINER = PROFILES["contract"].container_name  # the same in every prof
 def find_data_pvc_template(statefulset: Object) -> str:
     """Return the name of the volumeClaimTemplate that stores the server's data.
 
-    In order of preference, that is the template mounted at the server's data directory, the one with the
-    default name, the first one that the server container mounts, or the first one.
+    The candidates, in order of preference:
+
+    1. The template that is mounted at the server's data directory.
+    2. The template with the default name.
+    3. The first template that the server container mounts.
+    4. The first template.
     """
     templates = statefulset["spec"].get("volumeClaimTemplates") or []
     template_names = [str(template["metadata"]["name"]) for template in templates]
@@ -133,18 +141,18 @@ def find_data_pvc_template(statefulset: Object) -> str:
     mount_paths = {mount["name"]: mount.get("mountPath", "") for mount in mounts}
     data_dirs = {profile.data_dir for profile in PROFILES.values()}
 
-    def rank_template(name: str) -> tuple[bool, bool, bool]:
+    def rank_pvc_template(name: str) -> tuple[bool, bool, bool]:
         has_data = mount_paths.get(name) in data_dirs
         return has_data, name == DEFAULT_PVC_TEMPLATE, name in mount_paths
 
-    return max(template_names, key=rank_template)
+    return max(template_names, key=rank_pvc_template)
 
 
 WHEN_SCALED_IN = "scaled in"  # the trigger with which scaling in deletes PVCs; messages show it too
 
 
 def list_pvc_deletion_triggers(statefulset: Object) -> tuple[str, ...]:
-    """Return when the retention policy deletes PVCs: when the StatefulSet is ``deleted`` or ``scaled in``."""
+    """Return the cases in which the PVC retention policy deletes PVCs: ``deleted``, ``scaled in``."""
     policy = statefulset["spec"].get("persistentVolumeClaimRetentionPolicy") or {}
     triggers = {"whenDeleted": "deleted", "whenScaled": WHEN_SCALED_IN}
     return tuple(trigger for field, trigger in triggers.items() if policy.get(field) == "Delete")
@@ -196,7 +204,10 @@ def filter_cluster_pvcs(
 
 
 def split_pvc_name(pvc_name: str, name: str) -> tuple[str, str]:
-    """Return the template name and ordinal in a PVC name; both empty if it does not fit the StatefulSet."""
+    """Split a PVC name into its volumeClaimTemplate name and its ordinal.
+
+    Return two empty strings if the PVC name does not belong to StatefulSet ``name``.
+    """
     match = re.fullmatch(rf"(.+)-{re.escape(name)}-(0|[1-9][0-9]*)", pvc_name)
     return (match[1], match[2]) if match else ("", "")
 
@@ -217,7 +228,7 @@ def is_admin_secret_copy(name: str, cluster: str) -> bool:
 
 
 def is_revision_config_copy(obj: Object, cluster: str) -> bool:
-    """Return whether this collection created the Secret or ConfigMap as a copy for one revision."""
+    """Return whether the Secret or ConfigMap is a copy that was created for one pod template revision."""
     name = obj["metadata"]["name"]
     if obj["kind"] == "Secret":
         return is_admin_secret_copy(name, cluster)
@@ -240,7 +251,7 @@ COPY_OF_LABEL = f"{KEY_PREFIX}copy-of"
 
 
 def copy_network_policy_name(name: str) -> str:
-    """Return the name of the NetworkPolicy for pods in which the server opens a copy of a volume."""
+    """Return the name of the NetworkPolicy for helper pods that run the server on a copy of a volume."""
     return f"{name}-copies"
 
 
@@ -256,14 +267,17 @@ def seed_blocker_pod_name(name: str) -> str:
 
 
 def fence_pod_name(name: str) -> str:
-    """Return the name of the pod that keeps a fenced member from starting and reads its volume."""
+    """Return the name of the pod that keeps a fenced (deliberately stopped) member from starting.
+
+    That pod also reads the member's volume.
+    """
     return f"{name}-fence"
 
 
 def is_seed_object(obj: Object, name: str) -> bool:
     """Return whether the object was created to clone a member's volume.
 
-    The name must match too, because anyone can set the label.
+    Both the object's seed label and its name prefix must match, because anyone can set the label.
     """
     metadata = obj["metadata"]
     labels = metadata.get("labels") or {}
@@ -281,10 +295,10 @@ def has_guard_finalizer(pvc: Object) -> bool:
 
 
 def build_guard_finalizer_patch(pvc: Object, enabled: bool) -> Object | None:
-    """Return the merge patch that adds or removes the guard finalizer, or None if nothing has to change.
+    """Return the merge patch that adds or removes the finalizer that protects a PVC from deletion.
 
-    A terminating PVC is left alone. Kubernetes accepts no new finalizer on it, and ``deploy`` must not be the
-    one to let the deletion complete.
+    Return None if nothing has to change, or if the PVC is terminating. Kubernetes accepts no new finalizer on
+    a terminating PVC, and removing the finalizer would let the deletion complete.
     """
     if is_terminating(pvc) or has_guard_finalizer(pvc) == enabled:
         return None
@@ -292,9 +306,10 @@ def build_guard_finalizer_patch(pvc: Object, enabled: bool) -> Object | None:
 
 
 def has_collection_finalizer(finalizers: t.Container[str]) -> bool:
-    """Return whether the finalizers include one that only this collection removes.
+    """Return whether any of these finalizers belongs to this Ansible collection, which alone removes them.
 
-    That is the guard finalizer or the finalizer of a replacement, which may have been abandoned halfway.
+    There are two: one guards a PVC against deletion, and the other is set while a member's volume is being
+    replaced. An abandoned replacement can leave the second one behind.
     """
     return GUARD_FINALIZER in finalizers or REPLACING_FINALIZER in finalizers
 
@@ -361,7 +376,10 @@ UNREADABLE_REPLACEMENT = ReplacementRecord(-1)  # no member has this ordinal, so
 
 
 def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
-    """Return the replacement record, None if there is none, or ``UNREADABLE_REPLACEMENT`` if invalid."""
+    """Return the progress of a member's volume replacement from the StatefulSet's annotations.
+
+    Return None if the annotation is missing, and ``UNREADABLE_REPLACEMENT`` if it is invalid.
+    """
     text = annotations.get(REPLACING_ANNOTATION)
     if text is None:
         return None
@@ -387,13 +405,16 @@ def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | No
 
 
 def build_replacement_patch(resource_version: str, record: ReplacementRecord | None) -> dict[str, t.Any]:
-    """Return the merge patch that stores the replacement record, or removes it if ``record`` is None."""
+    """Return the merge patch that saves a volume replacement's progress in a StatefulSet annotation.
+
+    If ``record`` is None, the patch removes the annotation.
+    """
     text = None if record is None else json.dumps({**record._asdict(), "volumes": list(record.volumes)})
     return {"metadata": {"resourceVersion": resource_version, "annotations": {REPLACING_ANNOTATION: text}}}
 
 
 def read_unfinished_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
-    """Return the record of an unfinished replacement, or None if there is none."""
+    """Return the saved progress of an unfinished volume replacement, or None if there is none."""
     record = read_replacement(annotations)
     return None if record is None or record.phase == PHASE_DONE else record
 
@@ -406,7 +427,7 @@ MAX_SHOWN_ANNOTATION_CHARS = 40  # anyone may have written the annotation, so me
 
 
 def choose_profile(statefulset: Object | None, requested: str) -> Profile:
-    """Return the server profile to use for a cluster.
+    """Return the profile (the settings for one server version) to use for a cluster.
 
     :param requested: the value of the ``profile`` option.
     :raises Refused: the StatefulSet has a different profile, or an unknown one.
@@ -424,24 +445,25 @@ def choose_profile(statefulset: Object | None, requested: str) -> Profile:
 
 
 def profile_for_image(image: str) -> Profile:
-    """Return the profile that an image's name identifies.
+    """Return the profile (the settings for one server version) that matches an image's name.
 
     :raises Refused: the name does not identify a profile.
     """
     if name := versions.detect_profile_from_image(image):
         return PROFILES[name]
     hint = (
-        "Set ``profile`` (``pc_profile``): ``pc_profile=v0_4`` for RobustMQ 0.4, ``pc_profile=v0_1`` for"
-        " RobustMQ 0.1, or ``pc_profile=contract`` for a server like the default image."
+        "Name the server version in ``pc_profile`` (module option ``profile``). Use ``pc_profile=v0_4`` for"
+        " RobustMQ 0.4, ``pc_profile=v0_1`` for RobustMQ 0.1, or ``pc_profile=contract`` for a server that"
+        " behaves like this collection's default image."
     )
     raise Refused("profile_unknown", f"Cannot detect the server version from the image name {image}.", hint)
 
 
 def apply_first_ordinal(profile: Profile, statefulset: Object) -> Profile:
-    """Return the profile with the ordinal that has raft id 1 in this StatefulSet.
+    """Return the server profile with ``first_ordinal`` set to the ordinal of the member that has raft id 1.
 
-    ``hibernate`` and some recovery steps change ``ordinals.start`` temporarily, which must not change a raft
-    id. That field is therefore only used if nothing else in the StatefulSet determines the ids.
+    The StatefulSet's ``ordinals.start`` is only used if nothing else determines the raft ids. Hibernation and
+    some recovery steps change that field temporarily, and the raft ids must not change with it.
     """
     annotations = statefulset["metadata"].get("annotations") or {}
     first_ordinal = parse_non_negative_int(annotations.get(FIRST_ORDINAL_ANNOTATION, ""))
@@ -484,16 +506,20 @@ def check_profile_matches(statefulset: Object, requested: str) -> t.Iterator[Ref
 
     if not profile_names <= PROFILES.keys():
         supported = ", ".join(sorted(PROFILES))
-        yield Refused("profile_unknown", f"{text}, but this release only supports the profiles {supported}.")
+        yield Refused(
+            "profile_unknown",
+            f"{text}, but this release of the collection only supports the server profiles {supported}.",
+        )
     elif len(profile_names) > 1:
         conflict = "" if requested == AUTO_PROFILE else f", but profile {requested!r} was requested"
         yield Refused("profile_differs", f"{text}{conflict}.")
 
 
 def find_declared_profiles(statefulset: Object) -> dict[str, str]:
-    """Return the profile names that a StatefulSet declares, keyed by a description of their source.
+    """Return the server profiles that the StatefulSet's annotation and its container command indicate.
 
-    The result is empty if nothing identifies the profile with certainty.
+    Each key describes the source, for use in messages, and each value is a profile name. The result is empty
+    if neither source identifies a profile with certainty.
     """
     declared = {}
     if annotated := get_annotation(statefulset, "profile"):

@@ -123,7 +123,9 @@ def normalize_tolerations(option: str, tolerations: t.Iterable[Object]) -> list[
 def inherit_from_statefulset(
     statefulset: Object | None, configured: ObjectDefaults, service_selectors: t.Sequence[StringMap] = ()
 ) -> ObjectDefaults:
-    """Return ``configured``, with unset values taken from the StatefulSet.
+    """Return the ``configured`` labels, annotations and pod settings, plus those of the StatefulSet.
+
+    Configured values take precedence over inherited ones.
 
     :param service_selectors: selectors of the Services that route to the members, in addition to the
         StatefulSet's own selector.
@@ -182,7 +184,10 @@ def _filter_inheritable_metadata(
 
 
 def _derive_helper_resources(member_pod_spec: Object) -> Object:
-    """Return helper pod resources: small requests, the members' limits, and always a memory limit."""
+    """Return the resource requests and limits for a helper (non-member) pod.
+
+    The requests are small. The limits follow those of the members, and always include a memory limit.
+    """
     resources = find_server_container(member_pod_spec, MEMBER_CONTAINER).get("resources") or {}
     member_limits = resources.get("limits") or {}
     limits = {name: value for name, value in member_limits.items() if name in HELPER_POD_REQUESTS}
@@ -251,7 +256,10 @@ def merge_metadata(metadata: Object, labels: StringMap, annotations: StringMap) 
 
 
 def _apply_to_helper_pod(pod: Object, defaults: ObjectDefaults, limit_ranges: t.Sequence[Object]) -> Object:
-    """Return a helper pod or its template with the defaults added and no labels that select members."""
+    """Return a helper (non-member) pod or pod template with the defaults added.
+
+    Labels that would make the pod match the members' label selectors are removed.
+    """
     own_metadata = pod.get("metadata") or {}
     default_labels = defaults.pod_labels or defaults.labels
     # A GitOps tool would treat a pod that has its labels and no owner as its own.
@@ -304,7 +312,10 @@ def _apply_to_helper_pod(pod: Object, defaults: ObjectDefaults, limit_ranges: t.
 
 
 def _fill_in_resources(resources: Object | None, default_resources: Object) -> Object:
-    """Return the container's resources plus the default ephemeral storage, or the defaults if it has none."""
+    """Return a container's resource requests and limits, completed from the defaults.
+
+    A container without resources gets all the defaults. Any other only gets the default ephemeral storage.
+    """
     if not resources:
         return copy.deepcopy(default_resources)
     merged = dict(resources)

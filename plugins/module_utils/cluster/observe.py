@@ -71,7 +71,7 @@ class ComparisonCache:
     def store(
         self, cache_keys: dict[int, tuple[object, ...]], comparisons: dict[int, RecordComparison]
     ) -> None:
-        """Cache the comparisons. They expire sooner if any member differs."""
+        """Cache the results of comparing the members' records. A mismatch is cached for a shorter time."""
         has_mismatch = any(
             comparison != RecordComparison(comparison.record_count) for comparison in comparisons.values()
         )
@@ -83,7 +83,7 @@ class ComparisonCache:
 
 @dataclass(frozen=True)
 class Observer:
-    """Observes one cluster. Use the same instance for a whole wait, so that connections are reused."""
+    """Reads the state of one cluster. Reuse the instance while polling, so that connections are reused."""
 
     kube: Kube
     namespace: str
@@ -119,9 +119,10 @@ class Observer:
         )
 
     def _record_snapshot_installs(self, observation: Observation) -> Observation:
-        """Annotate the StatefulSet with new snapshot installs and return the updated observation.
+        """Save in a StatefulSet annotation which members have installed an empty raft snapshot.
 
-        If the write fails, the next observation tries again.
+        Return the observation with the updated annotation. If the write fails, the next observation tries
+        again.
         """
         value = content.build_snapshot_installs_annotation(observation)
         if value is None or observation.sts is None:
@@ -269,7 +270,7 @@ class Observer:
     def _find_unschedulable_members(
         self, pods: t.Mapping[int, Object], node_reader: NodeReader, pvcs: t.Mapping[int, Pvc]
     ) -> dict[int, str]:
-        """Return why a member's pod could not be scheduled again on any node, by ordinal.
+        """Return the members whose pod no node would accept if it were recreated, as ordinal -> explanation.
 
         The other nodes are only listed if a member's own node would reject its pod.
         """
@@ -379,7 +380,10 @@ class Observer:
     def _compare_separate_clusters(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
     ) -> t.Mapping[int, RecordComparison] | None:
-        """Count the records of members that each run a separate cluster. Return None unless all are empty."""
+        """Count each member's records, for the case that every member has formed a cluster of its own.
+
+        Return the counts by ordinal if all members are empty, otherwise None.
+        """
         if INTERNAL_KEY_PREFIX not in self.profile.listable_key_prefixes:
             return None  # this server cannot list the records that brokers write
 
@@ -465,7 +469,10 @@ class Observer:
     def read_raft_status(
         self, pod_name: str, timeout_seconds: float | None = None
     ) -> tuple[dict[str, RaftGroupView] | None, ProbeResult]:
-        """Return a pod's raft status by group and an empty result, or None and the error on failure."""
+        """Query a pod's raft status and return ``(status by raft group, error)``.
+
+        On success, the error is an empty ProbeResult. On failure, the status is None.
+        """
         response = calls.read_raft_status(self.kube, self.namespace, pod_name, self.profile, timeout_seconds)
         if isinstance(response, calls.FailedCall):
             return None, response.failure
@@ -491,7 +498,10 @@ def _parse_member_pvcs(
 def _find_foreign_pvc_writers(
     ordinals_by_pvc: t.Mapping[str, int], mounts: t.Mapping[str, tuple[PvcMount, ...]]
 ) -> t.Iterator[tuple[str, int]]:
-    """Yield the pod name and the member's ordinal for each other pod that can write to a member's PVC."""
+    """Find pods, other than the member's own, that can write to a member's PVC.
+
+    Yield each such pod's name with the ordinal of the member that owns the PVC.
+    """
     for pvc_name, ordinal in ordinals_by_pvc.items():
         for pod_name in cluster_views.list_foreign_writers(mounts.get(pvc_name, ()), ordinal):
             yield pod_name, ordinal
@@ -500,7 +510,10 @@ def _find_foreign_pvc_writers(
 def _refresh_member(
     member: Member, pod: Pod | None, raft: tuple[dict[str, RaftGroupView] | None, ProbeResult] | None
 ) -> Member:
-    """Return the member with a fresh pod. Its old raft status is only kept while the same process runs."""
+    """Return the member with its pod updated, and with its raft status updated if ``raft`` is given.
+
+    Otherwise the old raft status is kept, unless the server process has changed since.
+    """
     if raft is not None:
         views, error = raft
         return replace(member, pod=pod, raft=views, raft_error=error)

@@ -64,16 +64,16 @@ def build_missing_pvc_reason(pvc_name: str, ordinal: int) -> Reason:
 
 
 def build_shared_pvc_reason(pvc_name: str, ordinal: int, pod_name: str) -> Reason:
-    """Return the finding for another pod that mounts a member's PVC."""
+    """Return the finding that a member's PVC is mounted by a pod other than the member's own."""
     text = (
-        f"Pod {pod_name} mounts PVC {pvc_name}, which belongs to member {ordinal}. Two processes that run"
-        " as the same member destroy its data."
+        f"Pod {pod_name} mounts PVC {pvc_name}, which belongs to member {ordinal}. If two server processes"
+        " run on that volume, they destroy the member's data."
     )
     return Reason("claim_shared", text, ordinal, pvc=pvc_name)
 
 
 def build_unfinished_replacement_reason(replacement: ReplacementRecord) -> Reason:
-    """Return the finding for a replacement that has not finished, or whose record is unreadable."""
+    """Return the finding that a member's replacement is unfinished, or that its annotation is unreadable."""
     text = f"The replacement of member {replacement.ordinal} was started and has not finished."
     if replacement.ordinal < 0:
         text = (
@@ -95,9 +95,11 @@ def check_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -> t.
     """
     if not pvc.terminating or is_deleted_by_replacement(pvc, replacement):
         return
-    consequence = "It will disappear together with the pod that mounts it."
+    consequence = "The PVC will disappear as soon as the pod that mounts it is deleted."
     if GUARD_FINALIZER in pvc.finalizers:
-        consequence = "Its guard finalizer keeps it in Terminating, and no new pod can use it."
+        consequence = (
+            "This collection's guard finalizer keeps the PVC in Terminating, and no new pod can use it."
+        )
     yield build_pvc_reason(pvc, "claim_terminating", f"PVC {pvc.name} is being deleted. {consequence}")
 
 
@@ -121,7 +123,7 @@ def is_permanent_provisioning_failure(reason: Reason) -> bool:
 
 
 def check_volume_matches_record(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Yield a finding if the PVC is bound to another volume than the StatefulSet's annotations record."""
+    """Yield a finding if the PVC's volume is not the one that a StatefulSet annotation lists for it."""
     recorded = _find_recorded_binding(pvc, annotations)
     if recorded is None or recorded.volume == pvc.volume:
         return
@@ -133,7 +135,10 @@ def check_volume_matches_record(pvc: Pvc, annotations: t.Mapping[str, str]) -> t
 
 
 def check_pvc_not_recreated(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Yield a finding if the PVC was recreated for the same volume, as a restore of API objects does."""
+    """Yield a finding if the PVC was recreated but is still bound to the same volume.
+
+    This happens when a backup tool restores the Kubernetes API objects.
+    """
     recorded = _find_recorded_binding(pvc, annotations)
     if recorded is not None and recorded.volume == pvc.volume and recorded.uid != pvc.uid:
         text = f"PVC {pvc.name} was recreated. It is still bound to the same volume, {pvc.volume}."
@@ -141,7 +146,10 @@ def check_pvc_not_recreated(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Ite
 
 
 def check_pvc_record_readable(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Yield a finding if the PVC record annotation is invalid, so that a replaced PVC cannot be detected."""
+    """Yield a finding if the StatefulSet annotation that lists the members' PVCs is invalid.
+
+    Without that annotation, a PVC that was deleted and recreated cannot be detected.
+    """
     if read_pvc_record(annotations) is None:
         yield Reason(
             "claim_unknown",
@@ -151,7 +159,10 @@ def check_pvc_record_readable(annotations: t.Mapping[str, str]) -> t.Iterator[Re
 
 
 def check_pvcs_recorded(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
-    """Yield a finding if bound PVCs are missing from the PVC record, as in a StatefulSet that predates it."""
+    """Yield a finding if a bound PVC is missing from the StatefulSet annotation that lists the PVCs.
+
+    This happens if the StatefulSet was created without that annotation.
+    """
     recorded = read_pvc_record(annotations)
     if recorded is None:  # check_pvc_record_readable reports this
         return
@@ -166,7 +177,10 @@ def check_pvcs_recorded(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str])
 
 
 def _find_recorded_binding(pvc: Pvc, annotations: t.Mapping[str, str]) -> PvcBinding | None:
-    """Return the PVC's recorded binding; None if it has none, is unbound, or its member is being replaced."""
+    """Return the UID and volume that the StatefulSet's annotation lists for this PVC.
+
+    Return None if the PVC is not listed or is unbound, or if its member is being replaced.
+    """
     replacement = names.read_unfinished_replacement(annotations)
     if not pvc.volume or (replacement is not None and replacement.ordinal == pvc.ordinal):
         return None
@@ -174,7 +188,7 @@ def _find_recorded_binding(pvc: Pvc, annotations: t.Mapping[str, str]) -> PvcBin
 
 
 def collect_pvc_bindings(pvcs: t.Iterable[Pvc]) -> dict[str, PvcBinding]:
-    """Return the bindings of the PVCs that are bound and not terminating, by PVC name."""
+    """Return the UID and volume of each PVC that is bound and not terminating, by PVC name."""
     return {
         pvc.name: PvcBinding(pvc.uid, pvc.volume)
         for pvc in pvcs
@@ -267,11 +281,11 @@ def check_space_measurable(pvc: Pvc) -> t.Iterator[Reason]:
 
 
 def mark_usage_unavailable(pvc: Pvc, now: float = 0.0) -> Pvc:
-    """Return the PVC, with its usage marked as unavailable if the statistics will never arrive.
+    """Return the PVC, with its disk usage marked as unavailable if the statistics will never arrive.
 
-    That is the case if the storage driver reports no statistics, or if the account may not read them. The
+    They never arrive if the storage driver reports none, or if the account is not allowed to read them. That
     permission is often withheld, because it also allows running commands in every pod on the node. Use this
-    only when the user set no minimum free space.
+    function only when the user set no minimum free space.
 
     :param now: time of the observation, in Unix seconds.
     """
@@ -321,7 +335,10 @@ class PvcBinding(t.NamedTuple):
 
 
 def read_pvc_record(annotations: t.Mapping[str, str]) -> dict[str, PvcBinding] | None:
-    """Return the recorded bindings by PVC name, or None if the annotation is invalid."""
+    """Parse the StatefulSet annotation that lists the UID and volume of each member's PVC.
+
+    Return the entries by PVC name, or None if the annotation is invalid.
+    """
     text = annotations.get(PVC_RECORD_ANNOTATION)
     if text is None:
         return {}
@@ -332,7 +349,7 @@ def read_pvc_record(annotations: t.Mapping[str, str]) -> dict[str, PvcBinding] |
 
 
 def _parse_pvc_binding(entry: tuple[str, t.Any]) -> tuple[str, PvcBinding]:
-    """Return the PVC name and the binding in one entry of the PVC record.
+    """Parse one entry of the annotation that lists the members' PVCs into a PVC name and a PvcBinding.
 
     :raises ValueError: the entry does not have the format that this collection writes.
     """
@@ -345,13 +362,13 @@ def _parse_pvc_binding(entry: tuple[str, t.Any]) -> tuple[str, PvcBinding]:
             and _OBJECT_NAME_PATTERN.fullmatch(volume)
         ):
             return name, PvcBinding(uid, volume)
-    raise ValueError("Invalid entry in the PVC record.")
+    raise ValueError("The annotation that lists the members' PVCs has an invalid entry.")
 
 
 def build_pvc_record_annotation(
     annotations: t.Mapping[str, str], bindings: t.Mapping[str, PvcBinding]
 ) -> dict[str, str]:
-    """Return the PVC record annotation, updated with these bindings.
+    """Return the annotation that lists each PVC's UID and volume, updated with ``bindings``.
 
     Other entries are kept, because a StatefulSet that was scaled in reuses its old PVCs when it scales out.
     """

@@ -142,10 +142,10 @@ def is_following_leader(
 
 
 def has_empty_log(view: RaftGroupView) -> bool:
-    """Return whether a member's raft log contains no entry from the cluster.
+    """Return whether a member has not received any raft log entry from the cluster.
 
-    RobustMQ v0.1.28 starts its log with a local entry and reports the voters from its configuration file, so
-    neither of these alone shows that the member has data.
+    A log entry alone, or a list of voters alone, does not show that the member has data. RobustMQ v0.1.28
+    starts its log with a local entry, and it reports the voters from its configuration file.
     """
     return not view.applied and not (view.last_log and view.voters)
 
@@ -221,8 +221,8 @@ def _check_split_brain(
                 text = (
                     f"In raft group {group}, {format_member(leader_id, ordinals)} is the leader of voters"
                     f" {sorted(leader_voters)}, but {format_member(raft_id, ordinals)} has voters"
-                    f" {sorted(conflicting[0])}. Acknowledged writes are being lost. Do not restart any"
-                    " member, and stop all writes."
+                    f" {sorted(conflicting[0])}. This is a split brain, so acknowledged writes are being"
+                    " lost. Do not restart any member, and stop all writes."
                 )
                 yield Reason("split_brain", text, group=group)
                 return
@@ -246,8 +246,8 @@ def _check_member_ids_and_data(
         subject = f"In raft group {group}, {format_member(raft_id, ordinals)}"
         if ids_with_data and has_empty_log(view):
             text = (
-                f"{subject} has no data, unlike raft ids {sorted(ids_with_data)}. Either its volume is empty"
-                " or it has not joined yet."
+                f"{subject} has no data, unlike the members with raft ids {sorted(ids_with_data)}. Either"
+                " its volume is empty or it has not joined yet."
             )
             yield Reason("member_empty", text, raft_id, group)
         if view.id != raft_id:

@@ -38,7 +38,7 @@ NODE_SCALE_UP_TIMEOUT_SECONDS = 900.0  # how long after such an event the node i
 
 
 def add_autoscaler_status(kube: Kube, namespace: str, pod: Pod) -> Pod:
-    """Return the pod, with the autoscaler's latest event added to its message if it is unschedulable.
+    """Add the node autoscaler's latest event to the message of an unschedulable pod, and return the pod.
 
     While the autoscaler is adding a node, the pod's problem code is cleared, so it does not count as stuck.
     """
@@ -67,7 +67,7 @@ CrashLogCache = dict[tuple[object, ...], str]
 
 
 def add_crash_log(kube: Kube, namespace: str, pod: Pod, raw_pod: Object, cache: CrashLogCache) -> Pod:
-    """Return the pod, with the last log lines added to its message if it is in CrashLoopBackOff.
+    """Add the last log lines to the message of a pod in CrashLoopBackOff, and return the pod.
 
     A log that cannot be read is skipped.
 
@@ -104,16 +104,16 @@ class RelatedObjectReader:
     """Lists a namespace's PVCs, PodDisruptionBudgets, EndpointSlices and warning events concurrently."""
 
     def __init__(self, pool: ThreadPoolExecutor, kube: Kube, namespace: str) -> None:
-        def submit_list(kind: str, **selectors: str) -> Future[list[Object] | Reason]:
+        def start_list_request(kind: str, **selectors: str) -> Future[list[Object] | Reason]:
             return pool.submit(
                 call_or_describe_error, Reason, lambda: kube.list_objects(kind, namespace, **selectors).items
             )
 
         self._now = kube.now
-        self.pvcs = submit_list("PersistentVolumeClaim")
-        self.pdbs = submit_list("PodDisruptionBudget")
-        self.endpoint_slices = submit_list("EndpointSlice")
-        self.events = submit_list("Event", field_selector="type=Warning")
+        self.pvcs = start_list_request("PersistentVolumeClaim")
+        self.pdbs = start_list_request("PodDisruptionBudget")
+        self.endpoint_slices = start_list_request("EndpointSlice")
+        self.events = start_list_request("Event", field_selector="type=Warning")
 
     def build_observation_fields(
         self, object_names: t.Collection[str], statefulset: Object | None
@@ -190,5 +190,8 @@ class NodeReader:
         return obstacles
 
     def collect_volume_usage(self) -> cluster_views.VolumeUsageByNode:
-        """Return, for each node, the usage of its PVCs by name, or a Reason if that could not be read."""
+        """Return the disk usage of the PVCs, by node name and then by PVC name.
+
+        A node whose statistics could not be read maps to a Reason instead.
+        """
         return {name: future.result() for name, future in self._usage_futures.items()}

@@ -137,9 +137,10 @@ def align_columns(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
 def _format_content_difference(
     member: Member, observation: Observation, lags: t.Collection[int | None]
 ) -> str:
-    """Return the CONTENT cell: ``same``, ``-2,776`` (missing), ``+3`` (extra), ``~1`` (stale) or ``?``.
+    """Return the CONTENT cell of the member table, which shows how the member's records differ.
 
-    If no raft log has been purged, a member with lag 0 has the same records without any comparison.
+    Examples are ``same``, ``-2,776`` (missing), ``+3`` (extra), ``~1`` (stale) and ``?`` (unknown). If no
+    raft log has been purged, a member with lag 0 is shown as ``same`` without a comparison.
     """
     comparison = (observation.content_comparisons or {}).get(member.ordinal)
     if comparison is None and set(lags) == {0} and not has_purged_log(observation.members):
@@ -157,7 +158,10 @@ def _format_content_difference(
 
 
 def format_health_summary(observation: Observation, health: Health) -> str:
-    """Return one line with the raft leaders of a healthy cluster, or with the most important problem."""
+    """Return a one-line health summary.
+
+    It names the raft leaders if the cluster is healthy, and the most important problem otherwise.
+    """
     if health.healthy:
         leaders = []
         for group in health.groups:

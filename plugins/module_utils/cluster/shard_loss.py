@@ -21,13 +21,16 @@ MAX_TOPICS_RETURNED = 100  # a plan is stored in a receipt, which has to fit int
 
 
 class ShardPlacement(t.NamedTuple):
-    """All shards of a cluster, and the offsets that members reported for their own copies."""
+    """A cluster's message shards, with the offsets that each member reported for its copies of them."""
 
     shards: t.Sequence[Shard]
     offsets: t.Mapping[tuple[int, Shard], Offsets] = {}  # by node id and shard; an absent entry is unknown
 
     def nodes_with_good_copy(self, shard: Shard) -> frozenset[int]:
-        """Return the ids of the leader and the in-sync followers, except followers known to lack messages."""
+        """Return the ids of the nodes that have an up-to-date copy of the shard.
+
+        These are the leader and the in-sync followers, except followers whose offsets show missing messages.
+        """
         leader = self.offsets.get((shard.leader, shard))
         followers = set(shard.in_sync_replicas)
         if leader:
@@ -37,7 +40,7 @@ class ShardPlacement(t.NamedTuple):
         return frozenset({shard.leader, *followers})
 
     def is_empty(self, shard: Shard, node: int | None = None) -> bool:
-        """Return whether a node's copy, by default the leader's, is known to contain no message."""
+        """Return whether a node's copy of the shard is known to be empty. ``node`` defaults to the leader."""
         offsets = self.offsets.get((shard.leader if node is None else node, shard))
         return offsets is not None and offsets.end <= offsets.start
 
@@ -65,9 +68,10 @@ class MessageLoss(t.NamedTuple):
 def rank_shard_list_sources(
     observation: Observation, group: str, excluded: t.Container[int] = ()
 ) -> list[Member]:
-    """Return the members whose list of shards can be trusted, the leader of the raft group first.
+    """Return the members that can be trusted to list all message shards, with the raft leader first.
 
-    A member that lacks raft records lists too few shards, which would make a loss look harmless.
+    A member that is missing raft records is left out. It would list too few shards, so the risk of losing
+    messages would be underestimated.
 
     :param excluded: ordinals of members that must not be queried.
     """
@@ -85,18 +89,18 @@ def rank_shard_list_sources(
         and content.has_all_records(member, observation) is not False
     ]
 
-    def rank_member(member: Member) -> tuple[int, bool, int]:
+    def get_trust_sort_key(member: Member) -> tuple[int, bool, int]:
         view = views[member.ordinal]
         # A member that has bootstrapped a cluster of its own also leads, but knows fewer voters.
         return max(map(len, view.voters), default=0), view.state == "Leader", view.applied or 0
 
-    return sorted(usable, key=rank_member, reverse=True)
+    return sorted(usable, key=get_trust_sort_key, reverse=True)
 
 
 def find_replacement_loss(
     placement: ShardPlacement | None, nodes: t.Mapping[int, int], hands_over: bool
 ) -> MessageLoss:
-    """Return the messages that are lost if these members start without the shards that they store now.
+    """Return which topics would lose messages if these members restarted without their message shards.
 
     :param nodes: node id -> ordinal.
     :param hands_over: the members stay stopped until the server has moved the leadership of their shards.
@@ -116,11 +120,13 @@ def find_replacement_loss(
 
 
 def find_removal_loss(placement: ShardPlacement | None, nodes: t.Mapping[int, int]) -> MessageLoss:
-    """Return the messages that are lost if these members are removed permanently, one after the other.
+    """Return which topics would lose messages if these members were removed permanently, one at a time.
 
-    An empty shard counts too: without a copy it stays unavailable, so its topic cannot be written. A shard
-    with several copies among the leaving members is copied to another node during the removal, unless one of
-    those members has the only copy of any shard (see ``membership/shard_moves``).
+    An empty shard counts too. Without any copy it stays unavailable, so its topic cannot be written.
+
+    If the leaving members have several copies of a shard, the removal copies that shard to another node, so
+    it is not lost. This does not work if a leaving member has the only copy of any shard (see
+    ``membership/shard_moves``).
 
     :param nodes: node id -> ordinal.
     """
@@ -148,10 +154,11 @@ def _list_topics(shards: t.Iterable[Shard]) -> tuple[str, ...]:
 
 
 def find_pending_handovers(placement: ShardPlacement, node: int) -> list[Shard]:
-    """Return the shards whose other copies would be truncated if this node started now without its messages.
+    """Return the shards whose leadership must move to another node before this node starts empty.
 
-    The first replica counts like the leader while it is in sync, because the server moves the leadership
-    back to it.
+    Otherwise the node would lead those shards without their messages, and the followers would truncate their
+    copies to match. This includes shards whose first replica is this node and is in sync, because the server
+    moves the leadership back to the first replica.
     """
     pending = []
     for shard in placement.shards:
@@ -164,12 +171,12 @@ def find_pending_handovers(placement: ShardPlacement, node: int) -> list[Shard]:
 
 
 def format_pods(name: str, ordinals: t.Iterable[int]) -> str:
-    """Return the pod names in the form that ``pc_discard_messages`` takes."""
+    """Return the pod names separated by commas, as the variable ``pc_discard_messages`` expects them."""
     return ",".join(f"{name}-{ordinal}" for ordinal in ordinals)
 
 
 def describe_loss(loss: MessageLoss, name: str) -> str:
-    """Return the loss as a lower-case clause for a message or a plan.
+    """Describe which topics would lose messages, as a lower-case clause for an error message or a plan.
 
     :param name: the StatefulSet's name.
     """
@@ -180,18 +187,18 @@ def describe_loss(loss: MessageLoss, name: str) -> str:
     parts = []
     if loss.only_copy_topics:
         parts.append(
-            f"shards of {_format_topic_count(loss.only_copy_topics)} have their only good copy on {pods}"
+            f"the only good copy of shards of {_format_topic_count(loss.only_copy_topics)} is on {pods}"
         )
     if loss.truncated_topics:
         parts.append(
-            f"followers would truncate their copies of {_format_topic_count(loss.truncated_topics)},"
-            f" because the shard leader ({pods}) would start without its messages"
+            f"the shard leader ({pods}) would start without its messages, so its followers would truncate"
+            f" their copies of {_format_topic_count(loss.truncated_topics)} to match"
         )
     return "; ".join(parts)
 
 
 def format_plan_lines(loss: MessageLoss, name: str) -> list[str]:
-    """Return the line about the loss for a plan or a result, or an empty list if there is no loss."""
+    """Return one output line that says which messages will be discarded; an empty list if none will."""
     return [f"messages will be discarded: {describe_loss(loss, name)}"] if loss else []
 
 
@@ -202,7 +209,9 @@ def _format_topic_count(topics: t.Sequence[str]) -> str:
 def check_confirmation(
     loss: MessageLoss, name: str, confirmed: t.Collection[int], action: str, remark: str = ""
 ) -> list[Reason]:
-    """Return a failed precondition, or an empty list if there is no loss or the user has accepted all of it.
+    """Check that the user has accepted the loss of these messages with ``pc_discard_messages``.
+
+    Return a failed precondition if not. Return an empty list if nothing is lost or all of it is accepted.
 
     :param confirmed: the ordinals that ``pc_discard_messages`` names.
     :param action: what cannot be done, such as ``replace pc-1``.
@@ -220,7 +229,10 @@ def check_confirmation(
 
 
 def find_single_copies(placement: ShardPlacement, observation: Observation) -> list[MessageLoss]:
-    """Return, for each member that has the only good copy of a shard, the messages lost with its volume."""
+    """Return one MessageLoss for each member that has the only up-to-date copy of a message shard.
+
+    Each MessageLoss lists the topics that would lose messages if that member's volume were lost.
+    """
     losses = [
         find_replacement_loss(placement, {member.id: member.ordinal}, hands_over=True)
         for member in observation.members
@@ -229,7 +241,7 @@ def find_single_copies(placement: ShardPlacement, observation: Observation) -> l
 
 
 def build_single_copy_warning(loss: MessageLoss, name: str) -> Reason:
-    """Return the ``status`` warning about a member that has the only good copy of some shards."""
+    """Return the warning that a member has the only up-to-date copy of some message shards."""
     text = (
         f"Messages are not replicated: {describe_loss(loss, name)}. If that pod's volume is lost or"
         " replaced, the messages in those shards are lost."

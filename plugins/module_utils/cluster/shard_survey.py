@@ -27,7 +27,9 @@ _ShardCopy: t.TypeAlias = tuple[int, Shard]  # node id and shard
 def read_placement(
     observer: Observer, observation: Observation, distrusted: t.Container[int] = ()
 ) -> ShardPlacement | None:
-    """Return the shards without offsets, or None if no member with complete raft data lists them.
+    """Ask a member for the list of message shards and the nodes that store them. Offsets are not read.
+
+    Only members with complete raft data are asked. Return None if none of them returns the list.
 
     :param distrusted: ordinals of members that must not be queried.
     """
@@ -48,7 +50,7 @@ def survey_shards(
     distrusted: t.Container[int] = (),
     limit: int = MAX_SHARDS_MEASURED,
 ) -> ShardPlacement | None:
-    """Return the shards, with the offsets of those that these nodes lead.
+    """List all message shards, and read the offsets of the shards that are led by one of ``nodes``.
 
     Return None if no member with complete raft data can list the shards.
     """
@@ -86,10 +88,13 @@ def survey_shards(
 def _read_copy_offsets(
     observer: Observer, pods: t.Mapping[int, str], copies: list[_ShardCopy]
 ) -> dict[_ShardCopy, Offsets]:
-    """Return the offsets of the copies that are on these pods. A pod that fails is not queried again."""
+    """Read the offsets of each shard copy from the pod that stores it.
+
+    A pod is not queried again after a request to it has failed.
+    """
     failed: set[int] = set()
 
-    def read_copy(copy: _ShardCopy) -> Offsets | None:
+    def read_replica_offsets(copy: _ShardCopy) -> Offsets | None:
         node, shard = copy
         if node not in pods or node in failed:
             return None
@@ -100,4 +105,6 @@ def _read_copy_offsets(
             return None
 
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-        return {copy: offsets for copy, offsets in zip(copies, pool.map(read_copy, copies)) if offsets}
+        return {
+            copy: offsets for copy, offsets in zip(copies, pool.map(read_replica_offsets, copies)) if offsets
+        }

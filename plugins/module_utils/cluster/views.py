@@ -146,7 +146,10 @@ def _hash_json(template: Object) -> str:
 
 
 def read_statefulset_annotations(statefulset: Object) -> dict[str, str]:
-    """Return a StatefulSet's annotations, with legacy hashes of its template replaced by the current hash."""
+    """Return a StatefulSet's annotations, with pod template hashes converted to the current format.
+
+    Earlier releases of this collection computed the hash differently.
+    """
     annotations = dict(statefulset["metadata"].get("annotations") or {})
     for key in annotations.keys() & {STAGED_ANNOTATION, FINISHED_ANNOTATION}:
         if annotations[key] == hash_pod_template_legacy(statefulset["spec"]["template"]):
@@ -155,7 +158,7 @@ def read_statefulset_annotations(statefulset: Object) -> dict[str, str]:
 
 
 def is_template_staged(statefulset: Object) -> bool:
-    """Return whether the StatefulSet's pod template is the one that an upgrade or a rollback has staged."""
+    """Return whether the StatefulSet still has the pod template that the last upgrade or rollback wrote."""
     return read_statefulset_annotations(statefulset).get(STAGED_ANNOTATION) == hash_pod_template(
         statefulset["spec"]["template"]
     )
@@ -323,7 +326,10 @@ def list_foreign_writers(mounts: t.Iterable[PvcMount], ordinal: int) -> tuple[st
 def find_pvc_usage(
     pvc_name: str, mounts: t.Iterable[PvcMount], usage_by_node: VolumeUsageByNode
 ) -> VolumeUsage | Reason | None:
-    """Return a PVC's usage from a node that mounts it, else a node's read error, else None."""
+    """Return a PVC's disk usage, as reported by a node that mounts the PVC.
+
+    If no node reports it, return the error from reading such a node's statistics, or None if none failed.
+    """
     results = [usage_by_node[mount.node] for mount in mounts if mount.node in usage_by_node]
     for result in results:
         if not isinstance(result, Reason) and pvc_name in result:
@@ -332,7 +338,8 @@ def find_pvc_usage(
 
 
 HOST_PATH_HAS_NO_STATS = Reason(
-    "space_unmeasurable", "The volume is a hostPath volume, and the kubelet reports no statistics for those."
+    "space_unmeasurable",
+    "The volume is a hostPath volume, and the kubelet reports no statistics for that volume type.",
 )
 
 
@@ -377,7 +384,10 @@ def is_blocking_evictions(pdb: Object) -> bool:
 
 
 def parse_endpoint_slices(slices: list[Object], ready: bool) -> dict[str, frozenset[str]]:
-    """Return the pod UIDs of each Service's ready endpoints, or of its unready ones if ``ready`` is False."""
+    """Return the UIDs of the pods behind each Service, by Service name.
+
+    :param ready: True selects the ready endpoints, and False the unready ones.
+    """
     uids_by_service: dict[str, set[str]] = {}
     for endpoint_slice in slices:
         service = endpoint_slice["metadata"].get("labels", {}).get("kubernetes.io/service-name", "")

@@ -22,7 +22,7 @@ class NodeLayout(t.NamedTuple):
 
 
 class MemberMove(t.NamedTuple):
-    """A member, the node that it must leave, and the nodes that could take both its pod and its volume."""
+    """A member that must leave its node, and the nodes that could run its pod and mount its volume."""
 
     ordinal: int
     node: str
@@ -73,7 +73,7 @@ def check_drain_preconditions(
     will_cordon: bool,
     moves: t.Iterable[MemberMove],
 ) -> t.Iterator[Refused]:
-    """Yield a refusal for each reason why the members cannot be moved off these nodes.
+    """Yield a failed precondition for each reason why the members cannot be moved off these nodes.
 
     :param will_cordon: the nodes will be cordoned before the drain.
     """
@@ -109,7 +109,7 @@ def check_drain_preconditions(
 def _build_no_destination_error(sts_name: str, move: MemberMove) -> Refused:
     message = f"Cannot move member {move.ordinal} off node {move.node}: "
     if not move.bound:
-        message += "no other node can take its pod and its volume."
+        message += "no other node can both run its pod and mount its volume."
         return Refused(
             "nowhere_to_go", message, "Add a node, or uncordon one with ``kubectl uncordon NODE``."
         )

@@ -46,7 +46,7 @@ K3S_VERSION_MARKER = "+k3s"  # in the kubelet version; k3s has built-in enforcem
 def find_unenforced_policy_warning(
     daemon_sets: t.Iterable[Object], nodes: t.Iterable[Object]
 ) -> Reason | None:
-    """Return a warning, or None if a plugin that is known to enforce NetworkPolicies is running."""
+    """Return a warning if no network plugin that is known to enforce NetworkPolicies runs, otherwise None."""
     kubelet_versions = [
         node.get("status", {}).get("nodeInfo", {}).get("kubeletVersion", "") for node in nodes
     ]

@@ -17,7 +17,10 @@ from .drain import NodeLayout
 
 
 def try_list_nodes(kube: Kube) -> tuple[Object, ...] | None:
-    """Return all nodes, or None if they may not be listed or are too many. Callers then skip a check."""
+    """Return all nodes, or None if the account is not allowed to list them or the list is too large.
+
+    On None, callers skip the check that needs the nodes.
+    """
     listing = value_or_none(call_or_describe_error(Reason, kube.list_objects, "Node"))
     return tuple(listing.items) if listing else None
 
@@ -53,7 +56,10 @@ def read_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLayout:
 
 
 def check_network_policy_enforcement(kube: Kube, nodes: t.Iterable[Object]) -> list[Reason]:
-    """Return a warning if NetworkPolicies seem to be unenforced; empty if DaemonSets cannot be listed."""
+    """Return a warning if no network plugin seems to enforce NetworkPolicies.
+
+    The list is empty if one does, or if the DaemonSets cannot be listed to find out.
+    """
     daemon_sets = value_or_none(call_or_describe_error(Reason, kube.list_objects, "DaemonSet"))
     warning = (
         network_policies.find_unenforced_policy_warning(daemon_sets.items, nodes) if daemon_sets else None

@@ -41,14 +41,17 @@ def find_placement_warnings(layout: NodeLayout, statefulset: Object) -> t.Iterat
     eligible_count = len(spread.list_eligible_nodes(template, list(layout.nodes.values())))
     if eligible_count > len(occupied_nodes) == replicas > 1:
         message = (
-            f"Two members could be scheduled on the same node. With {eligible_count} eligible nodes,"
-            " a hard topology spread constraint could prevent that."
+            "Two members could be scheduled on the same node, because the topology spread constraints are"
+            f" soft. There are {eligible_count} eligible nodes, which is enough for a hard constraint."
         )
         yield Reason("spread_possible", message)
 
 
 def _find_colocated_members(layout: NodeLayout) -> dict[tuple[int, ...], str]:
-    """Map each group of two or more colocated ordinals to the node they share, or else to their zone."""
+    """Find groups of two or more members that run on the same node or in the same zone.
+
+    Return a mapping from each group's ordinals to ``node NAME``, or to ``zone NAME`` if the nodes differ.
+    """
     ordinals_by_node: dict[str, list[int]] = {}
     ordinals_by_zone: dict[str, list[int]] = {}
     for ordinal, pod in sorted(layout.pods.items()):
@@ -132,7 +135,7 @@ def format_outage_impact(sts_name: str, outage: OutageImpact, election_ms: int) 
     write_impact = "writes continue"
     if outage.stopped:
         write_impact = (
-            f"writes stop, because no healthy majority remains in {_join_with_commas(outage.stopped)}"
+            f"writes stop, because no healthy raft majority remains in {_join_with_commas(outage.stopped)}"
         )
     elif outage.elections:
         write_impact = (

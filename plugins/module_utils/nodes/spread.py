@@ -63,9 +63,9 @@ def build_initial_constraints(
 
 
 def extract_existing_constraints(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
-    """Return the pod spec's spread constraints that have the form which this collection creates.
+    """Return the pod spec's topology spread constraints that look like the ones this collection creates.
 
-    If none of them spreads across nodes, return only a soft constraint across nodes.
+    If none of them spreads the pods across nodes, return a single soft constraint that does so instead.
     """
     own_constraints = [
         constraint
@@ -102,9 +102,9 @@ def apply_spread_option(constraints: t.Sequence[Object], spread: str) -> list[Ob
 
 
 def relax_spread_constraints(pod_spec: Object) -> Object:
-    """Return the pod spec with each ``minDomains`` constraint made soft.
+    """Return the pod spec with each spread constraint that has ``minDomains`` changed to ``ScheduleAnyway``.
 
-    Use this when the members get other nodes and volumes than those for which the constraints were chosen.
+    Use this when the members move to new nodes and volumes, where the hard constraints may be unsatisfiable.
     """
     constraints = [
         {

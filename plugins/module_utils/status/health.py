@@ -28,7 +28,10 @@ MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
 
 
 def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Observe the cluster until it is healthy, is stuck or the wait times out, and report the last state."""
+    """Run the ``pc_health`` module: poll the cluster and report its last observed state.
+
+    Polling ends when the cluster is healthy, when a problem looks permanent, or when the wait times out.
+    """
     params = ctx.params
     checks = CustomChecks(params["checks"])
     _validate_params(params)
@@ -64,7 +67,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
             progress.log_changes([f"waiting: {reason.code}: {reason.message}" for reason in health.reasons])
         return observation, health
 
-    def is_measurement_done(last: ObservedHealth, _elapsed: float) -> bool:
+    def is_volume_stats_wait_over(last: ObservedHealth, _elapsed: float) -> bool:
         return not evaluation.is_only_waiting_for_volume_stats(*last)
 
     is_stuck = StuckDetector[ObservedHealth](
@@ -73,7 +76,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     wait_result = wait_until_stable(
         observe,
         is_good=lambda pair: pair[1].healthy,
-        should_give_up=is_stuck if params["wait_timeout"] else is_measurement_done,
+        should_give_up=is_stuck if params["wait_timeout"] else is_volume_stats_wait_over,
         stable_seconds=params["stable_seconds"],
         timeout_seconds=params["wait_timeout"] or params["measure_timeout"],
         clock=Clock(
@@ -99,12 +102,16 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
 def _find_single_copies(
     observer: Observer, observation: Observation
 ) -> tuple[list[dict[str, t.Any]] | None, list[Reason]]:
-    """Return the members that have the only copy of a shard (None if unknown), and the warnings."""
+    """Find the members that have the only copy of a message shard.
+
+    Return one result entry per such member, and the warnings to show. The entries are None if the shards
+    could not be listed.
+    """
     placement = survey_shards(
         observer, observation, {member.id for member in observation.members}, limit=MAX_SHARDS_MEASURED
     )
     if placement is None:
-        text = "Cannot tell which topics have only one copy, because no member lists the message shards."
+        text = "Cannot tell which topics have only one copy, because no member could list the message shards."
         has_raft_status = any(
             member.raft for member in observation.members
         )  # otherwise the reasons already explain it
@@ -118,8 +125,8 @@ def _find_single_copies(
 def _validate_params(params: dict[str, t.Any]) -> None:
     if params["stable_seconds"] >= max(1, params["wait_timeout"]):
         hint = (
-            "Set ``wait_timeout`` (``pc_step_timeout``) to more seconds than ``stable_seconds``"
-            " (``pc_stable_seconds``)."
+            "Set ``pc_step_timeout`` higher than ``pc_stable_seconds``. If you call the module directly, set"
+            " ``wait_timeout`` higher than ``stable_seconds``."
         )
         raise BadInput(
             "stable_seconds",

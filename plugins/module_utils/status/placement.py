@@ -18,7 +18,10 @@ from ..redact import sanitize_line
 
 
 def check_placement(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Report how the members are spread across nodes. Query the members only if ``what_if`` is set."""
+    """Report how the members are spread across nodes, and simulate the outages that ``what_if`` names.
+
+    The members themselves are only queried for such a simulation.
+    """
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     layout = observe.read_layout_without_volumes(ctx.kube, statefulset)
     concerns = (
