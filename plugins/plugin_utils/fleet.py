@@ -66,14 +66,14 @@ def format_table(lines: t.Collection[Line], play_hosts: t.Collection[str]) -> li
     rows = list(lines)
     for name in play_hosts:
         if name not in reached:
-            rows.append(Line(name, False, NOT_REACHED, "the play ended before"))
+            rows.append(Line(name, False, NOT_REACHED, "the play ended before this cluster"))
 
     rows.sort(key=lambda line: (line.good, line.word == NOT_REACHED, line.host))
 
     host = max((len(line.host) for line in rows), default=0)
     word = max((len(line.word) for line in rows), default=0)
     good = sum(line.good for line in rows)
-    output = [f"{good} of {len(rows)} clusters are as they should be"]
+    output = [f"{good} of {len(rows)} clusters are OK"]
 
     for line in rows:
         text = f"{line.host:{host}}  {line.word:{word}}  {line.text}"

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import pathlib
+import re
 import shlex
 import typing as t
 
@@ -106,7 +107,9 @@ ORDER: list[tuple[str, str]] = [
 
 @pytest.mark.core
 def test_every_command_of_the_documentation_is_in_the_order() -> None:
-    told = {" ".join(words[1:]) for page in PAGES for words in find_playbook_commands(page.read_text())}
+    # A command in a sample summary is output, not an instruction of the page.
+    texts = [re.sub(r"(?m)^ +Summary of .*\n(?: +.*\n)+", "", page.read_text()) for page in PAGES]
+    told = {" ".join(words[1:]) for text in texts for words in find_playbook_commands(text)}
     assert {f"robustmq.placement_center.{line}" for line, _code in ORDER} == told
 
 

@@ -63,8 +63,8 @@ def test_a_line_shows_the_latest_result(
 def test_screen_layout_of_the_fleet_table_has_failures_first_and_every_cluster() -> None:
     lines = [Line("a", True, "done", "healthy"), Line("c", False, "held", "no quorum")]
     assert fleet.format_table(lines, ["a", "b", "c"]) == [
-        "1 of 3 clusters are as they should be",
+        "1 of 3 clusters are OK",
         "c  held         no quorum",
-        "b  not reached  the play ended before",
+        "b  not reached  the play ended before this cluster",
         "a  done         healthy",
     ]
