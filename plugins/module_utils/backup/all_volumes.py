@@ -16,7 +16,11 @@ from .volume import VolumeCopy
 
 
 def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Object:
-    """Return the main copy's manifest, extended with the other volumes and the restore layout."""
+    """Return a backup manifest that describes the volumes of all members.
+
+    The result extends ``main_manifest``, which describes only the main volume. It adds the other volumes and
+    the restore layout, which says from which copy each member is restored.
+    """
     observation, _health = captured.main_copy.state_before
     problems = {
         member.ordinal: _explain_unusable_copy(captured, member.ordinal, main_manifest["groups"])
@@ -99,21 +103,23 @@ def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Obje
     if any(
         group["voters"] != [sorted(member.id for member in observation.members)] for group in groups.values()
     ):
-        return "The raft voters differ from the members of the StatefulSet."
+        return (
+            "The volume copy cannot be used, because the raft voters differ from the StatefulSet's members."
+        )
     if volume.raft_state is None:
         needs_opening = volume.source == "live" or not volume.is_caught_up
-        return "The member's copy was not verified by starting a server on it." if needs_opening else ""
+        return "The volume copy was not verified by starting a test server on it." if needs_opening else ""
     for name, group in groups.items():
         if not volume.is_caught_up and volume.raft_state[name]["applied_term"] != group["term"]:
-            return f"The member's copy is from an earlier term of raft group {name}."
+            return f"The volume copy is outdated: it is from an earlier election term of raft group {name}."
     return ""
 
 
 def _find_log_ends(captured: CapturedVolumes, volume: VolumeCopy) -> dict[str, LogEnd]:
-    """Return the last log index of each raft group in a copy, as a range.
+    """Return the lower and upper bound of the last log index of each raft group in a volume copy.
 
-    The range is measured if the server opened the copy. Otherwise it is estimated from the indexes that the
-    member reported before and after it was copied.
+    The bounds are measured if a test server was started on the copy. Otherwise they are estimated from the
+    indexes that the member reported before and after it was copied.
     """
     ordinal = volume.member.ordinal
     observed = captured.estimate_log_ends(ordinal)
@@ -133,7 +139,10 @@ def _find_log_ends(captured: CapturedVolumes, volume: VolumeCopy) -> dict[str, L
 
 
 def _add_log_spread_to_digest(digest: Object | None, log_ends: list[dict[str, LogEnd]]) -> Object | None:
-    """Return the main copy's record digest, with the largest log gap between copies added to ``unapplied``.
+    """Return the digest of the main copy's records, adjusted for copies whose raft logs differ in length.
+
+    The digest's ``unapplied`` value counts the log entries that may still change the records after a restore.
+    For each raft group, the difference between the longest and the shortest log is added to that count.
 
     Return None if the main copy has no digest.
     """

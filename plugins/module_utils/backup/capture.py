@@ -33,7 +33,7 @@ LogIndexes: t.TypeAlias = "dict[int, dict[str, int]]"  # ordinal -> raft group -
 
 @dataclass
 class CapturedVolumes:
-    """The volume copies of one capture attempt, and the raft state before and after them."""
+    """The result of one attempt to copy the members' volumes: the copies, and the raft state at the time."""
 
     main_copy: CopyContext
     volumes: dict[int, VolumeCopy]  # by ordinal; the main copy comes first
@@ -43,7 +43,10 @@ class CapturedVolumes:
     log_indexes_after: LogIndexes = field(default_factory=dict)  # upper bound for each copy's last index
 
     def build_copy_set(self, log_ends: t.Mapping[int, LogEndsByGroup]) -> CopySet:
-        """Return the input of the layout decision, given the log ends of the usable copies."""
+        """Return the facts needed to choose which volume copy each member is restored from.
+
+        :param log_ends: for each usable copy, by ordinal, the last log index of each raft group.
+        """
         observation, _health = self.main_copy.state_before
         caught_up_ordinals = tuple(
             ordinal for ordinal, volume in self.volumes.items() if ordinal in log_ends and volume.is_caught_up
@@ -58,7 +61,10 @@ class CapturedVolumes:
         )
 
     def estimate_log_ends(self, ordinal: int) -> dict[str, LogEnd]:
-        """Return a copy's last log index per raft group, assuming that all writes had reached the disk."""
+        """Estimate the last log index of each raft group in one member's volume copy.
+
+        The estimate assumes that all of the member's writes had reached the disk.
+        """
         indexes_before = self.log_indexes_before.get(ordinal, {})
         return {
             group: LogEnd(indexes_before.get(group, 0), end)
@@ -67,10 +73,13 @@ class CapturedVolumes:
 
 
 def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> CapturedVolumes:
-    """Copy the volumes. Retake snapshots after a raft election, or if they cannot form one cluster.
+    """Copy the members' volumes and return the copies.
+
+    VolumeSnapshots are discarded and taken again in two cases: a raft election took place meanwhile, or the
+    snapshots are not consistent enough to be restored together as one cluster.
 
     :param previous_bytes: by ordinal, the size of each volume in the newest verified backup.
-    :raises Refused: no attempt succeeded, and raft changed during the last one.
+    :raises Refused: every attempt failed, and the raft state changed during the last attempt.
     """
     for attempt in range(1, MAX_CAPTURE_ATTEMPTS + 1):
         captured = _capture_once(run, previous_bytes, attempt)
@@ -98,7 +107,10 @@ def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> Capt
 
 
 def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Object) -> None:
-    """Store and verify all copies in parallel. Copies that a ResourceQuota blocks are verified one by one."""
+    """Store and verify all volume copies in parallel.
+
+    If a ResourceQuota does not allow that, the rejected copies are verified afterwards, one at a time.
+    """
     postponed: list[VolumeCopy] = []
 
     def verify_or_postpone(volume: VolumeCopy) -> None:
@@ -120,7 +132,8 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
     _run_in_parallel(verify_or_postpone, volumes)
     for volume in postponed:
         volume.run.log(
-            "the ResourceQuota does not allow verifying all copies at once; verifying this one now"
+            "verifying this volume copy separately, because the ResourceQuota does not allow verifying all"
+            " copies at once"
         )
         volume.run.name_suffix += "q"  # the first attempt's objects may still be terminating
         _run_in_parallel(lambda volume: volume.verify(captured.main_copy, statefulset), [volume])
@@ -160,7 +173,10 @@ def _capture_once(run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: 
 def _plan_other_volume_copy(
     run: BackupRun, member: Member, is_caught_up: bool, previous_bytes: t.Mapping[int, int]
 ) -> VolumeCopy:
-    """Return a VolumeCopy for a member other than the main one. A cold backup reads these members live."""
+    """Return a VolumeCopy for one of the members that are copied in addition to the main member.
+
+    A cold backup stops only the main member, so the volumes of the other members are read while in use.
+    """
     member_run = replace(
         run, name_suffix=f"-m{member.ordinal}", log=lambda line: run.log(f"member {member.ordinal}: {line}")
     )
@@ -169,7 +185,10 @@ def _plan_other_volume_copy(
 
 
 def _capture_followers_then_leaders(run: BackupRun, captured: CapturedVolumes, attempt: int) -> None:
-    """Copy followers first and leaders last, and record the log indexes between the stages."""
+    """Copy the volumes of the raft followers first, and those of the leaders last.
+
+    The members' last log indexes are recorded before and after each of these stages.
+    """
     observation, health = captured.main_copy.state_before
     ordinal_by_id = {member.id: member.ordinal for member in observation.members}
     captured.leaders = {group.name: ordinal_by_id[group.leader] for group in health.groups if group.leader}
@@ -226,9 +245,10 @@ def _find_highest_log_indexes(indexes: LogIndexes, minimums: t.Mapping[str, int]
 
 
 def _explain_retryable_mismatch(captured: CapturedVolumes) -> str:
-    """Return why the copies do not form one cluster if a retry may fix that, or else an empty string.
+    """Return why the volume copies cannot be restored together, if new snapshots may fix the problem.
 
-    A retry may help when a write arrived between the copies of two different leaders.
+    New snapshots may help when a write arrived between the snapshots of two different raft leaders. Return an
+    empty string if the copies are consistent, or if a retry would not help.
     """
     if len(set(captured.leaders.values())) < 2 or any(
         volume.unusable_reason for volume in captured.volumes.values()

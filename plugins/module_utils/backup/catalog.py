@@ -136,14 +136,17 @@ def build_backup_row(backup: StoredBackup, signing_keys: SigningKeys | None, now
 
 
 def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reason]:
-    """Return a warning if signed backups exist although a new signing key had to be created."""
+    """Return a warning if any existing backup is signed, or else an empty list.
+
+    Call this after creating a new signing key, because that key cannot verify the older signatures.
+    """
     signed_ids = [backup.id for backup in backups if backup.signature.hmac]
     if not signed_ids:
         return []
     text = (
         f"No signing key was found, so a new key was created. {len(signed_ids)} existing backup(s) were"
-        f" signed with another key; the newest is {signed_ids[0]}. They are treated as invalid until you add"
-        " that key to the signing key Secret."
+        f" signed with another key; the newest is {signed_ids[0]}. These backups are treated as invalid"
+        " until you add their key to the signing key Secret."
     )
     return [Reason("signing_key_new", text)]
 
@@ -151,7 +154,9 @@ def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reaso
 def check_backup_freshness(
     rows: t.Sequence[Object], max_backup_hours: int, max_drill_days: int, now: float
 ) -> list[Refused]:
-    """Return a failed precondition if the newest backup or restore test is too old to allow an update.
+    """Check that the newest backup and the last restore test are recent enough to allow a cluster update.
+
+    Return the failed preconditions. An empty list means that the update can proceed.
 
     :param max_backup_hours: the maximum age of the newest valid backup; 0 disables this check.
     :param max_drill_days: the maximum age of the last restore test; 0 disables this check.
@@ -169,7 +174,7 @@ def check_backup_freshness(
     if max_drill_days and not any(age < max_drill_days * 86400 for age in drill_ages):
         detail = "no restore test is recorded"
         if drill_ages:
-            detail = f"the last one was {int(min(drill_ages) // 86400)} days ago"
+            detail = f"the last restore test was {int(min(drill_ages) // 86400)} days ago"
         text = (
             f"Cannot update the cluster without a restore test in the last {max_drill_days} days: {detail}."
         )

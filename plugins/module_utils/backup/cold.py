@@ -43,7 +43,10 @@ HIGH_WRITE_RATE_HINT = (
 
 @dataclass
 class LogWindowMonitor:
-    """Checks that a stopped member does not miss more entries than the raft log keeps."""
+    """Checks that a member stopped for a cold copy can still catch up from the raft log when it restarts.
+
+    The log keeps a limited number of entries, and the stopped member must not miss more than that number.
+    """
 
     raft_monitor: RaftMonitor
     write_rate: WriteRate = field(default_factory=WriteRate)
@@ -60,7 +63,10 @@ class LogWindowMonitor:
         return state
 
     def check_before_stop(self, ordinal: int) -> list[Refused]:
-        """Return a failed precondition if the write rate is too high for even the shortest cold copy.
+        """Check that the write rate is low enough to stop a member for the shortest possible copy.
+
+        Return a failed precondition if the member would miss more entries than the raft log keeps, or else an
+        empty list.
 
         :raises TimedOut: the write rate could not be measured.
         """
@@ -88,7 +94,9 @@ class LogWindowMonitor:
         return [Refused(reason.code, reason.message, HIGH_WRITE_RATE_HINT)] if reason else []
 
     def check_log_window(self) -> None:
-        """Abort the copy if the stopped member must restart now. Call this repeatedly during the copy.
+        """Abort the copy if the stopped member must restart now to be able to catch up from the raft log.
+
+        Call this repeatedly during the copy.
 
         :raises Refused: the member would otherwise miss more entries than the raft log keeps.
         """
@@ -114,16 +122,19 @@ class LogWindowMonitor:
 
 
 def max_entries_written(earlier: LogIndexByGroup, current: LogIndexByGroup) -> int:
-    """Return the largest growth of any raft group's log. A group without a current leader is ignored."""
+    """Return the largest number of log entries that any raft group has written between two readings.
+
+    A group without a current leader is ignored.
+    """
     growth = [end - earlier[group] for group, end in current.items() if group in earlier]
     return max(growth, default=0)
 
 
 @dataclass(frozen=True)
 class ColdCopyScaler:
-    """Scales the StatefulSet down by one replica for a cold copy, and back up afterwards.
+    """Stops one member by scaling the StatefulSet down, so that its volume can be copied (a cold copy).
 
-    Scaling can only stop the member with the highest ordinal.
+    The StatefulSet is scaled back up afterwards. Scaling can only stop the member with the highest ordinal.
     """
 
     kube: Kube
@@ -172,9 +183,10 @@ class ColdCopyScaler:
         raise TimedOut(text, "Check the pod's node. The next backup run restarts the stopped member.")
 
     def restart_stopped_member(self) -> bool:
-        """Restore the replica count from before the cold copy, and return whether it was changed.
+        """Scale the StatefulSet back up after a cold copy, and return whether the replica count was changed.
 
-        If another client has set a different replica count in the meantime, only the annotation is removed.
+        An annotation on the StatefulSet stores the original replica count. If another client has set a
+        different replica count in the meantime, that count stays and only the annotation is removed.
         """
         deadline = time.monotonic() + self.waiter.timeout_seconds
         while True:

@@ -24,7 +24,7 @@ ON_BROKER, IN_MEMORY, NO_OWN_COPY = "on_broker", "in_memory", "no_own_copy"
 _LOCATION_TEXT_BY_REASON = {
     ON_BROKER: "on the volume of broker {node}",
     IN_MEMORY: "only in the memory of node {node}",
-    NO_OWN_COPY: "on the member with ID {node}, which is restored from another member's copy",
+    NO_OWN_COPY: "on the member with ID {node}, whose volume is restored from another member's copy",
 }
 _ROW_SCHEMA: t.Mapping[str, type] = {
     "node": int,
@@ -38,7 +38,10 @@ _ROW_SCHEMA: t.Mapping[str, type] = {
 def summarize_shard_coverage(
     shards: t.Iterable[Shard], member_ids: t.Container[int], ids_with_own_copy: t.Container[int]
 ) -> Object:
-    """Return the lists ``covered`` and ``not_covered``, with one row per leading node and reason.
+    """Return a summary of which message shards a backup can restore.
+
+    The summary has two lists, ``covered`` and ``not_covered``. Each row groups the shards that have the same
+    leader node and, if they are not covered, the same reason.
 
     :param ids_with_own_copy: IDs of the members that are restored from their own copy.
     """
@@ -84,7 +87,7 @@ def is_valid_summary(summary: t.Any) -> bool:
 
 
 def describe_gaps(summary: Object | None) -> list[str]:
-    """Return one message for each group of shards that is not covered.
+    """Return one message for each group of message shards that the backup cannot restore.
 
     :param summary: the shard summary; None if the shards could not be listed.
     """

@@ -14,7 +14,7 @@ from . import coverage, manifests
 
 
 def format_member_list(ordinals: t.Collection[int]) -> str:
-    """Return ``member 2`` or ``members 1, 2, 3``."""
+    """Format member ordinals for a message, such as ``member 2`` or ``members 1, 2, 3``."""
     return f"member{'s' if len(ordinals) > 1 else ''} {', '.join(map(str, sorted(ordinals)))}"
 
 
@@ -33,7 +33,7 @@ def list_warnings(manifest: Object) -> list[Reason]:
 
 
 def warn_about_shards(summary: Object | None) -> list[Reason]:
-    """Return one warning for each group of shards that is not covered."""
+    """Return one warning for each group of message shards that the backup cannot restore."""
     return [
         Reason("messages_not_covered", f"Some messages cannot be restored from this backup. {gap}")
         for gap in coverage.describe_gaps(summary)
@@ -47,9 +47,10 @@ def _warn_about_layout(manifest: Object) -> list[Reason]:
     problems = " ".join(end_sentence(sanitize_line(problem)) for problem in manifest["layout"]["problems"])
     donor = layout.copy_of[layout.members_without_own_copy[0]]
     text = (
-        f"Could not verify that the volume copies form one raft cluster. {problems} A restore is safe, but"
-        f" it uses the copy of member {donor} for {format_member_list(layout.members_without_own_copy)},"
-        " whose own messages are then lost. For a complete backup, make every member healthy, run the"
-        " ``gather`` playbook if the raft leaders are on different members, and back up again."
+        f"Could not verify that the volume copies form one raft cluster. {problems} Restoring this backup"
+        f" is safe, but {format_member_list(layout.members_without_own_copy)} will be restored from the copy"
+        f" of member {donor}, so their own stored messages are lost. For a complete backup, make every"
+        " member healthy and back up again. If the raft leaders are on different members, first run the"
+        " ``gather`` playbook, which moves all leaders to one member."
     )
     return [Reason("copies_inconsistent", text)]

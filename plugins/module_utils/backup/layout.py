@@ -40,7 +40,10 @@ LogEndsByGroup: t.TypeAlias = t.Mapping[str, LogEnd]  # by raft group
 
 
 class CopySet(t.NamedTuple):
-    """The copies of one backup. Members are identified by ordinal."""
+    """The volume copies of one backup, with the raft facts that decide how they can be restored.
+
+    Members are identified by their pod ordinal.
+    """
 
     ordinals: tuple[int, ...]  # all members, with or without a copy
     leaders: t.Mapping[str, int]  # by raft group
@@ -51,18 +54,21 @@ class CopySet(t.NamedTuple):
 
 
 class RestoreLayout(t.NamedTuple):
-    """Which copy each member is restored from, and which members start first."""
+    """The plan for a restore: which volume copy each member gets, and which members start first."""
 
     copy_of: t.Mapping[int, int]  # ordinal of the restored member -> ordinal of the copied member
     start_first: tuple[int, ...] = ()  # consecutive ordinals; empty if any start order is safe
 
     @property
     def members_without_own_copy(self) -> list[int]:
-        """Return the members that get another member's copy, and so lose their own shards."""
+        """Return the ordinals of the members that are restored from another member's volume copy.
+
+        These members lose the message shards that they stored.
+        """
         return sorted(ordinal for ordinal, copy in self.copy_of.items() if ordinal != copy)
 
     def to_manifest(self) -> Object:
-        """Return the layout as the manifest stores it."""
+        """Return this restore plan as a dict for the backup manifest."""
         copy_of = {str(ordinal): copy for ordinal, copy in self.copy_of.items()}
         return {"copy_of": copy_of, "start_first": list(self.start_first)}
 
@@ -70,10 +76,13 @@ class RestoreLayout(t.NamedTuple):
 def plan_copy_order(
     ordinals: t.Iterable[int], leaders: t.Mapping[str, int], recent_writes: t.Mapping[str, int]
 ) -> list[list[int]]:
-    """Return the stages in which to copy: all followers at once, then each leader, the busiest last.
+    """Return the order in which to copy the members' volumes, as a list of stages.
 
-    If different members lead the raft groups, the copies form one cluster only if the groups of the earlier
-    leaders receive no write until the last copy is taken.
+    The first stage has all raft followers. Each leader follows in a stage of its own, and the leader with the
+    most recent writes comes last.
+
+    Different members may lead different raft groups. A group whose leader is copied early must then receive
+    no write until the last copy is taken. Otherwise the copies cannot be restored together.
     """
     writes_by_leader = dict.fromkeys(leaders.values(), 0)
     for group, leader in leaders.items():
@@ -87,7 +96,11 @@ def plan_copy_order(
 
 
 def choose_layout(copies: CopySet, shard_counts: t.Mapping[int, int]) -> RestoreLayout:
-    """Return the safe layout that keeps the most shards. Giving one copy to every member is always safe."""
+    """Choose which volume copy each member is restored from.
+
+    Of all choices that are safe for raft, return the one that keeps the most message shards. A safe choice
+    always exists, because every member can be restored from the same copy.
+    """
 
     def count_kept_shards_and_members(layout: RestoreLayout) -> tuple[int, int]:
         with_own_copy = set(copies.ordinals) - set(layout.members_without_own_copy)
@@ -106,13 +119,16 @@ def explain_mismatch(copies: CopySet) -> str:
     """
     usable = copies._replace(ordinals=tuple(sorted(copies.log_ends)))
     if not set(copies.leaders.values()) <= set(usable.ordinals):
-        return "A raft leader has no usable volume copy."
+        return "The backup has no usable volume copy of a member that is a raft leader."
     result = _evaluate_assignment(usable, {ordinal: ordinal for ordinal in usable.ordinals})
     return result if isinstance(result, str) else ""
 
 
 def _list_assignments(copies: CopySet) -> t.Iterator[dict[int, int]]:
-    """Yield every assignment in which some members keep their own copy and the others share one copy."""
+    """Yield each possible assignment of volume copies to members.
+
+    In each assignment, some members get their own copy, and all other members get one shared copy.
+    """
     usable = sorted(copies.log_ends)
     sizes = range(len(usable) + 1) if len(usable) <= MAX_MEMBERS_SEARCHED else (0, len(usable))
     for donor, size in itertools.product(copies.caught_up_ordinals, sizes):
@@ -121,7 +137,10 @@ def _list_assignments(copies: CopySet) -> t.Iterator[dict[int, int]]:
 
 
 def _evaluate_assignment(copies: CopySet, copy_of: t.Mapping[int, int]) -> RestoreLayout | str:
-    """Return the layout for an assignment of copies to members, or a message that says why it is unsafe."""
+    """Check whether it is safe for raft to restore each member from the copy that ``copy_of`` assigns.
+
+    Return a RestoreLayout if it is safe, or else a message that says why it is not.
+    """
     if len(set(copy_of.values())) == 1:
         return RestoreLayout(copy_of)
 
@@ -149,7 +168,10 @@ def _evaluate_assignment(copies: CopySet, copy_of: t.Mapping[int, int]) -> Resto
         start_first = copies.ordinals[start : start + majority]
         if all(holders.intersection(start_first) for holders in holders_per_group):
             return RestoreLayout(copy_of, start_first)
-    return "No majority of members with consecutive ordinals has the longest log of every raft group."
+    return (
+        "The volume copies have no safe start order. A restore first starts a majority of members with"
+        " consecutive ordinals, and no such majority includes the longest log of every raft group."
+    )
 
 
 def _has_longest_log(ordinal: int, ends: t.Mapping[int, LogEnd]) -> bool:
@@ -157,7 +179,9 @@ def _has_longest_log(ordinal: int, ends: t.Mapping[int, LogEnd]) -> bool:
 
 
 def has_caught_up(log_ends: t.Sequence[t.Mapping[str, int] | None], longest: t.Mapping[str, int]) -> bool:
-    """Return whether every member that started first has the longest restored log of every group.
+    """Return whether the members that a restore starts first have all caught up.
+
+    A member has caught up when its log in every raft group is as long as the longest restored log.
 
     :param log_ends: per member, the last log index of each raft group; None if the member does not respond.
     :param longest: by raft group, an upper bound for the last log index of all copies.

@@ -66,19 +66,23 @@ VAULT_HEADER, PEM_HEADER = b"$ANSIBLE_VAULT", b"-----BEGIN"
 
 
 def parse_signing_keys(content: bytes) -> SigningKeys:
-    """Return the keys in a file or a Secret entry. The first key is the one that signs.
+    """Parse the content of a key file or a Secret entry, and return the signing keys.
 
-    Each line is a key. Earlier releases signed with the entire file, and a new first line may have been added
-    since, so the text from each line to the end of the file is accepted too. If a line is too short to be a
-    key, the entire file is the signing key. Binary data is one key, and so is a PEM file, whose header line
-    is public.
+    The first key signs new backups. All keys are accepted when a signature is checked.
+
+    - Normally, each line is one key.
+    - The text from each line to the end of the file is also a key. Earlier releases signed with the entire
+      file, and the user may have added a new first line since then.
+    - If any line is too short to be a key, the entire file is the key that signs.
+    - Binary data is a single key. So is a PEM file, because its header line is not secret.
 
     :raises ValueError: the content is too short, or is encrypted by ansible-vault.
     """
     stripped = content.strip()
     if VAULT_HEADER in stripped:
         raise ValueError(
-            "its content is encrypted by ansible-vault. Use the key that ``ansible-vault view`` prints."
+            "its content is encrypted by ansible-vault. Use the decrypted key instead, which"
+            " ``ansible-vault view`` prints."
         )
     if len(stripped) < MIN_KEY_BYTES:
         raise ValueError(f"its content is too short. A signing key needs at least {MIN_KEY_BYTES} bytes.")
@@ -108,7 +112,10 @@ class Signature(t.NamedTuple):
 
 @dataclass(frozen=True)
 class StoredBackup:
-    """A backup as read from one location: its manifest and signature, or why they are unusable."""
+    """A backup as found in one storage location.
+
+    It contains the backup manifest and its signature, or a reason code if the manifest is unusable.
+    """
 
     id: str
     found_in: str  # cluster, storage or repository
@@ -134,12 +141,16 @@ class BackupRef(t.NamedTuple):
         return build_backup_labels(self.name, self.id)
 
     def object_name(self, part: str) -> str:
-        """Return the name of this backup's Kubernetes object with the given purpose, such as ``hash``."""
+        """Return the name for one of this backup's Kubernetes objects.
+
+        :param part: a suffix that says what the object is for, such as ``hash`` for the Job that hashes
+            files.
+        """
         return build_object_name(self.name, self.id, part + self.name_suffix)
 
 
 class CopySource(t.NamedTuple):
-    """The data of one member's volume that a backup method is to store."""
+    """The PVC and files that a backup method reads to store one member's volume."""
 
     pvc: str  # the PVC to read the data from
     files: tuple[HashedFile, ...]  # empty for a live copy, whose files may change during the read
@@ -168,9 +179,10 @@ def compute_key_id(key: bytes) -> str:
 def find_signature_problem(
     manifest: t.Mapping[str, t.Any], signature: Signature, signing_keys: SigningKeys | None
 ) -> str:
-    """Return an empty string if one of the keys signed the manifest, or else the problem's reason code.
+    """Check a backup manifest's hash and signature, and return the reason code of the first problem.
 
-    Without keys the signature cannot be checked, and an otherwise valid manifest gives ``signature_unknown``.
+    Return an empty string if one of the keys signed the manifest. If there are no keys, the signature cannot
+    be checked, so an otherwise valid manifest gives ``signature_unknown``.
     """
     payload = to_canonical_json(manifest).encode()
     if hashlib.sha256(payload).hexdigest() != signature.sha256:
@@ -187,7 +199,10 @@ def find_signature_problem(
 
 
 def _is_same_hmac(expected: str, actual: str) -> bool:
-    """Compare two HMACs in constant time, as bytes because ``compare_digest`` rejects non-ASCII strings."""
+    """Return whether two HMACs are equal, comparing them in constant time.
+
+    The values are compared as bytes, because ``compare_digest`` rejects non-ASCII strings.
+    """
     return hmac.compare_digest(expected.encode(), actual.encode())
 
 
@@ -249,7 +264,9 @@ def parse_manifest(files: t.Mapping[str, str]) -> tuple[Object, Signature]:
 def parse_stored_backup(
     files: t.Mapping[str, str], backup_id: str, found_in: str, finished: bool = True
 ) -> StoredBackup:
-    """Return the backup that the manifest files describe, marked ``manifest_damaged`` if they are corrupt.
+    """Parse a backup's manifest and signature files, and return the backup.
+
+    If the files are corrupt, the backup is returned with the problem code ``manifest_damaged``.
 
     :param backup_id: the ID under which the files were found.
     """
@@ -297,9 +314,9 @@ MAX_MEMBERS = 1000  # limits loops over the members of an untrusted manifest
 
 
 def is_well_formed(manifest: Object) -> bool:
-    """Return whether the manifest has all the keys and types that the code reading it relies on.
+    """Return whether a backup manifest has all required keys, with values of the right types.
 
-    Unsigned manifests need this check, because anyone can compute a matching hash.
+    An unsigned manifest needs this check, because anyone can edit it and compute a matching hash.
     """
     if not has_typed_keys(manifest, _MANIFEST_SCHEMA) or not _is_utc_timestamp(manifest["created"]):
         return False
@@ -369,14 +386,20 @@ def has_all_volumes(manifest: t.Mapping[str, t.Any]) -> bool:
 
 
 def list_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
-    """Return one manifest per stored volume, the main copy first. Each has that volume's source and files."""
+    """Return one manifest for each volume in a backup, starting with the main volume.
+
+    Each result is a copy of the backup manifest with that volume's source and files.
+    """
     others = manifest.get("others") if has_all_volumes(manifest) else None
     other_volumes = others if isinstance(others, list) else []
     return [dict(manifest), *({**manifest, **other} for other in other_volumes if isinstance(other, dict))]
 
 
 def read_layout(manifest: t.Mapping[str, t.Any]) -> RestoreLayout:
-    """Return the restore layout. It is empty for a single-volume backup, whose copy every member gets."""
+    """Return the manifest's restore layout, which says from which volume copy each member is restored.
+
+    The layout is empty for a backup of a single volume, because every member is restored from that volume.
+    """
     if not has_all_volumes(manifest):
         return RestoreLayout({})
     layout = manifest["layout"]
@@ -409,11 +432,14 @@ def total_bytes(manifest: t.Mapping[str, t.Any]) -> int:
 
 
 def read_storage_location(manifest: t.Mapping[str, t.Any]) -> tuple[str, Object]:
-    """Return the name of the storage method and the copy's location. Both are empty if there is no method.
+    """Return the name of the backup's storage method, and the location of the stored data.
 
-    Three location keys mean the same for all methods. ``size`` is the minimum volume size in bytes.
-    ``driver`` is the only CSI driver that can create volumes from the copy. ``repository`` is where the mover
-    Jobs find the copy.
+    Both values are empty if the manifest names no method. Three keys of a location have the same meaning for
+    all methods:
+
+    - ``size``: the minimum volume size in bytes.
+    - ``driver``: the only CSI driver that can create volumes from the stored data.
+    - ``repository``: the repository from which Jobs read the stored data.
     """
     locations = manifest.get("data")
     for method, location in locations.items() if isinstance(locations, dict) else ():
@@ -459,7 +485,7 @@ def build_file_rows(files: t.Sequence[HashedFile]) -> list[Object]:
 
 
 def describe_files(files: t.Sequence[HashedFile]) -> Object:
-    """Return the manifest's keys that describe the files of one volume."""
+    """Return the backup manifest fields for one volume's files: the file list, total size and tree hash."""
     return {
         "files": build_file_rows(files),
         "bytes": sum(file.size for file in files),
@@ -484,9 +510,10 @@ def list_file_differences(manifest: t.Mapping[str, t.Any], files: t.Sequence[Has
 
 
 def build_backup_labels(cluster_name: str, backup_id: str) -> dict[str, str]:
-    """Return the labels that every object of a backup has.
+    """Return the labels for every Kubernetes object that belongs to a backup.
 
-    They never include the members' selector labels, because a Service would then route clients to a copy.
+    The labels never include the members' selector labels. Otherwise a Service would route clients to a pod
+    that runs on a volume copy.
     """
     return {STATEFULSET_LABEL: cluster_name, BACKUP_LABEL: backup_id}
 
@@ -494,8 +521,8 @@ def build_backup_labels(cluster_name: str, backup_id: str) -> dict[str, str]:
 def build_object_name(cluster_name: str, backup_id: str, part: str = "") -> str:
     """Return the name of a Kubernetes object that belongs to a backup.
 
-    A cluster name of up to 52 characters plus a suffix of 29 would exceed the 63 characters of a label value,
-    so a long cluster name is truncated.
+    The name must fit into a label value of 63 characters. A cluster name can have 52 characters and the
+    suffix 29, so a long cluster name is truncated.
     """
     max_prefix_length = 63 - len(f"-b-{backup_id}-{part}")
     prefix = cluster_name[:max_prefix_length].rstrip("-")
@@ -504,7 +531,10 @@ def build_object_name(cluster_name: str, backup_id: str, part: str = "") -> str:
 
 
 def parse_object_name_suffix(cluster_name: str, object_name: str) -> str | None:
-    """Return the ``part`` from which ``build_object_name`` built this name, or None for any other name."""
+    """Return the suffix that follows the backup ID in the name of a backup's Kubernetes object.
+
+    Return None if ``build_object_name`` could not have produced the name.
+    """
     for match in BACKUP_ID_PATTERN.finditer(object_name):
         part = object_name[match.end() :].removeprefix("-")
         if build_object_name(cluster_name, match[0], part) == object_name:
@@ -513,10 +543,10 @@ def parse_object_name_suffix(cluster_name: str, object_name: str) -> str | None:
 
 
 def read_record_digest(manifest: t.Mapping[str, t.Any]) -> RecordDigest:
-    """Return the manifest's digest of the records in the copy.
+    """Return the digest of the backed-up metadata records, as stored in the backup manifest.
 
-    The digest is empty if the backup predates record digests, or if the server cannot list its records. The
-    server's internal records are left out, because they change whenever members start.
+    The digest is empty if the backup was made before manifests had digests, or if the server cannot list its
+    records. The server's internal records are left out, because they change whenever members start.
     """
     records = (manifest.get("content") or {}).get("records", {})
     return {prefix: digest for prefix, digest in records.items() if prefix != INTERNAL_KEY_PREFIX}

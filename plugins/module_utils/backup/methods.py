@@ -20,10 +20,11 @@ from .manifests import BackupRef, CopySource, Signature, StoredBackup
 
 
 class BackupMethod(t.Protocol):
-    """The interface of a module that stores backup copies.
+    """The interface of a backup storage method, such as restic or VolumeSnapshots.
 
-    A ``location`` is always a value that the method's ``store_copy`` returned. The manifest stores it under
-    the method's name, and ``manifests.read_storage_location`` reads it.
+    A ``location`` argument says where a volume copy is stored. It is always a value that the same method's
+    ``store_copy`` returned. The backup manifest keeps the location under the method's name, and
+    ``manifests.read_storage_location`` reads it.
     """
 
     STORES_SEPARATE_COPY: bool  # the method stores a second copy of the data, which must be read back
@@ -55,10 +56,10 @@ class BackupMethod(t.Protocol):
     def store_manifest(
         self, runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature
     ) -> None:
-        """Store the manifest with the data, so that it survives the deletion of the namespace.
+        """Store the backup manifest with the data, so that it survives the deletion of the namespace.
 
-        A method with ``STORES_SEPARATE_COPY`` can read the manifest from the ConfigMap
-        ``ref.object_name("papers")``.
+        If the method sets ``STORES_SEPARATE_COPY``, the caller has already written the manifest to a
+        temporary ConfigMap that Jobs can mount. That ConfigMap is named ``ref.object_name("papers")``.
         """
 
     def list_stored_backups(self, kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
@@ -72,7 +73,9 @@ class BackupMethod(t.Protocol):
         """Return whether an object with a backup label belongs to the stored copy and must be kept."""
 
     def find_lost_copies(self, kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
-        """Return the keys of the copies that no longer exist, as far as that is visible without a Job.
+        """Return the keys in ``locations`` whose stored copy no longer exists.
+
+        This check runs no Job, so it finds only the losses that the Kubernetes API shows.
 
         :param locations: the location of each copy, under a key that the caller chooses.
         """
@@ -88,7 +91,10 @@ class BackupMethod(t.Protocol):
         """
 
     def prepare_pvc_data_source(self, runner: JobRunner, ref: BackupRef, location: Object) -> str:
-        """Return the name of the VolumeSnapshot to create PVCs from, or an empty string for empty PVCs."""
+        """Return the name of the VolumeSnapshot that restored PVCs must use as their data source.
+
+        Return an empty string if this method restores into empty PVCs.
+        """
 
     def restore_into_pvc(
         self,

@@ -45,7 +45,10 @@ class BackupOptions:
         return GRADE_BY_SOURCE[self.source]
 
     def max_unsynced_seconds(self, profile: Profile) -> int:
-        """Return how long an acknowledged write may take to reach the copied data; 0 if there is no delay."""
+        """Return how many seconds an acknowledged write may take to reach the disk that is snapshotted.
+
+        Return 0 if the backup does not use a snapshot, or if the server's writes have no such delay.
+        """
         return profile.disk_flush_delay_seconds if self.source == "snapshot" else 0
 
 
@@ -63,7 +66,8 @@ def choose_source_member(
     if options.ordinal not in (None, highest_ordinal):
         text = (
             f"Cannot take a cold copy of member {options.ordinal}: only the member with the highest ordinal"
-            f" ({highest_ordinal}) can be stopped for a backup."
+            f" ({highest_ordinal}) can be stopped for a backup, because it is stopped by scaling the"
+            " StatefulSet down."
         )
         return Reason("voter_not_fit", text, options.ordinal)
     choice = commit_index.choose_voter_to_copy(observation, health, limits, highest_ordinal)
@@ -157,8 +161,9 @@ def _check_pvc_retention_policy(storage: StorageObservation, options: BackupOpti
         and WHEN_SCALED_IN in storage.sts.deletes_pvcs_when
     ):
         text = (
-            "Cannot take a cold copy: it scales the StatefulSet down, and the StatefulSet's PVC retention"
-            " policy would then delete the member's PVC."
+            "Cannot take a cold copy (a backup of a stopped member): the member is stopped by scaling the"
+            " StatefulSet down, and the StatefulSet's PVC retention policy would then delete the member's"
+            " PVC."
         )
         yield Refused(
             "retention_delete",
@@ -170,9 +175,10 @@ def _check_pvc_retention_policy(storage: StorageObservation, options: BackupOpti
 def check_source_size(
     files: t.Sequence[HashedFile], previous_bytes: int | None, options: BackupOptions
 ) -> Refused | None:
-    """Return a failed precondition if the volume is empty or has shrunk to less than half, or else None.
+    """Check that the volume to back up is not empty and has not shrunk to less than half its earlier size.
 
-    The ``allow_small`` option accepts a volume that has shrunk, but never an empty one.
+    Return the failed precondition, or None if the size is acceptable. The ``allow_small`` option accepts a
+    volume that has shrunk, but never an empty volume.
 
     :param previous_bytes: the volume's size in the newest verified backup; None if there is none.
     """
@@ -198,7 +204,10 @@ _EXPORTED_ANNOTATIONS = (PROFILE_ANNOTATION, API_SERVERS_ANNOTATION)
 
 
 def strip_server_fields(obj: Object, kind: str, api_version: str) -> Object:
-    """Return a copy of an object for recreating it, without fields set by the API server or an operation."""
+    """Return a copy of a Kubernetes object from which a restore can recreate the object.
+
+    The copy omits the fields that the API server sets, and the annotations that contain operation state.
+    """
     metadata = {
         key: copy.deepcopy(value) for key, value in obj["metadata"].items() if key in _EXPORTED_METADATA_KEYS
     }

@@ -20,7 +20,7 @@ KINDS_IN_DELETION_ORDER = ("Job", "Pod", "PersistentVolumeClaim", *SNAPSHOT_KIND
 
 
 class ProtectedObjects:
-    """The Kubernetes objects that the finished backups of a cluster consist of.
+    """The Kubernetes objects that store a cluster's finished backups, and that cleanup must not delete.
 
     :param backups: all known backups. A backup that was found in several locations may appear several times.
     :param objects: the objects that will be passed to ``is_protected``.
@@ -58,7 +58,7 @@ class ProtectedObjects:
         }
 
     def is_protected(self, obj: Object) -> bool:
-        """Return whether the object must be kept when leftovers are deleted."""
+        """Return whether the cleanup of leftover backup objects must keep this object."""
         kind = obj["kind"]
         metadata = obj["metadata"]
         backup_id = metadata["labels"][BACKUP_LABEL]
@@ -82,7 +82,10 @@ class ProtectedObjects:
 
 
 def _read_method_name(backup: StoredBackup) -> str:
-    """Return the storage method in a manifest, signed or not, or an empty string if there is none."""
+    """Return the storage method that a backup's manifest names, or an empty string if it names none.
+
+    The manifest's signature is not checked.
+    """
     locations = backup.manifest.get("data")
     return str(next(iter(locations), "")) if isinstance(locations, dict) else ""
 
@@ -94,6 +97,6 @@ def _has_manifest_annotation(obj: Object) -> bool:
 
 
 def _read_snapshot_name(obj: Object) -> str:
-    """Return the name of a VolumeSnapshot, or of the one that a VolumeSnapshotContent refers to."""
+    """Return the name of a VolumeSnapshot, given the snapshot itself or its VolumeSnapshotContent."""
     reference = obj["metadata"] if obj["kind"] == "VolumeSnapshot" else obj["spec"]["volumeSnapshotRef"]
     return str(reference.get("name", ""))

@@ -62,7 +62,10 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
 
 
 def _probe_repository(runner: JobRunner, job_name: str) -> mover_output.MoverFailure:
-    """Try to open the repository and return the failure. Its reason code is empty on success."""
+    """Try to open the restic repository, and return a reason code and a message for the error.
+
+    Both values are empty if the repository opens.
+    """
     try:
         result = runner.run(
             jobs.build_restic_task(job_name, "cat", "config"), timeout_seconds=REPOSITORY_TIMEOUT_SECONDS
@@ -115,7 +118,9 @@ def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signatur
 
 
 def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
-    """Return the backups in the repository. One Job lists them, and two more Jobs read each manifest.
+    """Return the backups in the restic repository.
+
+    One Job lists the backups. Two more Jobs per backup read its manifest and its signature.
 
     :raises PcError: the repository could not be read.
     """
@@ -152,7 +157,7 @@ def is_part_of_copy(location: Object, obj: Object) -> bool:
 
 
 def find_lost_copies(kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
-    """Return no keys, because detecting a lost restic snapshot would require a Job."""
+    """Return an empty tuple. Finding a lost restic snapshot needs a Job, and this check must run none."""
     return ()
 
 
@@ -191,9 +196,10 @@ def restore_into_pvc(
 def delete_backups(
     runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Object]
 ) -> t.Iterator[Object]:
-    """Forget the data and manifest snapshots of expired backups, and prune the repository.
+    """Remove the restic snapshots of expired backups with ``restic forget --prune``.
 
-    Data that killed runs left behind is forgotten too.
+    This removes both the data and the manifest of each backup. It also removes data that interrupted backup
+    runs left behind.
 
     :raises PcError: restic failed.
     """
@@ -218,7 +224,7 @@ def delete_backups(
 def select_snapshots_to_forget(
     snapshots: t.Sequence[t.Mapping[str, t.Any]], expired_ids: t.Collection[str], now: str
 ) -> list[str]:
-    """Return the IDs of the restic snapshots to forget.
+    """Return the IDs of the restic snapshots to remove with ``restic forget``.
 
     These are the data and manifest snapshots of each expired backup, and data snapshots older than
     ``MIN_ORPHAN_AGE_HOURS`` whose manifest was never stored.

@@ -58,15 +58,16 @@ def parse_options(params: Options) -> BackupOptions:
         raise BadInput(
             "source",
             source,
-            f"this source works only with the {supported_methods} backup method.",
+            f"this backup source works only with the {supported_methods} backup method.",
             f"Unset ``pc_backup_source``, or set ``pc_backup_method`` to {supported_methods}.",
         )
     if source == "live" and not params["grade_c"]:
         raise BadInput(
             "source",
             source,
-            "it reads the database files while the server writes to them (grade C). The server may fail to"
-            " open such a copy, and acknowledged writes may be missing from it.",
+            "a live backup reads the database files while the server writes to them (grade C, the lowest"
+            " consistency). The server may fail to open such a copy, and acknowledged writes may be missing"
+            " from the copy.",
             reason="live_copy_refused",
         )
     return BackupOptions(
@@ -119,7 +120,11 @@ def create_backup(backup_run: BackupRun, signing_key: bytes, previous_manifest: 
 
 
 def _read_sizes_by_ordinal(previous_manifest: Object, ordinals: range) -> dict[int, int]:
-    """Return the bytes that each member had in an earlier backup, as far as that backup shows them."""
+    """Return the size in bytes of each member's volume in an earlier backup, by ordinal.
+
+    If the members are replicas of each other, the one stored volume gives the size for all members. Otherwise
+    a member whose volume was not backed up is left out.
+    """
     if manifests.restores_every_member(previous_manifest) and not manifests.has_all_volumes(
         previous_manifest
     ):

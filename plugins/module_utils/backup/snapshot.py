@@ -37,7 +37,10 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
 
 
 def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
-    """Return the location of the VolumeSnapshot that the files were read from. Nothing is copied."""
+    """Return the name and identifiers of the source's VolumeSnapshot, for the backup manifest.
+
+    No data is copied, because the VolumeSnapshot itself is the backup.
+    """
     snapshot = t.cast(ReadySnapshot, source.volume_snapshot)
     return {
         "name": snapshot.name,
@@ -73,7 +76,10 @@ def _list_snapshot_locations(manifest: Object) -> list[Object]:
 
 
 def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
-    """Return the backups recorded on VolumeSnapshotContents for this namespace, even if it was deleted."""
+    """Return the cluster's backups whose manifests are stored on VolumeSnapshotContents.
+
+    These objects are cluster-scoped, so the backups are found even if the namespace was deleted.
+    """
     backups = []
     for content in kube.list_objects(
         "VolumeSnapshotContent", label_selector=f"{STATEFULSET_LABEL}={ref.name},{BACKUP_LABEL}"
@@ -115,7 +121,7 @@ def is_part_of_copy(location: Object, obj: Object) -> bool:
 
 
 def find_lost_copies(kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
-    """Return the keys of the copies whose snapshot handle is in no VolumeSnapshotContent."""
+    """Return the keys in ``locations`` whose storage snapshot no longer has a VolumeSnapshotContent."""
     contents = kube.list_objects("VolumeSnapshotContent").items if locations else []
     handles = {str(get_snapshot_handle(content)) for content in contents}
     # The manifest is untrusted, so its handle can have any type.

@@ -63,7 +63,7 @@ class RaftMonitor:
         raise TimedOut(text, get_hint(reason.code))
 
     def wait_for_caught_up_voter(self) -> tuple[Member, dict[str, int], ObservationWithHealth]:
-        """Wait for a voter that has applied everything that was committed at the first observation.
+        """Read each raft group's commit index, then wait until a voting member has applied up to that index.
 
         Return that member, the commit index of each raft group, and the last observation.
 
@@ -92,9 +92,11 @@ class RaftMonitor:
         raise TimedOut(text, get_hint(problems[0].code))
 
     def wait_for_stable_raft(self) -> ObservationWithHealth:
-        """Wait until every raft group has one leader and one membership, and return that observation.
+        """Wait until the members of every raft group agree on the leader and on the membership.
 
-        :raises Refused: a problem that blocks a backup is not transient, or did not end in time.
+        Return the last observation of the cluster, with its health.
+
+        :raises Refused: a problem blocks the backup, and it is permanent or did not end in time.
         """
         for _attempt in self.waiter.poll(
             POLL_SECONDS, min(ELECTION_WAIT_SECONDS, self.waiter.timeout_seconds)
@@ -117,9 +119,11 @@ MAX_RECORD_REREADS = 3
 
 @dataclass
 class RecordChecker:
-    """Reads the cluster's records before and after a copy. Records in both readings must be in the copy.
+    """Checks that a volume copy contains all of the cluster's metadata records.
 
-    Raft indexes cannot show this, because a member that is missing records reports the same indexes.
+    The cluster's records are read before and after the volume is copied. Every record that exists both times
+    must be in the copy. Comparing raft indexes is not enough, because a member that is missing records
+    reports the same indexes as a healthy member.
     """
 
     raft_monitor: RaftMonitor
@@ -127,7 +131,11 @@ class RecordChecker:
     skip_reason: str = ""  # why the copy's records cannot be checked
 
     def read_before_copy(self) -> None:
-        """Read the records before the commit indexes are read, so that a caught-up copy must have them."""
+        """Read the cluster's metadata records, which the volume copy is then expected to contain.
+
+        Call this before the commit indexes are read. A copy that has reached those indexes must then contain
+        these records.
+        """
         monitor = self.raft_monitor
         state = monitor.wait_for_stable_raft()
         source = plan.choose_source_member(*state, monitor.limits, monitor.options)
@@ -136,10 +144,10 @@ class RecordChecker:
         )
 
     def read_after_copy(self, source: Member) -> None:
-        """Read the records again after the copy was taken, and expect only those that still exist.
+        """Read the cluster's records again after copying, and stop expecting records that were deleted.
 
-        If this reading fails, no records are expected, because any of them may have been deleted before the
-        copy was taken.
+        If the records cannot be read, the copy is not expected to contain any particular record. Any record
+        may have been deleted before the copy was taken.
         """
         if self.expected_records is not None:
             self.expected_records = self._filter_still_present(self.expected_records, source)
@@ -168,7 +176,9 @@ class RecordChecker:
         observer = self.raft_monitor.observer
         member = commit_index.choose_member_for_comparison(*state, self.raft_monitor.limits, source)
         if member is None or member.pod is None:
-            self.skip_reason = "No member is known to have all records."
+            self.skip_reason = (
+                "There is no member to compare the copy with, because no member is known to have all records."
+            )
             return None
 
         response = read_member_records(

@@ -81,7 +81,7 @@ class BackupRun:
     waiter: Waiter
     id: str
     clock_offset_seconds: float  # how far the cluster's clock is ahead; backups use the cluster's time
-    signing_keys: SigningKeys | None = None  # None until a signing key exists until there is one
+    signing_keys: SigningKeys | None = None  # None until a signing key exists
     snapshot_class: str = ""
     disk_sync_seconds: int = (
         0  # the longest time that committed writes need to reach the disk; 0 skips the sync
@@ -134,9 +134,10 @@ class BackupRun:
 
     @cached_property
     def log_window_monitor(self) -> LogWindowMonitor:
-        """Return the monitor that watches the raft log while a member is stopped.
+        """Return the monitor that checks that a stopped member can still catch up from the raft log.
 
-        The monitor does not compare records. They are compared after the member has restarted.
+        The monitor skips the comparison of the members' metadata records. That comparison runs after the
+        member has restarted.
         """
         return LogWindowMonitor(
             replace(self.raft_monitor, observer=replace(self.raft_monitor.observer, content=COMPARE_OFF))
@@ -144,9 +145,10 @@ class BackupRun:
 
     @contextlib.contextmanager
     def with_abort_check(self, check: t.Callable[[], object]) -> t.Iterator[None]:
-        """Abort any Job that runs inside this context as soon as ``check`` raises.
+        """Call ``check`` repeatedly while a Job runs inside this context, and abort the Job if it raises.
 
-        For example, the snapshot being read was deleted, or a stopped member must restart.
+        For example, ``check`` may raise because the snapshot being read was deleted, or because a stopped
+        member must restart.
         """
         original_runner = self.runner
         self.runner = replace(original_runner, waiter=self.waiter.with_check(check))
@@ -171,7 +173,9 @@ class BackupRun:
         return files
 
     def store_copy(self, source: CopySource) -> Object:
-        """Store the copy with the backup method, and return the manifest's ``data`` entry.
+        """Store a volume copy with the configured backup method.
+
+        Return the backup manifest's ``data`` entry, which maps the method's name to the storage location.
 
         :raises Refused: the copy could not be stored completely.
         """
@@ -182,7 +186,10 @@ class BackupRun:
         return {self.options.method: location}
 
     def read_back_stored_files(self, source_pvc: Object, locations: Object) -> tuple[HashedFile, ...]:
-        """Restore the stored copy into the temporary PVC ``proof``, and return its files with hashes."""
+        """Restore the stored copy into a temporary PVC, and return the restored files with their hashes.
+
+        The name of the temporary PVC ends in ``proof``.
+        """
         location = locations[self.options.method]
         snapshot = self.method.prepare_pvc_data_source(self.runner, self.ref, location)
         pvc = self.create_temporary_pvc("proof", source_pvc, snapshot)
@@ -262,7 +269,9 @@ class BackupRun:
         raft_views: t.Mapping[str, RaftGroupView],
         copy_records: RecordLists | str,
     ) -> None:
-        """Check that the copy contains the records that the cluster had both before and after copying.
+        """Check that the volume copy contains every expected metadata record.
+
+        A record is expected if the cluster had it both before and after the volume was copied.
 
         :param copy_records: the records in the copy, or a message that says why they are unknown.
         :raises Refused: records are missing from the copy.
@@ -270,7 +279,7 @@ class BackupRun:
         profile = self.raft_monitor.observer.profile
         if self.record_checker.expected_records is None or isinstance(copy_records, str):
             why = copy_records if isinstance(copy_records, str) else self.record_checker.skip_reason
-            text = f"The copy was not checked for missing records. {end_sentence(why)}".strip()
+            text = f"The volume copy was not checked for missing records. {end_sentence(why)}".strip()
             self.log(text)
             if has_incomplete_snapshots(profile.raft_snapshots):
                 self.warnings.append(Reason("content_unknown", text))
@@ -290,8 +299,8 @@ class BackupRun:
             raise Refused("content_missing", text)
         self.record_summary = commit_index.describe_copy_records(group, raft_views[group], copy_records)
         self.log(
-            f"the copy contains {count_records(copy_records)} records, including all that the cluster had"
-            " both before and after copying"
+            f"the copy contains {count_records(copy_records)} records, including every record that the"
+            " cluster had both before and after copying"
         )
 
     def delete_temporary_objects(self) -> None:
@@ -310,7 +319,7 @@ def build_manifest(
     files: tuple[HashedFile, ...],
     volume_fields: Object,
 ) -> Object:
-    """Return the schema 1 manifest of one copy, including its verification level.
+    """Return the backup manifest for a single volume (schema 1), including its verification level.
 
     :param volume_fields: the copy's storage location, its source PVC, and the raft state found in it.
     """

@@ -53,7 +53,8 @@ class BackupStore:
     def read_signing_keys(self, path: str | None) -> SigningKeys | None:
         """Return the signing keys from the file at ``path``, or else from the Secret ``NAME-backup-key``.
 
-        The Secret's entry ``key`` comes first. Return None if there is no path and the Secret does not exist.
+        If the Secret has several entries, the entry named ``key`` is returned first. Return None if no path
+        is given and the Secret does not exist.
 
         :raises BadInput: the file cannot be read or contains an invalid key.
         :raises Refused: the Secret contains an invalid key or has no entry ``key``.
@@ -123,7 +124,10 @@ class BackupStore:
         )
 
     def _mark_lost_backups(self, backups: list[StoredBackup]) -> list[StoredBackup]:
-        """Return the backups with ``is_data_lost`` set if a copy is gone, such as a deleted snapshot."""
+        """Return the backups, with ``is_data_lost`` set on each backup whose stored data no longer exists.
+
+        A deleted snapshot is an example of such a loss.
+        """
         locations_by_method: dict[str, dict[str, Object]] = {name: {} for name in METHODS}
         for backup in backups:
             for index, volume in enumerate(manifests.list_volumes(backup.manifest)):
@@ -139,10 +143,10 @@ class BackupStore:
         return [replace(backup, is_data_lost=backup.id in lost_ids) for backup in backups]
 
     def list_configmap_backups(self) -> list[StoredBackup]:
-        """Return the backups that have a manifest ConfigMap, with the unfinished ones first.
+        """Return the backups whose manifests are stored in ConfigMaps, with unfinished backups first.
 
-        The backup ID and whether the backup is finished come from the ConfigMap's name. A name is immutable,
-        whereas anyone who may edit ConfigMaps can change a label.
+        The ConfigMap's name determines the backup ID and whether the backup is finished. Labels are not
+        trusted for this, because anyone who can edit ConfigMaps can change a label, but not a name.
         """
         configmaps = self.kube.list_objects(
             "ConfigMap", self.namespace, f"{STATEFULSET_LABEL}={self.name},{BACKUP_LABEL}"
@@ -242,10 +246,10 @@ class BackupStore:
     ) -> tuple[list[str], list[Reason]]:
         """Delete expired backups, and return the deleted IDs and any warnings.
 
-        Call this only after a successful backup. It considers only backups with the same method and
-        repository as ``latest_manifest``. A manifest without a valid signature neither protects another
-        backup nor causes a deletion. A failed deletion is returned as a warning, and the next backup run
-        tries again.
+        Call this only after a successful backup. Only backups with the same method and repository as
+        ``latest_manifest`` are considered. A backup without a valid signature is ignored: it is not deleted,
+        and it does not count towards the backups to keep. A failed deletion is returned as a warning, and the
+        next backup run tries again.
         """
         if not policy.is_enabled:
             return [], []

@@ -51,7 +51,7 @@ class VolumeCopy:
         return self.is_caught_up and self.source == self.run.options.source
 
     def capture(self, attempt: int) -> None:
-        """Take the snapshot, or read the files into the repository."""
+        """Take a VolumeSnapshot of the member's volume, or copy the volume's files into the repository."""
         if self.source == "snapshot":
             self._take_snapshot(attempt)
         elif self.source == "cold":
@@ -60,7 +60,11 @@ class VolumeCopy:
             self._store_live_copy()
 
     def verify(self, main_copy: CopyContext, statefulset: Object) -> None:
-        """Store the snapshot's data if needed, read the copy back, and start a test server on the copy."""
+        """Finish storing the volume copy, and verify it.
+
+        If the source is a VolumeSnapshot, its data is stored first. The stored copy is then read back, and a
+        test server is started on it.
+        """
         run = self.run
         try:
             if self.source == "snapshot":
@@ -79,7 +83,7 @@ class VolumeCopy:
                 run.delete_temporary_pvc(run.ref.object_name(part))
 
     def to_manifest(self) -> Object:
-        """Return the manifest's keys that describe this volume, apart from its files."""
+        """Return this volume's backup manifest fields: storage location, source PVC and raft state."""
         return {"data": self.storage_location, "source": self.source_pvc, "opened": self.raft_state}
 
     def _find_pvc(self) -> Pvc:
@@ -110,7 +114,7 @@ class VolumeCopy:
         snapshot = run.snapshots.wait_until_ready(self._snapshot_name, run.ref.labels)
         run.step_seconds["snapshot"] = round(time.monotonic() - self._snapshot_requested_at, 2)
         run.step_seconds["ready"] = round(time.monotonic() - run.started_at, 2)
-        run.log(f"VolumeSnapshot {snapshot.name} is ready, and no raft term has changed")
+        run.log(f"VolumeSnapshot {snapshot.name} is ready, and no raft term has changed (no election)")
 
         pvc = self._find_pvc()
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, snapshot.driver, snapshot.handle)

@@ -19,9 +19,9 @@ LogIndexByGroup = t.Mapping[str, int]  # group -> log index
 
 
 def list_backup_blockers(health: Health) -> tuple[Reason, ...]:
-    """Return the health problems that would make any copy useless.
+    """Return the cluster health problems that prevent a usable backup.
 
-    An empty result means that every raft group has one leader and one membership.
+    An empty result means that the members of every raft group agree on the leader and on the membership.
     """
     blockers = tuple(reason for reason in health.reasons if get_rule(reason.code).blocks_backup)
     if not health.groups and not blockers:
@@ -30,7 +30,10 @@ def list_backup_blockers(health: Health) -> tuple[Reason, ...]:
 
 
 def read_commit_indexes(observation: Observation, health: Health) -> dict[str, int]:
-    """Return each group's commit index, using the leader's applied index as a lower bound."""
+    """Return the commit index of each raft group.
+
+    The value used is the leader's applied index, which is never higher than the real commit index.
+    """
     return {
         name: leader_view.applied or 0 for name, leader_view in get_leader_views(observation, health).items()
     }
@@ -71,7 +74,10 @@ def choose_voter_to_copy(
         return candidates[0]
     if incomplete:
         return next(iter(incomplete.values()))
-    text = "Cannot copy any member: none is a caught-up voter in every raft group and has its own volume."
+    text = (
+        "Cannot copy any member's volume. The source must be a caught-up voter in every raft group and have"
+        " its own volume, and no member meets both conditions."
+    )
     if terminating := _list_ordinals_with_terminating_pvc(observation):
         text += f" The PVCs of these members are being deleted: {', '.join(map(str, terminating))}."
     return Reason("no_voter_fit", text)
@@ -88,9 +94,10 @@ def _list_ordinals_with_terminating_pvc(observation: Observation) -> list[int]:
 def choose_member_for_comparison(
     observation: Observation, health: Health, limits: HealthLimits, source: Member | Reason
 ) -> Member | None:
-    """Return the member whose records a copy of ``source`` is compared with, or None if none qualifies.
+    """Choose the member whose metadata records serve as the reference for checking a copy of ``source``.
 
-    The member must have all records. The source itself is used only if no other member qualifies.
+    The reference member must have all records. The source itself is chosen only if no other member qualifies.
+    Return None if no member qualifies.
     """
     candidates = _rank_copy_candidates(observation, health, limits, find_incomplete_members(observation))
     others = candidates
@@ -194,9 +201,10 @@ def list_lagging_groups(member: Member, commit_indexes: LogIndexByGroup) -> list
 def list_raft_changes(
     before: tuple[Observation, Health], after: tuple[Observation, Health]
 ) -> tuple[Reason, ...]:
-    """Return the raft changes between the start and the end of a copy, and any backup blockers at its end.
+    """Return the changes of raft leader, term or voters that happened while a volume was copied.
 
-    An empty result means that the whole copy was made within one term of one leader.
+    The result also includes any health problem that blocks a backup at the end of the copy. An empty result
+    means that each raft group kept the same leader and term for the whole copy.
     """
     leaders_before = get_leader_views(*before)
     leaders_after = get_leader_views(*after)
@@ -222,7 +230,7 @@ def list_raft_changes(
 
 
 def _read_leadership_state(leader_view: RaftGroupView) -> dict[str, object]:
-    """Return the values that must not change while a copy is made."""
+    """Return a raft group's leader, term and voters. These must not change while a volume is copied."""
     return {"leader": leader_view.id, "term": leader_view.term, "voters": _list_voter_sets(leader_view)}
 
 
@@ -258,7 +266,9 @@ def list_copy_problems(
     commit_indexes: t.Mapping[str, int],
     groups: t.Mapping[str, t.Any],
 ) -> tuple[Reason, ...]:
-    """Return the ways in which a copy falls short of the cluster's log index, term and voters.
+    """Compare the raft state of a volume copy with the cluster's, and return the problems found.
+
+    The copy has a problem if its log ends too early, its term is older, or its voters differ.
 
     :param copy_views: the raft status that a server running on the copy reported.
     :param commit_indexes: the index that the copy's log must reach in each group.
@@ -268,7 +278,7 @@ def list_copy_problems(
     for name, required_index in sorted(commit_indexes.items()):
         view = copy_views.get(name)
         if view is None or view.last_log is None:
-            texts = ["it reports no log index"]
+            texts = ["the server started on the copy reports no log index"]
         else:
             texts = _list_group_problems(view, view.last_log, required_index, groups[name])
         problems += [
@@ -282,12 +292,17 @@ def list_copy_problems(
 def find_torn_logs(
     copy_views: t.Mapping[str, RaftGroupView], snapshots: RaftSnapshotBehavior
 ) -> tuple[Reason, ...]:
-    """Return a reason for each group whose log was copied earlier than its records.
+    """Return a problem for each raft group whose log in the volume copy is older than its stored records.
 
-    Raft discards such a log, and the restored member would look as if it had lost records.
+    This happens if the log was copied earlier than the records. Raft discards such a log, and the restored
+    member would look as if it had lost records.
     """
     return tuple(
-        Reason("copy_short", f"The copy's log is older than its records in raft group {name}.", group=name)
+        Reason(
+            "copy_short",
+            f"The volume copy is inconsistent in raft group {name}: its raft log is older than its records.",
+            group=name,
+        )
         for name, view in sorted(copy_views.items())
         if snapshots.completeness == SNAPSHOT_EMPTY and content.has_installed_leader_snapshot(view, snapshots)
     )
@@ -296,7 +311,7 @@ def find_torn_logs(
 def _list_group_problems(
     view: RaftGroupView, last_log_index: int, required_index: int, cluster_group: t.Mapping[str, t.Any]
 ) -> list[str]:
-    """Return the copy's problems in one group, each as a clause about the copy."""
+    """Return a short description of each problem that a volume copy has in one raft group."""
     problems = []
     if last_log_index < required_index:
         problems.append(
@@ -305,10 +320,14 @@ def _list_group_problems(
         )
 
     if (view.term or 0) < cluster_group["term"]:
-        problems.append(f"it is in term {view.term}, but the cluster was in term {cluster_group['term']}")
+        problems.append(
+            f"the copy is in raft term {view.term}, but the cluster was in term {cluster_group['term']}"
+        )
     voters = _list_voter_sets(view)
     if voters != cluster_group["voters"]:
-        problems.append(f"its voters are {voters}, but the cluster's voters were {cluster_group['voters']}")
+        problems.append(
+            f"the copy's voters are {voters}, but the cluster's voters were {cluster_group['voters']}"
+        )
     return problems
 
 
@@ -331,7 +350,10 @@ def count_unapplied_entries(view: RaftGroupView, log_index: int) -> int:
 
 
 def describe_copy_records(group: str, view: RaftGroupView, records: RecordLists) -> Object:
-    """Return a digest of a copy's records for the backup manifest, grouped by each key's first character."""
+    """Return a digest of the metadata records in a volume copy, for the backup manifest.
+
+    The digest groups the records by the first character of their keys.
+    """
     return {
         "group": group,
         "unapplied": count_unapplied_entries(view, view.last_log or 0),

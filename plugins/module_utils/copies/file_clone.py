@@ -23,9 +23,10 @@ from .snapshot_clone import SeedVolume, VolumeCopier
 
 
 def estimate_bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
-    """Return the used bytes of the source's volume, or its size if the kubelet reports no usage.
+    """Estimate how many bytes a file-by-file copy of the source member's volume must transfer.
 
-    Return None if no file copy is needed, because a VolumeSnapshotClass is available or was configured.
+    The estimate is the volume's used space, or its full size if the kubelet reports no usage. Return None if
+    no file copy is needed, because a VolumeSnapshotClass is available or was configured.
     """
     pvc = t.cast(Pvc, source.pvc)
     if copier.snapshot_class or not _has_no_snapshot_class(copier, pvc):
@@ -51,9 +52,11 @@ def _has_no_snapshot_class(copier: VolumeCopier, pvc: Pvc) -> bool:
 
 
 def _bind_task_to_blocker_pod(blocker_pod: Object, task: jobs.MoverTask, now: float) -> jobs.MoverTask:
-    """Return the task, pinned to the blocker pod's node and limited to the blocker pod's lifetime.
+    """Return the copy task, changed to run on the blocker pod's node and to end when that pod ends.
 
-    That node has the image and the disk. The task must end when the source member needs its volume again.
+    The blocker pod keeps the source member stopped while its volume is copied. Its node already has the image
+    and the source disk. The task must end with the blocker pod, because the source member then needs its
+    volume again.
     """
     elapsed_seconds = now - (views.parse_timestamp(blocker_pod["metadata"]["creationTimestamp"]) or now)
     remaining_seconds = max(1, round(blocker_pod["spec"]["activeDeadlineSeconds"] - elapsed_seconds))
@@ -76,7 +79,7 @@ class FileCopier:
     volume_copier: VolumeCopier
 
     def dry_run(self, source: Member, member: Member, state: EvaluatedState) -> None:
-        """Check that a seed volume could be created for ``member``, without changing anything.
+        """Check that the source member's volume could be copied for ``member``, without changing anything.
 
         :raises PcError: the copy cannot be created, or the member's pod could not run on it.
         """
@@ -92,7 +95,10 @@ class FileCopier:
         )
 
     def pre_pull_image(self, source: Member) -> None:
-        """Run rclone once on the source's node, so that an image pull fails before any member is stopped."""
+        """Pull the rclone image onto the source member's node by running rclone there once.
+
+        A problem with the image is then found before any member is stopped.
+        """
         node = source.pod.node if source.pod else ""
         task = jobs.build_rclone_task(
             f"{self.volume_copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version"
@@ -102,8 +108,9 @@ class FileCopier:
     def create_seed(
         self, source: Member, state: EvaluatedState, record: ReplacementRecord, blocker_pod: Object
     ) -> SeedVolume:
-        """Copy the files of the source, which ``blocker_pod`` keeps stopped, and return the new volume.
+        """Copy the files of the source member's volume to a new volume, and return the new volume.
 
+        :param blocker_pod: the pod that keeps the source member stopped during the copy.
         :raises PcError: the copy failed. The partial copy is deleted.
         """
         copier = self.volume_copier
@@ -126,7 +133,12 @@ class FileCopier:
         return SeedVolume(volume, get_leader_log_indexes(state.observation, state.health))
 
     def _check_member_can_be_scheduled(self, source_pvc: Pvc, member: Member, state: EvaluatedState) -> None:
-        """Raise Refused if the member cannot run where the source's volume is: the copy is created there."""
+        """Check that the member's pod can be scheduled in the node or zone of the source volume.
+
+        The copy is created in the same place as the source volume, so the member will have to run there.
+
+        :raises Refused: no node with access to the source volume can run the member's pod.
+        """
         kube = self.volume_copier.kube
         volume = kube.get("PersistentVolume", source_pvc.volume)
         if volume is None or not volume["spec"].get("nodeAffinity"):

@@ -67,7 +67,10 @@ def strip_sidecars(spec: Object) -> Object:
 
 
 def build_placeholder_volumes(statefulset: Object, data_template_name: str) -> list[Object]:
-    """Return an emptyDir for each volumeClaimTemplate except the data one (for logs, for example)."""
+    """Return an emptyDir volume for each volumeClaimTemplate other than the data template.
+
+    A template for log files is an example.
+    """
     templates = statefulset["spec"].get("volumeClaimTemplates") or ()
     names = [str(template["metadata"]["name"]) for template in templates]
     return [{"name": name, "emptyDir": {}} for name in names if name != data_template_name]
@@ -95,7 +98,7 @@ def build_network_policy_spec(
 
 
 def build_network_policy(namespace: str, name: str, api_server_peers: t.Sequence[Object]) -> Object:
-    """Return the NetworkPolicy for all copies of one cluster.
+    """Return the NetworkPolicy that isolates all pods that run on copies of one cluster's volumes.
 
     The policy is never deleted, because a pod may outlive the run that started it.
     """
@@ -108,7 +111,10 @@ def build_network_policy(namespace: str, name: str, api_server_peers: t.Sequence
 
 
 def parse_ip_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
-    """Return the host as an IP address, or None if it is a host name, whose resolution can be overridden."""
+    """Parse a host as an IP address. Return None if the host is a DNS name.
+
+    Callers need the difference, because a pod's DNS settings can redirect a name but not an IP address.
+    """
     try:
         return ipaddress.ip_address(host.strip("[]"))
     except ValueError:
@@ -116,7 +122,10 @@ def parse_ip_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address
 
 
 def explain_isolation_risk(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
-    """Return why a server on a copy could reach the real members without DNS; empty if it cannot.
+    """Return why a test server on a volume copy cannot be isolated, or an empty string if it can.
+
+    Isolation relies on disabling DNS in the test server's pod. That has no effect if raft knows a member by
+    its IP address.
 
     :param groups: the raft groups in the format of the backup manifest, with the address of each node.
     """

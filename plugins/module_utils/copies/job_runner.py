@@ -38,7 +38,7 @@ CREDENTIAL_ERROR_CODES = ("repository_forbidden", "repository_password")
 
 
 class JobResult(t.NamedTuple):
-    """The outcome of a mover Job: its exit code (None if its pods were killed) and its full log."""
+    """The outcome of a restic or rclone Job: its exit code (None if its pods were killed) and its log."""
 
     exit_code: int | None
     log: str
@@ -47,7 +47,7 @@ class JobResult(t.NamedTuple):
 
 
 class JobStatus(t.NamedTuple):
-    """One observation of a mover Job and its newest pod."""
+    """The current status of a restic or rclone Job and of its newest pod."""
 
     pod_name: str  # the newest pod
     resource_version: str  # of the pod list; a watch for changes starts here
@@ -62,9 +62,9 @@ class JobStatus(t.NamedTuple):
 
 @dataclass(frozen=True)
 class JobRunner:
-    """Runs mover tasks as Jobs, one at a time.
+    """Runs restic and rclone tasks as Kubernetes Jobs, one at a time.
 
-    The waiter's timeout is how long a task may run without making progress.
+    A task times out if it makes no progress for ``waiter.timeout_seconds``.
     """
 
     kube: Kube
@@ -145,7 +145,11 @@ class JobRunner:
                 self.kube.delete({**job, "kind": "Job"})
 
     def build_error(self, code: str, text: str) -> Refused:
-        """Return the error for a failed program. If credentials were rejected, also inspect the Secret."""
+        """Return the exception to raise for a failed restic or rclone run.
+
+        If the repository rejected the credentials, also check their Secret for values that end with a
+        newline.
+        """
         if code not in CREDENTIAL_ERROR_CODES:
             return Refused(code, text, find_hint_for_error(text))
         secret_name = self.mover.secret_name
@@ -158,12 +162,14 @@ class JobRunner:
         if not keys:
             return Refused(code, text)
         message = (
-            f"{end_sentence(text)} In Secret {secret_name}, the values of these keys end with a newline:"
-            f" {', '.join(keys)}."
+            f"{end_sentence(text)} The credentials were probably rejected because in Secret {secret_name},"
+            f" the values of these keys end with a newline: {', '.join(keys)}."
         )
         patch_command = format_secret_patch_command(secret_name, self.mover.namespace, keys)
         return Refused(
-            "secret_line_end", message, f"Set the values again without the newline: ``{patch_command}``"
+            "secret_line_end",
+            message,
+            f"Set the Secret's values again without the trailing newline: ``{patch_command}``",
         )
 
     def _create_or_adopt_job(self, task: MoverTask) -> Object:
@@ -203,7 +209,9 @@ class JobRunner:
         )
 
     def _list_job_pods(self, job_name: str, uid: str = "") -> ObjectList:
-        """Return the pods that a Job owns. The label alone is not enough, because any pod can carry it.
+        """Return the pods that a Job owns, according to their owner references.
+
+        The job-name label alone is not enough, because any pod can have that label.
 
         :param uid: the Job's UID; empty matches any Job with this name.
         """
@@ -276,7 +284,7 @@ class JobRunner:
         return min(self.waiter.timeout_seconds, choose_pending_timeout(status.stuck_reason))
 
     def _read_job_status(self, task: MoverTask) -> JobStatus:
-        """Return the status of the Job, based on the program's container in its newest pod.
+        """Return the Job's status, based on the restic or rclone container in the Job's newest pod.
 
         The pod's phase is not enough, because an injected sidecar may keep running.
         """
@@ -377,7 +385,10 @@ class JobRunner:
         return explain_pending_pod(pod, program, events)
 
     def _explain_unbound_pvc(self, pvc_name: str) -> str:
-        """Return the provisioner's explanation of an unbound PVC; empty if the PVC is bound or unreadable."""
+        """Return why a PVC is not bound, according to its Events.
+
+        Return an empty string if the PVC is bound or cannot be read.
+        """
         if not pvc_name:
             return ""
 

@@ -45,7 +45,7 @@ IGNORE_EVICTION_RULE = {
 
 @dataclass(frozen=True)
 class MoverConfig:
-    """The settings that all mover Jobs of one operation share."""
+    """The settings that all data mover Jobs (restic and rclone) of one operation share."""
 
     namespace: str
     labels: t.Mapping[str, str]
@@ -98,7 +98,9 @@ _PVC_REPOSITORY_PATTERN = re.compile(r"pvc:[a-z0-9][-a-z0-9.]*(/(?!\.\.(/|$))[^/
 
 
 def validate_repository(repository: str) -> str:
-    """Return the repository if it is valid and safe to store in a Job, where others can read it.
+    """Check the restic repository address, and return it unchanged.
+
+    The address is stored in Job specs that other users can read, so it must not contain credentials.
 
     :raises BadInput: the URL may contain a password, or a ``pvc:`` value is malformed.
     """
@@ -109,13 +111,13 @@ def validate_repository(repository: str) -> str:
             redacted,
             "it must not contain credentials.",
             "Remove the credentials from the URL, and put RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD into"
-            " the backup Secret. Write an @ in a folder name as %40.",
+            " the backup Secret. If the @ is part of a folder name, write it as %40.",
         )
     if repository.startswith("pvc:") and not _PVC_REPOSITORY_PATTERN.fullmatch(repository):
         raise BadInput(
             "repository",
             repository,
-            "it is not a valid PVC name and folder.",
+            "it does not consist of a valid PVC name and an optional folder.",
             "Use the form ``pvc:CLAIM/folder``.",
         )
     return repository
@@ -306,7 +308,10 @@ def build_hash_task(name: str, pvc_name: str, node: str = "") -> MoverTask:
 
 
 def build_copy_task(name: str, source_pvc_name: str, target_pvc_name: str) -> MoverTask:
-    """Return a task that copies every file from one PVC to another. rclone compares the hashes."""
+    """Return a task that copies every file from one PVC to another with rclone.
+
+    rclone verifies each copied file by comparing its hash with that of the source file.
+    """
     args = (
         "copy",
         "--create-empty-src-dirs",
@@ -355,7 +360,8 @@ def build_backup_task(
 ) -> MoverTask:
     """Return a task that backs up a PVC with restic.
 
-    No parent snapshot is given. restic uses the latest one for this host and path, or else reads every file.
+    The task does not name a parent snapshot. restic therefore uses the latest snapshot of the same host and
+    path as the parent, and reads every file if there is no such snapshot.
     """
     return build_restic_task(
         name,

@@ -40,9 +40,9 @@ MOVER_SPEC: dict[str, t.Any] = {
 
 
 def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object) -> MoverConfig:
-    """Return the mover configuration for a module that needs rclone but no restic repository.
+    """Return the Job settings for a module that runs rclone but needs no restic repository.
 
-    :param pod_spec: the spec of the members' pod template. Movers run as the same user as the members, or
+    :param pod_spec: the spec of the members' pod template. The Jobs run as the same user as the members, or
         with the project's UID if OpenShift assigns one.
     """
     params = ctx.params
@@ -64,7 +64,7 @@ def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spe
 
 
 def build_mover_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object) -> MoverConfig:
-    """Return the mover configuration for both rclone and restic, including the restic repository."""
+    """Return the settings for Jobs that run rclone or restic, including the restic repository."""
     params = ctx.params
     mover = build_rclone_config(ctx, labels, pod_spec)
     return replace(

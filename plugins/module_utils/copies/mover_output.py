@@ -118,8 +118,8 @@ def _match_reason_code(message: str) -> str:
 def find_last_message(log: str) -> str:
     """Return the last human-readable message in a log, or an empty string if there is none.
 
-    A JSON line contributes its message field. A line that only summarizes errors is returned only if the log
-    has no other message.
+    For a JSON line, the message is the value of its message field. A summary such as "There were 2 errors" is
+    returned only if the log has no other message.
     """
     last_summary = ""
     for line in reversed(log.strip().splitlines()):
@@ -144,9 +144,10 @@ def _parse_line_message(line: str) -> str:
 
 
 def build_progress_fingerprint(log: str) -> str:
-    """Return a text that changes only if the program makes progress.
+    """Return a summary of a restic or rclone log that changes only when the program makes progress.
 
-    It consists of the byte and file counts, and of all other log lines except retries.
+    The summary contains the byte and file counts from the latest status line. It also contains every log line
+    that is neither a status line nor a retry message.
     """
     lines = [
         line
@@ -168,7 +169,7 @@ def find_retried_error(log: str) -> MoverFailure | None:
 
 
 def is_permanent_failure(failure: MoverFailure) -> bool:
-    """Return whether a new pod would fail in the same way."""
+    """Return whether a restic or rclone failure would happen again if the Job retried in a new pod."""
     return not get_rule(failure.code).retry_in_new_pod
 
 

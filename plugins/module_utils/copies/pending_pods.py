@@ -24,14 +24,18 @@ POD_REJECTED_PATTERN = re.compile(r"forbidden: |denied|is invalid")
 TRANSIENT_REJECTION_PATTERN = re.compile(r"exceeded quota|error looking up service account")
 # Maps a fragment of an error message to a hint. The first match wins.
 HINT_BY_ERROR_TEXT = {
-    "must specify": "Set requests and limits for the mover pods in ``pc_mover_resources``.",
+    "must specify": "Set requests and limits for the restic and rclone pods in ``pc_mover_resources``.",
     "usage per Container": "Set ``pc_mover_resources`` to values that the namespace's LimitRange allows.",
     "is suspended": "Set kueue.x-k8s.io/queue-name in ``pc_labels`` to the namespace's Kueue queue.",
     "pod_image": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that the nodes can pull.",
     "StartError": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that contain restic and rclone.",
-    "OOMKilled": "Raise the memory limit of the mover pods in ``pc_mover_resources``.",
-    "certificate is valid for": "In ``pc_backup_repository``, use a host that the TLS certificate lists.",
-    "certificate for": "In ``pc_backup_repository``, use a host that the TLS certificate lists.",
+    "OOMKilled": "Raise the memory limit of the restic and rclone pods in ``pc_mover_resources``.",
+    "certificate is valid for": (
+        "In ``pc_backup_repository``, use a host that the repository's TLS certificate is valid for."
+    ),
+    "certificate for": (
+        "In ``pc_backup_repository``, use a host that the repository's TLS certificate is valid for."
+    ),
     "expired or is not yet valid": "Renew the repository's TLS certificate, or correct the nodes' clocks.",
     "x509: ": "Set ``pc_backup_ca`` to the certificate of the CA that signed the repository's certificate.",
 }
@@ -58,7 +62,10 @@ def explain_pending_pod(pod: Object, container_name: str, events: list[Object]) 
 
 
 def choose_pending_timeout(stuck_reason: str) -> float:
-    """Return how many seconds to wait for a pod that is stuck for this reason; infinite if it is unknown."""
+    """Return how many seconds to wait for a pod that is stuck for the given reason.
+
+    Return infinity if the reason is not recognized.
+    """
     if stuck_reason.startswith(FAILED_CREATE_REASON):
         return (
             0.0

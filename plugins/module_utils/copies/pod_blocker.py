@@ -29,7 +29,10 @@ SCHEDULING_WAIT_SECONDS = 2.0
 
 @dataclass(frozen=True)
 class PodBlocker:
-    """Keeps the source member and the replaced member from being scheduled, by means of a blocker pod."""
+    """Keeps two members stopped during a volume copy: the source of the copy and the member being replaced.
+
+    It creates a blocker pod, whose anti-affinity prevents new pods of both members from being scheduled.
+    """
 
     kube: Kube
     observer: Observer
@@ -43,7 +46,7 @@ class PodBlocker:
         return views.parse_pod(pod, pod_specs.BLOCKER_CONTAINER_NAME) if pod and is_own_pod else None
 
     def dry_run(self, source: Member) -> None:
-        """Dry-run the creation of the blocker pod and of the source's next pod.
+        """Check with a server-side dry run that the blocker pod and the source member's pod can be created.
 
         :raises PcError: one of the two pods would be rejected.
         """
@@ -51,9 +54,9 @@ class PodBlocker:
         self._dry_run_member_pod(source)
 
     def start_blocking(self, source: Member, seconds: int) -> Object:
-        """Create and return the pod that blocks the source's next pod for ``seconds``.
+        """Create and return a blocker pod that keeps a new pod of the source member from being scheduled.
 
-        The source's current pod keeps serving.
+        The block lasts for ``seconds``. The source member's current pod is not affected and keeps serving.
 
         :raises PcError: the source cannot be blocked, or its pod could not be recreated afterwards.
         """
@@ -71,9 +74,10 @@ class PodBlocker:
         self._ensure_pod_exists(ordinal)
 
     def _ensure_pod_exists(self, ordinal: int) -> None:
-        """Wait until the member has a pod that is not terminating, and create one if needed.
+        """Wait until the member has a pod that is not terminating, and create the pod if needed.
 
-        Even an aborted run waits here, because the StatefulSet controller may not create the pod.
+        This wait continues even if the run is aborted, because the StatefulSet controller might not create
+        the pod.
         """
         name = f"{self.observer.name}-{ordinal}"
         for _attempt in poll_until_timeout(self.timeout_seconds, POLL_SECONDS):
@@ -89,20 +93,23 @@ class PodBlocker:
         )
 
     def require_still_blocked(self, source: Member) -> None:
-        """Check that the source's pod exists and is still unscheduled.
+        """Check that the source member is still stopped: its pod must exist and must not be scheduled yet.
 
         :raises Refused: the block has ended, so the volume may have changed while it was being read.
         """
         pod = self._read_pod(t.cast(Pod, source.pod).name)
         if pod is None or pod["spec"].get("nodeName"):
             text = (
-                f"The pause of member {source.ordinal} ended before its volume was copied. The member is"
-                " starting again."
+                f"Member {source.ordinal} was stopped to copy its volume, but the allowed pause ended before"
+                " the copy was finished. The member is starting again."
             )
             raise Refused("pause_exceeded", text)
 
     def build_still_blocked_check(self, source: Member) -> t.Callable[[], None]:
-        """Return a check that raises once the source is no longer blocked. It reads at most once a second."""
+        """Return a function that raises an error as soon as the source member is no longer kept stopped.
+
+        The function reads the member's pod at most once a second, so it can be called often.
+        """
         last_read = time.monotonic()
 
         def check() -> None:
@@ -144,7 +151,10 @@ class PodBlocker:
         self.kube.create(self._build_member_pod(ordinal))
 
     def remove_fence(self) -> None:
-        """Remove the fence of the replaced member. By now, its PVC keeps the member from starting."""
+        """Remove the fence, that is, the pod and the annotation that kept the replaced member stopped.
+
+        The fence is no longer needed at this step, because the member's PVC keeps the member from starting.
+        """
         name = self.observer.name
         if fence_pod := self._read_pod(names.fence_pod_name(name)):
             self.kube.delete(fence_pod)
@@ -162,7 +172,11 @@ class PodBlocker:
         self.kube.create(pod_specs.build_member_pvc(statefulset, template, {"name": name}))
 
     def _wait_until_node_accepts_pod(self, blocker_pod: Object, timeout_seconds: float) -> None:
-        """Wait until the kubelet has started the pod's deadline and can still get the source's image."""
+        """Wait until the kubelet has accepted the blocker pod and has its image.
+
+        The pod's ``activeDeadlineSeconds`` is counting down from then on. The blocker pod uses the source
+        member's image, so this also shows that the node can still get that image.
+        """
         name = blocker_pod["metadata"]["name"]
         for _attempt in poll_until_timeout(timeout_seconds, POLL_SECONDS):
             blocker_pod = self._read_pod(name) or blocker_pod
@@ -177,7 +191,10 @@ class PodBlocker:
         )
         raise Refused(
             "pause_impossible",
-            end_sentence(f"Cannot pause writes: the node did not accept blocker pod {name}: {cause}"),
+            end_sentence(
+                f"Cannot pause writes: the node did not accept blocker pod {name}, which is needed to keep"
+                f" the source member stopped: {cause}"
+            ),
         )
 
     def _dry_run_member_pod(self, source: Member) -> None:

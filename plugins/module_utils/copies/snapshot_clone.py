@@ -77,7 +77,7 @@ class VolumeCopier:
 
     @property
     def runner(self) -> JobRunner:
-        """The runner for the copier's mover Jobs."""
+        """The runner for the rclone Jobs that copy or sync a volume."""
         return JobRunner(self.kube, self.mover, self.log, self.waiter)
 
     @property
@@ -93,7 +93,7 @@ class VolumeCopier:
     def clone_running_member(
         self, source: Member, state: EvaluatedState, record: ReplacementRecord
     ) -> SeedVolume:
-        """Clone the volume of a running member, and return it as the seed for the stopped member.
+        """Clone the volume of a running member, and return the clone for use by the member being replaced.
 
         :raises Refused: the clone failed or is missing committed writes. The clone is deleted.
         """
@@ -113,7 +113,10 @@ class VolumeCopier:
     def clone_stopped_member(
         self, source: Member, state: EvaluatedState, record: ReplacementRecord
     ) -> SeedVolume:
-        """Clone the volume of a member that was stopped after ``prepare_source``, and return the seed."""
+        """Clone the volume of a stopped member, and return the clone for use by the member being replaced.
+
+        Call ``prepare_source_member`` before the source member is stopped.
+        """
 
         def attempt(flush_delay_seconds: int) -> SeedVolume:
             self.waiter.sleep(flush_delay_seconds)
@@ -123,7 +126,7 @@ class VolumeCopier:
         return verification.retry_after_disk_sync(attempt, UNMOUNT_SECONDS, self.log)
 
     def prepare_source(self, source: Member, state: EvaluatedState, record: ReplacementRecord) -> None:
-        """Wait until the source has every write that the replaced member may have acknowledged.
+        """Wait until the source member has every write that the member being replaced may have acknowledged.
 
         :raises Refused: it is unknown whether the replaced member has stopped.
         :raises TimedOut: the source does not catch up.
@@ -134,7 +137,10 @@ class VolumeCopier:
 
     @contextlib.contextmanager
     def seed_name_with_cleanup(self, record: ReplacementRecord) -> t.Iterator[str]:
-        """Yield a name for the seed PVC. On exit, delete the temporary objects; on error, that PVC too."""
+        """Yield a unique name for the PVC of a new volume clone, and clean up when the context exits.
+
+        The cleanup deletes the copier's temporary objects. The clone's PVC is kept, unless an error occurred.
+        """
         name = f"{self.observer.name}-seed-{record.ordinal}-{secrets.token_hex(3)}"
         kept_pvc_name = ""
         try:
@@ -145,9 +151,10 @@ class VolumeCopier:
                 self.delete_temporary_objects(kept_pvc_name)
 
     def require_node_ready_or_off(self, node_name: str) -> None:
-        """Check that the replaced member's process cannot still be running on an unreachable node.
+        """Check that the node of the member being replaced is either Ready or marked out of service.
 
-        A force-deleted pod may keep running there, and acknowledge writes with the same vote as the copy.
+        On an unreachable node, a force-deleted pod may keep running. That pod could acknowledge writes as the
+        same raft voter as the new pod on the cloned volume.
 
         :raises Refused: the node is neither Ready nor marked out of service.
         """
@@ -155,7 +162,10 @@ class VolumeCopier:
         if node is None or "Ready" in get_true_conditions(node):
             return
         if not is_out_of_service(node):
-            text = f"Node {node_name} is not Ready, so the member's process may still be running on it."
+            text = (
+                f"Node {node_name} is not Ready, so Kubernetes cannot confirm that the member has stopped."
+                " The member's process may still be running on that node."
+            )
             raise Refused(
                 "node_not_ready",
                 text,
@@ -163,7 +173,11 @@ class VolumeCopier:
             )
 
     def _clone_and_verify(self, name: str, source: Member, state: EvaluatedState, node: str) -> SeedVolume:
-        """Create two PVCs from one snapshot: one to verify with a server, and one to return untouched."""
+        """Snapshot the source member's volume, and return a verified clone of it.
+
+        Two PVCs are created from the snapshot. A test server runs on the first PVC to verify the data. The
+        second PVC stays untouched, and its volume is returned.
+        """
         started_at = time.monotonic()
         required_indexes = get_leader_log_indexes(state.observation, state.health)
 
@@ -220,9 +234,10 @@ class VolumeCopier:
         return raft_status
 
     def dry_run(self, state: EvaluatedState, member: Member) -> list[Refused]:
-        """Dry-run every object that a clone needs, and return the failures; empty if a clone is possible.
+        """Check with a server-side dry run that every object needed for a volume clone can be created.
 
-        This finds problems before the member is stopped.
+        Return the failed preconditions; an empty list means that a clone is possible. Call this before the
+        member is stopped, so that problems are found early.
         """
         statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         other_pvcs = [
@@ -285,9 +300,10 @@ class VolumeCopier:
         )
 
     def _build_node_annotation(self, node_name: str) -> dict[str, str]:
-        """Return the annotation that provisions the copy on the member's previous node, without a pod.
+        """Return the PVC annotation that provisions the cloned volume on the member's previous node.
 
-        The result is empty if that node is gone, not Ready or cordoned.
+        With this annotation, the provisioner does not wait for a pod to use the PVC. The result is empty if
+        the node is deleted, not Ready or cordoned.
         """
         node = self.kube.get("Node", node_name) if node_name else None
         if node is None or "Ready" not in get_true_conditions(node) or node["spec"].get("unschedulable"):
@@ -394,7 +410,10 @@ class VolumeCopier:
     # Handing the seed over to the member
 
     def reserve_volume_for_pvc(self, volume_name: str, pvc_name: str) -> None:
-        """Reserve the seed volume for a PVC that does not exist yet. Safe to repeat after an interruption."""
+        """Reserve the cloned PersistentVolume for a member's PVC that does not exist yet.
+
+        It is safe to call this again after an interruption.
+        """
         pv = self._require_seed_volume(volume_name, pvc_name)
         if pv["spec"]["persistentVolumeReclaimPolicy"] != "Retain":
             self._patch_seed_volume(
@@ -414,7 +433,7 @@ class VolumeCopier:
             self.delete_temporary_objects()
 
     def discard_seed(self, volume_name: str, pvc_name: str) -> None:
-        """Delete a seed volume that no member has started on.
+        """Delete a cloned volume that no member has used yet.
 
         :param pvc_name: the member's PVC, for which the volume may already be reserved.
         """
@@ -427,11 +446,11 @@ class VolumeCopier:
         self._delete_seed_pvc(str(claim_ref["name"]))
 
     def _require_seed_volume(self, volume_name: str, pvc_name: str) -> Object:
-        """Return the PersistentVolume after checking that it is a seed that this class created.
+        """Return the PersistentVolume after checking that it is an unused clone that this class created.
 
-        The name comes from an annotation, which other users can edit.
+        The check is needed because the volume's name comes from an annotation that other users can edit.
 
-        :raises Refused: the volume is missing, is not a seed, or is in use.
+        :raises Refused: the volume is missing, is not such a clone, or is in use.
         """
         pv = self.kube.get("PersistentVolume", volume_name)
         if pv is None:
@@ -443,14 +462,18 @@ class VolumeCopier:
 
         if not self._is_seed_claim_ref(get_claim_ref(pv), pvc_name):
             text = (
-                f"The replacement annotation refers to PersistentVolume {volume_name}, which is not an unused"
-                " copy created by a replacement."
+                f"Cannot use PersistentVolume {volume_name} for the member replacement. The StatefulSet's"
+                " replacement annotation names this volume, but the volume is not an unused copy that a"
+                " replacement created."
             )
             raise Refused("replacement_unfinished", text)
         return pv
 
     def _delete_seed_pvc(self, name: str) -> None:
-        """Delete a PVC if it has this cluster's seed label, and wait until it is gone."""
+        """Delete the temporary PVC of a cloned volume, and wait until the PVC is gone.
+
+        A PVC without this cluster's ``seed`` label is left alone.
+        """
         last_observed: Object = {}
         for _attempt in self.waiter.poll(POLL_SECONDS):
             pvc = self.kube.get("PersistentVolumeClaim", name, self.observer.namespace) if name else None
@@ -478,7 +501,11 @@ class VolumeCopier:
         return f"For details, run ``kubectl describe pvc {pvc_name} -n {self.observer.namespace}``."
 
     def _is_seed_claim_ref(self, ref: ClaimRef, pvc_name: str) -> bool:
-        """Return whether a claimRef points to a seed PVC, or reserves the volume for the member's PVC."""
+        """Return whether a PersistentVolume's claimRef shows that the volume is an unused clone.
+
+        That is the case if the claimRef points to a clone's temporary PVC, or if it only reserves the volume
+        for the member's PVC.
+        """
         is_reserved = ref.name == pvc_name and not ref.uid
         is_seed = is_reserved or ref.name.startswith(f"{self.observer.name}-seed-")
         return is_seed and ref.namespace == self.observer.namespace

@@ -38,11 +38,13 @@ UNSYNCED_DISK_CODES = ("copy_short", "copy_does_not_open")
 
 
 def retry_after_disk_sync(create_copy: t.Callable[[int], T], flush_delay_seconds: int, log: Log) -> T:
-    """Return the result of ``create_copy``. Retry once if the snapshot was missing committed writes.
+    """Call ``create_copy`` and return its result. Retry once if the snapshot was missing committed writes.
 
-    The retry lets the disk receive the writes that the server had acknowledged but not synced.
+    The server can acknowledge a write before the write is on disk. The retry allows time for such writes to
+    be flushed before the snapshot is taken.
 
-    :param create_copy: takes a snapshot. Its argument is the seconds to allow for flushing; 0 at first.
+    :param create_copy: takes a snapshot. Its argument is the seconds to allow for flushing, which is 0 on the
+        first attempt.
     :param flush_delay_seconds: how long the flush may take; 0 if a second snapshot would be no better.
     """
     try:
@@ -58,11 +60,11 @@ def retry_after_disk_sync(create_copy: t.Callable[[int], T], flush_delay_seconds
 def keep_disk_synced(
     runner: JobRunner, name: str, source: Member, flush_delay_seconds: float
 ) -> t.Iterator[None]:
-    """Keep flushing a running member's writes to disk until the context exits.
+    """Run a Job that keeps flushing a running member's writes to disk until the context exits.
 
-    If the sync Job cannot run, wait for the kernel's own flush instead. That is less reliable: every 100
-    entries, RobustMQ 0.4 creates a file that it needs in order to start. Under steady writes, one such file
-    is therefore always missing from the disk.
+    If the Job cannot run, wait for the kernel to flush the writes instead. Waiting is less reliable. RobustMQ
+    0.4 creates a new file every 100 log entries, and needs that file in order to start. Under steady writes,
+    one such file is therefore always missing from the disk.
 
     :param flush_delay_seconds: how long Linux takes to flush writes by itself; 0 disables the sync.
     """
@@ -171,7 +173,10 @@ def create_within_quota(kube: Kube, obj: Object, timeout_seconds: float, waiter:
 
 
 def read_api_server_peers(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Return the sources of API server traffic from the members' NetworkPolicy; empty if there is none."""
+    """Return the ingress peers through which the members' NetworkPolicy admits the API server.
+
+    Return an empty list if the members have no NetworkPolicy.
+    """
     members_policy = kube.get("NetworkPolicy", name, namespace)
     return (
         find_api_server_peers(members_policy, list_api_server_cidrs_if_allowed(kube) or ())
@@ -199,7 +204,9 @@ class CopyVerifier:
         groups: t.Mapping[str, t.Any],
         while_open: t.Callable[[str], None] = lambda _pod_name: None,
     ) -> dict[str, RaftGroupView] | str:
-        """Run a server on a copy and return its raft status by group, or a message if the pod cannot run.
+        """Start an isolated test server on a volume copy, and return the server's status for each raft group.
+
+        If the server's pod cannot run, return a message that says why.
 
         :param groups: the cluster's raft groups, in the format of the backup manifest.
         :param while_open: called with the pod's name once the server responds, to run further queries.
@@ -269,7 +276,10 @@ class CopyVerifier:
                     )
                     or "(no output)"
                 )
-                text = f"The server exited when it was started on the copy: {log_tail[-MAX_EXCERPT_LENGTH:]}"
+                text = (
+                    "The test server exited when it was started on the volume copy:"
+                    f" {log_tail[-MAX_EXCERPT_LENGTH:]}"
+                )
                 raise Refused("copy_does_not_open", text)
 
             stuck_reason = "" if view.container_running else explain_pending_pod(pod, container_name, [])
@@ -281,7 +291,9 @@ class CopyVerifier:
             if waited_seconds > self.waiter.timeout_seconds:
                 if not view.container_running:
                     return self._explain_pod_not_started(pod, container_name)
-                text = end_sentence(f"The server is running on the copy but does not respond: {last_error}")
+                text = end_sentence(
+                    f"The test server is running on the volume copy but does not respond: {last_error}"
+                )
                 raise Refused("copy_does_not_open", text)
             kube.wait_for_change("Pod", namespace, pod["metadata"]["resourceVersion"], POLL_SECONDS, pod_name)
 
