@@ -44,9 +44,9 @@ def read_member_configs(
 
 
 def read_active_configs(kube: Kube, profile: Profile, statefulset: Object) -> ActiveConfigs:
-    """Return the configurations of the StatefulSet's pod template and pods.
+    """Read the server configuration of the StatefulSet's pod template and of each of its pods.
 
-    The result is empty if the server has no storage engine.
+    The result is empty if this server version has no storage engine (the component that stores messages).
     """
     if profile.engine_port is None:
         return ActiveConfigs()
@@ -59,7 +59,10 @@ def read_active_configs(kube: Kube, profile: Profile, statefulset: Object) -> Ac
 
 
 def read_template_config(kube: Kube, profile: Profile, statefulset: Object) -> MemberConfig:
-    """Return the configuration of the pod template; its files are empty if this account may not read them."""
+    """Read the server configuration that the StatefulSet's pod template mounts.
+
+    The result has no files if this account is not allowed to read the ConfigMap.
+    """
     template = statefulset["spec"]["template"]
     try:
         return read_member_configs(kube, profile, statefulset["metadata"]["namespace"], [template])[0]
@@ -68,7 +71,10 @@ def read_template_config(kube: Kube, profile: Profile, statefulset: Object) -> M
 
 
 def has_shard_failover(kube: Kube, profile: Profile, namespace: str, name: str) -> bool:
-    """Return whether the server moves the shards of a stopped member to other replicas; True if unknown."""
+    """Return whether the server moves a stopped member's message shards to other replicas.
+
+    Return True if that cannot be determined.
+    """
     statefulset = kube.get("StatefulSet", name, namespace) if profile.engine_port else None
     if statefulset is None:
         return True
@@ -80,7 +86,8 @@ def has_shard_failover(kube: Kube, profile: Profile, namespace: str, name: str) 
 def read_broker_access(kube: Kube, profile: Profile, sts_metadata: Object, config: MemberConfig) -> Object:
     """Return the settings that a broker needs to connect to the cluster.
 
-    The client pod labels are reported as unknown if this account may not read the NetworkPolicy.
+    They include the labels that a broker pod needs to pass the NetworkPolicy. The labels are reported as
+    unknown if this account is not allowed to read that policy.
     """
     try:
         policy = kube.get("NetworkPolicy", sts_metadata["name"], sts_metadata["namespace"])
@@ -90,7 +97,10 @@ def read_broker_access(kube: Kube, profile: Profile, sts_metadata: Object, confi
 
 
 class TemplateChange:
-    """The effect of a new pod template on the raft group counts and the engine port of a cluster."""
+    """A planned pod template change, compared with the running cluster.
+
+    Two server settings are compared: the number of raft groups and the storage engine's port.
+    """
 
     def __init__(
         self,
@@ -121,11 +131,14 @@ class TemplateChange:
         )
 
     def list_refusals(self) -> list[Refused]:
-        """Return an error for each raft group count that the new pod template would change."""
+        """Check that the new pod template keeps the number of raft groups; return one error per change."""
         return preserved_settings.check_raft_group_counts(self._current_settings, self._desired_settings)
 
     def open_engine_port(self, dry_run: bool) -> list[str]:
-        """Open a new engine port in the NetworkPolicy before a member listens on it; return warnings."""
+        """Open the storage engine's new port in the NetworkPolicy, before any member listens on that port.
+
+        Return a warning if this account is not allowed to update the policy; otherwise an empty list.
+        """
         port = self._desired_settings.get(ENGINE_PORT_KEY)
         current_ports = {settings[ENGINE_PORT_KEY] for settings in self._current_settings if settings}
         if port is None or current_ports <= {port}:
@@ -140,17 +153,20 @@ class TemplateChange:
             )
         except Forbidden:
             warning = (
-                f"The engine port changes to {port}, but this account cannot update NetworkPolicy"
-                f" {self._statefulset_metadata['name']}. If that policy exists, it blocks message traffic"
-                " until you run the deploy playbook. The Role in docs/permissions/upgrade.yml has the"
-                " missing permission."
+                f"The storage engine port changes to {port}, but this account is not allowed to update"
+                f" NetworkPolicy {self._statefulset_metadata['name']}. If that policy exists, it blocks"
+                " message traffic to the new port until you run the deploy playbook. The Role in"
+                " docs/permissions/upgrade.yml grants the missing permission."
             )
             return [warning]
         return []
 
 
 def close_unused_engine_ports(kube: Kube, profile: Profile, namespace: str, name: str) -> bool:
-    """Close the engine ports that no member uses any more; return whether the NetworkPolicy changed."""
+    """Remove the storage engine ports that no member uses any more from the NetworkPolicy.
+
+    Return whether the policy changed.
+    """
     if profile.engine_port is None:
         return False
 

@@ -61,7 +61,8 @@ class AdminSecret:
 def validate_secret_name(cluster: ClusterSpec, secret_name: str) -> None:
     """Validate the ``admin_secret`` option. An empty value is valid.
 
-    :raises BadInput: the server has no administrator, or the name is invalid or belongs to a Secret copy.
+    :raises BadInput: the server has no administrator account, or the name is invalid, or it names one of the
+        immutable Secret copies that this collection manages.
     """
     if not secret_name:
         return
@@ -72,7 +73,7 @@ def validate_secret_name(cluster: ClusterSpec, secret_name: str) -> None:
         )
         raise BadInput("statefulset.admin_secret", secret_name, problem, hint, "admin_unknown")
     if is_admin_secret_copy(secret_name, cluster.name):
-        hint = "Set ``pc_admin_secret`` to the Secret from which the copy was created, or unset it."
+        hint = "Set ``pc_admin_secret`` to the original Secret instead of its immutable copy, or unset it."
         raise BadInput(
             "statefulset.admin_secret",
             secret_name,
@@ -97,7 +98,7 @@ def reject_credentials_in_env(profile: Profile, env_names: t.Iterable[str]) -> N
     """
     for name in env_names:
         if name in profile.admin_credential_env_vars.values():
-            hint = "Put the value into the Secret that ``admin_secret`` (``pc_admin_secret``) names."
+            hint = "Store the credential in a Secret, and set ``pc_admin_secret`` to that Secret's name."
             raise BadInput(
                 f"env.{name}",
                 "...",
@@ -167,7 +168,10 @@ def _build_invalid_value_error(name: str, key: str, problem: str) -> Refused:
 
 
 def build_missing_secret_error(cluster: ClusterSpec, name: str) -> Refused:
-    """Return the error for a missing Secret that the user named. Such a Secret is never generated."""
+    """Return the error to raise when the Secret in the ``admin_secret`` option does not exist.
+
+    The collection generates a Secret only if that option is unset.
+    """
     return Refused(
         "admin_secret_missing",
         f"Secret {name} does not exist in namespace {cluster.namespace}.",
@@ -198,7 +202,10 @@ def build_secret_copy_name(cluster: ClusterSpec, credentials: Credentials) -> st
 
 
 def build_secret_copy(cluster: ClusterSpec, credentials: Credentials) -> Object:
-    """Return the immutable Secret copy that the pod template references. Its values are TOML strings."""
+    """Return an immutable copy of the administrator Secret, for the pod template to reference.
+
+    The values are quoted as TOML strings, because the server inserts them into its configuration file.
+    """
     quoted_values = {key: toml.quote_string(getattr(credentials, key)) for key in SECRET_KEYS}
     return {
         **_build_secret(cluster, build_secret_copy_name(cluster, credentials), quoted_values),
@@ -243,7 +250,7 @@ def _build_secret(cluster: ClusterSpec, name: str, values: t.Mapping[str, str]) 
 def uses_env_credentials(profile: Profile, files: t.Mapping[str, str]) -> bool:
     """Return whether the configuration takes the administrator credentials from environment variables.
 
-    A configuration that an older release of this collection rendered does not.
+    Return False for a configuration that was rendered by an older release of this collection.
 
     :param files: the content of the configuration files, by file name.
     """
@@ -258,7 +265,10 @@ def uses_env_credentials(profile: Profile, files: t.Mapping[str, str]) -> bool:
 
 
 def build_env_vars(profile: Profile, secret_name: str) -> list[Object]:
-    """Return the environment variables that read the credentials from a Secret; empty without a name."""
+    """Return the container ``env`` entries that read the administrator credentials from a Secret.
+
+    The list is empty if ``secret_name`` is empty.
+    """
     if not secret_name:
         return []
     return [
@@ -268,7 +278,10 @@ def build_env_vars(profile: Profile, secret_name: str) -> list[Object]:
 
 
 def get_referenced_secret_name(profile: Profile, template: Object) -> str:
-    """Return the name of the Secret copy that a pod template references; empty if it references none."""
+    """Return the name of the Secret from which a pod template reads the administrator credentials.
+
+    Return an empty string if the template references no such Secret.
+    """
     return next((str(key_ref.get("name", "")) for key_ref in _list_secret_key_refs(profile, template)), "")
 
 
@@ -299,9 +312,12 @@ HASH_PLACEHOLDER = "<hash>"
 def build_required_secrets(
     cluster: ClusterSpec, admin_secret: AdminSecret | None, files: t.Mapping[str, str]
 ) -> list[Object]:
-    """Return the Secrets that members with these configuration files need; the immutable copy comes last.
+    """Return the Secrets to create so that the members get their administrator credentials.
 
-    :raises Refused: the administrator Secret is unusable. The message names the key.
+    The list has the administrator Secret, if it does not exist yet, followed by its immutable copy. The list
+    is empty if the configuration files do not use these credentials.
+
+    :raises Refused: the administrator Secret is unusable. The message names the missing or invalid key.
     """
     if admin_secret is None or not uses_env_credentials(cluster.profile, files):
         return []
@@ -312,7 +328,10 @@ def build_required_secrets(
 def get_secret_name_for_template(
     cluster: ClusterSpec, admin_secret: AdminSecret | None, files: t.Mapping[str, str]
 ) -> str:
-    """Return the name of the Secret copy that the pod template must reference; empty if it needs no copy."""
+    """Return the name of the immutable credentials Secret that the pod template must reference.
+
+    Return an empty string if the members need no administrator credentials.
+    """
     required_secrets = build_required_secrets(cluster, admin_secret, files)
     return str(required_secrets[-1]["metadata"]["name"]) if required_secrets else ""
 
@@ -320,10 +339,11 @@ def get_secret_name_for_template(
 def build_secret_name_masker(
     cluster: ClusterSpec, admin_secret: AdminSecret | None, check_mode: bool
 ) -> t.Callable[[str], str]:
-    """Return a function that replaces the hash in the Secret copy's name with a placeholder.
+    """Return a function that hides the hash in the immutable Secret's name, for check mode output.
 
-    It masks the hash only in check mode and only if the credentials are randomly generated. Repeated check
-    mode runs then give the same output.
+    Newly generated credentials are random, so their hash would differ in every check mode run. The function
+    replaces that hash with a placeholder. Outside check mode, or with existing credentials, it changes
+    nothing.
     """
     if admin_secret is None or admin_secret.is_recovered or not (admin_secret.needs_creation and check_mode):
         return lambda text: text
@@ -332,9 +352,10 @@ def build_secret_name_masker(
 
 
 def build_secret_result(admin_secret: AdminSecret | None, kinds: t.Container[str]) -> Object:
-    """Return the result key ``admin_secret``: the Secret's name and whether the credentials are new.
+    """Return the ``admin_secret`` entry of the module result.
 
-    The result is empty if this deployment gives the members no credentials.
+    The entry has the Secret's name and says whether the credentials were newly generated. It is empty if this
+    deployment gives the members no credentials.
 
     :param kinds: the kinds of the objects in this deployment.
     """

@@ -21,10 +21,10 @@ from .settings import ClusterSpec
 
 
 def read_or_generate_secret(kube: Kube, cluster: ClusterSpec, configured_name: str) -> AdminSecret | None:
-    """Return the administrator Secret; None if this server has no administrator account.
+    """Read the administrator Secret, or build it in memory if it does not exist. Nothing is written.
 
-    A deleted Secret is rebuilt with the values that the members use, because new credentials would lock out
-    all users. Nothing is written.
+    If the Secret was deleted, it is rebuilt with the values that the members use, because new credentials
+    would lock out all users. Return None if this server has no administrator account.
 
     :param configured_name: the ``admin_secret`` option; empty for the default name.
     :raises Refused: the Secret that the user named does not exist.
@@ -47,7 +47,10 @@ def read_or_generate_secret(kube: Kube, cluster: ClusterSpec, configured_name: s
 
 
 def _recover_deleted_secret(kube: Kube, cluster: ClusterSpec) -> Object | None:
-    """Rebuild the administrator Secret from the copy that members use; None if there is no usable copy."""
+    """Rebuild a deleted administrator Secret from the immutable copy that the StatefulSet references.
+
+    Return None if there is no usable copy.
+    """
     statefulset = kube.get("StatefulSet", cluster.name, cluster.namespace)
     name = (
         admin_credentials.get_referenced_secret_name(cluster.profile, statefulset["spec"]["template"])
@@ -61,15 +64,17 @@ def _recover_deleted_secret(kube: Kube, cluster: ClusterSpec) -> Object | None:
 def add_missing_secrets_to_manifest(
     kube: Kube, cluster: ClusterSpec, manifest: Object, statefulset: Object | None, configured_name: str
 ) -> Object:
-    """Return the backup manifest plus the Secrets that its members need and the namespace is missing.
+    """Return the backup manifest with the administrator Secrets that a restore must create.
 
-    The manifest is returned unchanged if no Secret is missing. A StatefulSet that must be recreated gets the
-    current credentials, or new ones. An existing StatefulSet references a specific Secret copy, which can
-    only be recreated from its original values.
+    The members read their credentials from an immutable copy of the administrator Secret. If that copy
+    exists, the manifest is returned unchanged. Otherwise the copy is added to the manifest's objects:
+
+    - If the StatefulSet is missing too, the copy gets the current credentials, or newly generated ones.
+    - If the StatefulSet exists, the copy must have its original values, because its name contains their hash.
 
     :param configured_name: the ``admin_secret`` option; empty for the default name.
     :raises Refused: the copy cannot be recreated, so the pods would never start.
-    :raises Forbidden: this account may not check whether the Secret exists.
+    :raises Forbidden: this account is not allowed to check whether the Secret exists.
     """
     effective_sts = statefulset or next(
         (obj for obj in manifest["objects"] if obj["kind"] == "StatefulSet"), None

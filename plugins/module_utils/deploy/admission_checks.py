@@ -137,7 +137,8 @@ def find_pod_admission_error(kube: Kube, statefulset: Object) -> str:
 def _is_dry_run_only_error(message: str, already_in_quota: bool) -> bool:
     """Return whether this error affects only the dry run and not the real request.
 
-    :param already_in_quota: the ResourceQuota already counts the object that the dry run stands for.
+    :param already_in_quota: the real object exists and already counts against the ResourceQuota. A quota
+        error then arises only because the dry run adds a second object.
     """
     return bool(DRY_RUN_UNSUPPORTED_PATTERN.search(message)) or (
         already_in_quota and QUOTA_EXCEEDED_TEXT in message

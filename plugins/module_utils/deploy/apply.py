@@ -159,7 +159,7 @@ def read_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts
 
 
 def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
-    """Return the objects of the requested components, in the order in which they are written.
+    """Return the Kubernetes objects that the module options ask for, in the order in which to write them.
 
     :raises BadInput: an option is invalid.
     :raises Refused: the members' ConfigMap does not exist yet.
@@ -228,7 +228,8 @@ def _build_desired_statefulset(
 def list_default_credentials_warnings(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[str]:
     """Return a warning if the members use the server's publicly known default credentials.
 
-    Members that an older release of this collection deployed keep those until the user requests a change.
+    A cluster that was deployed by an older release of this collection has those credentials. It keeps them
+    until the user requests a configuration change.
     """
     if (
         not params["statefulset"]
@@ -240,8 +241,8 @@ def list_default_credentials_warnings(cluster: ClusterSpec, params: Options, fac
         return []
     text = "The members use the server's default administrator credentials, which are publicly known."
     hint = (
-        "Create a Secret with your own credentials and name it in admin_secret (pc_admin_secret). The members"
-        " are then updated one at a time."
+        "Create a Secret with your own credentials and set pc_admin_secret (module option admin_secret) to"
+        " its name. The members are then updated one at a time."
     )
     return [f"{text} {hint}"]
 
@@ -270,10 +271,13 @@ def avoid_needless_template_change(
     changes: list[ObjectChange],
     force: bool,
 ) -> list[ObjectChange]:
-    """Return the changes, but keep a pod template that an older release built from the same options.
+    """Return the planned changes, without a pod template change that the user did not ask for.
 
-    Upgrading the collection therefore restarts no member. Additions to the template take effect with the next
-    change that the user requests. The pods of a deleted StatefulSet are adopted in the same way.
+    An older release of this collection built a different pod template from the same options. If the cluster
+    runs that template, it is kept, so upgrading the collection restarts no member. The newer template takes
+    effect with the next change that the user requests.
+
+    Orphaned pods, whose StatefulSet was deleted, keep their pod template in the same way.
 
     :raises Refused: adopting the orphaned pods would restart them.
     """
@@ -316,9 +320,10 @@ def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
 def plan_pvc_guard_changes(
     kube: Kube, cluster: ClusterSpec, enabled: bool, facts: DeployFacts
 ) -> list[ObjectChange]:
-    """Dry-run adding or removing the guard finalizer on each existing member PVC; return the changes.
+    """Plan to add or remove the finalizer that protects each existing member PVC from deletion.
 
-    A PVC that is already in the desired state gets the action ``unchanged``.
+    Each patch is sent as a dry run. Return one change per PVC. A PVC that is already in the desired state
+    gets the action ``unchanged``.
     """
     changes = []
     for name in cluster.pvcs:
@@ -340,7 +345,10 @@ def plan_pvc_guard_changes(
 
 
 def apply_pvc_guard_changes(kube: Kube, changes: list[ObjectChange]) -> None:
-    """Add or remove the guard finalizers. Each patch carries the resourceVersion that was read."""
+    """Add or remove the finalizers that protect the PVCs from deletion.
+
+    Each patch includes the PVC's resourceVersion, so it fails if the PVC has changed since it was read.
+    """
     for change in changes:
         if change.action != "unchanged":
             meta = change.desired["metadata"]
@@ -386,19 +394,24 @@ def _dry_run_object(
 
 
 def _dry_run_secret(kube: Kube, desired: Object) -> ObjectChange:
-    """Dry-run the creation of a Secret. An existing Secret is read only by name and is never overwritten.
+    """Dry-run the creation of a Secret. If the Secret exists, only compare its data; never overwrite it.
 
-    :raises Refused: a Secret with the name of the copy exists and has different content.
+    :raises Refused: a Secret with this name exists and has different data.
     """
     meta = desired["metadata"]
     current = kube.get("Secret", meta["name"], meta["namespace"])
     if current is None:
         return ObjectChange(desired, None, kube.create(desired, dry_run=True))
     if current.get("data") != desired["data"]:
-        text = f"Secret {meta['name']} exists, but its content does not match the hash in its name."
+        text = (
+            f"Secret {meta['name']} should be a copy of the administrator credentials, but its content"
+            " does not match the hash in its name."
+        )
         delete_command = f"kubectl delete secret {meta['name']} -n {meta['namespace']}"
         raise Refused(
-            "admin_copy_differs", text, f"Delete the Secret copy and run again: ``{delete_command}``."
+            "admin_copy_differs",
+            text,
+            f"Delete that Secret with ``{delete_command}``, then run the playbook again to recreate it.",
         )
     return ObjectChange(desired, current, current)
 
@@ -406,9 +419,10 @@ def _dry_run_secret(kube: Kube, desired: Object) -> ObjectChange:
 def _has_server_never_run(
     kube: Kube, cluster: ClusterSpec, statefulset: Object, pvcs: t.Mapping[str, Object]
 ) -> bool:
-    """Return whether it is certain that no server has run on the cluster's PVCs.
+    """Return True only if it is certain that no RobustMQ server has run on the cluster's PVCs.
 
-    This covers the PVCs that the StatefulSet uses now and those that it would use with the desired profile.
+    This checks the PVCs that the StatefulSet uses now. It also checks the PVCs that the StatefulSet would use
+    with the desired server profile, which can start at another ordinal.
     """
     pvc_names = {
         names.format_pvc_name(cluster.name, ordinal) for ordinal in get_desired_ordinals(statefulset)
@@ -479,7 +493,7 @@ def _list_network_policies(kube: Kube, namespace: str) -> tuple[Object, ...]:
 
 
 def _find_api_server_cidrs(kube: Kube, sts_options: Options) -> tuple[str, ...]:
-    """Return the source CIDRs of the API server's pod proxy.
+    """Return the CIDRs from which the API server connects to pods when it proxies a request.
 
     They come from the ``api_server_cidrs`` option, or else from the endpoints of the Service ``kubernetes``.
     """

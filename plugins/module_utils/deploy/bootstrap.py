@@ -9,9 +9,10 @@ member. An annotation stores the final number until the last member is a voter.
 An earlier member can still crash while the next one starts. Two measures cover that case:
 
 - The StatefulSet shrinks again if the newest member has no data and no earlier member answers.
-- On RobustMQ 0.4, the list of peers temporarily includes the member's own loopback address (the join guard).
-  A new member then always reaches a peer. If that peer is the member itself, the join fails and the member
-  exits and tries again. This works even if no playbook is running.
+- On RobustMQ 0.4, the list of peers temporarily includes the member's own loopback address. This entry is
+  the split-brain guard, also called the join guard. A new member then always reaches a peer. If that peer is
+  the member itself, the join fails and the member exits and tries again. This works even if no playbook is
+  running.
 """
 
 from __future__ import annotations
@@ -50,7 +51,7 @@ class FinishJoin(t.NamedTuple):
 
 
 class FinishBootstrap(t.NamedTuple):
-    """Action: remove the join guard and the bootstrap annotation."""
+    """Action: end the bootstrap by removing its temporary split-brain guard and StatefulSet annotation."""
 
 
 class Wait(t.NamedTuple):
@@ -67,7 +68,9 @@ def decide(observation: Observation, health: Health, target: int) -> Action:
     """Return the next step of a bootstrap to ``target`` members."""
     sts, started = observation.sts, observation.members
     if sts is None or not sts.generation_observed:
-        return Wait(Reason("set_not_observed", "The controller has not yet observed the StatefulSet."))
+        return Wait(
+            Reason("set_not_observed", "The StatefulSet controller has not processed the latest change yet.")
+        )
     if not started:
         return Scale(1)
 
@@ -77,8 +80,9 @@ def decide(observation: Observation, health: Health, target: int) -> Action:
 
     if _cannot_repeat_join(earlier, newest):
         text = (
-            f"The raft join of member {newest.ordinal} was interrupted. The leader cannot finish the join"
-            " without that member, and the member keeps exiting because the leader rejects a second join."
+            f"The raft join of member {newest.ordinal} was interrupted and cannot finish. The leader needs"
+            " that member to complete the join, but the member exits at every start because the leader"
+            " rejects its new join request."
         )
         return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
 
@@ -99,7 +103,11 @@ def _has_raft_data(member: Member) -> bool:
 
 
 def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
-    """Return whether a membership change needs the newest member, which crashes before it gets any data."""
+    """Return whether the newest member's interrupted raft join can never finish.
+
+    That is the case if the earlier members need the newest member for a quorum, but the newest member keeps
+    crashing before it receives any raft data.
+    """
     if newest.pod is None or newest.pod.problem_code != "pod_crashing" or _has_raft_data(newest):
         return False
     ids = {member.id for member in earlier}
@@ -108,7 +116,10 @@ def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
 
 
 def _find_first_problem(observation: Observation, health: Health) -> Reason | None:
-    """Return the first reason why the started members are not all working voters; None if they are."""
+    """Return the first problem that keeps a started member from being a healthy raft voter.
+
+    Return None if all started members are healthy voters.
+    """
     outdated = members.list_outdated_members(observation, observation.sts) if observation.sts else []
     for member in observation.members:
         if member.raft is None or not members.is_serving(member):
@@ -129,9 +140,10 @@ def _find_first_problem(observation: Observation, health: Health) -> Reason | No
 
 
 def _needs_more_voters(started: t.Sequence[Member], group: GroupHealth) -> bool:
-    """Return whether the started members are voters of a group that needs later members for a quorum.
+    """Return whether the raft group cannot reach a quorum until more members are started.
 
-    RobustMQ 0.1 counts all configured members from the start, and so does a cluster on existing volumes.
+    This applies only if every started member is already a voter of the group. It happens on RobustMQ 0.1 and
+    on reused volumes, where all configured members are voters from the beginning.
     """
     ids = {member.id for member in started}
     views = [(member.raft or {}).get(group.name) for member in started]
@@ -143,9 +155,10 @@ def _needs_more_voters(started: t.Sequence[Member], group: GroupHealth) -> bool:
 
 
 def _find_unfinished_join(observation: Observation, health: Health, problem: Reason) -> FinishJoin | None:
-    """Return a FinishJoin action if only some raft groups count the newest member as a voter, else None.
+    """Return a FinishJoin action if the newest member has joined only some raft groups; otherwise None.
 
-    A member that already has data does not ask to join again by itself.
+    The join must be repeated for such a member, because a member that already has data never asks to join
+    again.
     """
     newest = observation.members[-1]
     leaders = {group.leader for group in health.groups}
@@ -170,7 +183,7 @@ def build_bootstrapping_statefulset(desired: Object, current: Object | None) -> 
 
 
 def count_started_members(current: Object | None) -> int:
-    """Return the number of replicas with which a bootstrap begins or continues."""
+    """Return the StatefulSet's replica count if a bootstrap is in progress, or 1 for a new bootstrap."""
     return max(1, current["spec"].get("replicas", 1)) if current and get_bootstrap_replicas(current) else 1
 
 
@@ -186,15 +199,20 @@ def preview_after_bootstrap(obj: Object) -> Object:
 
 
 def supports_join_guard(profile: Profile, image: str) -> bool:
-    """Return whether the server exits, rather than bootstraps, if the only peer it reaches has no data."""
+    """Return whether this server version supports the split-brain guard.
+
+    The guard lists a new member's own loopback address as a peer. If a supporting server reaches only that
+    peer, it exits instead of bootstrapping a separate cluster.
+    """
     min_version, version = profile.join_guard_min_version, versions.parse_image_version(image)
     return min_version is not None and (version is None or version >= min_version)
 
 
 def set_join_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> ConfigFiles:
-    """Return the configuration files with the join guard added or removed.
+    """Return the configuration files with the split-brain guard added or removed.
 
-    Files that this collection did not render are returned unchanged.
+    The guard is an extra peer entry with the loopback address. It stops a new member from bootstrapping a
+    separate cluster. Files that this collection did not render are returned unchanged.
     """
     peers = {
         key: value
@@ -208,7 +226,10 @@ def set_join_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> Confi
 
 
 def differs_only_by_join_guard(profile: Profile, current: Object, desired: Object) -> bool:
-    """Return whether a ConfigMap differs from the desired one only because of the join guard."""
+    """Return whether a ConfigMap differs from the desired one only because of the split-brain guard.
+
+    The guard is a temporary peer entry that is added to the configuration during the bootstrap.
+    """
     files = current.get("data") or {}
     if desired["kind"] != "ConfigMap" or current.get("immutable"):
         return False

@@ -32,7 +32,7 @@ JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was int
 # The default image is not published, so further pull attempts rarely help.
 DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS = 5.0
 START_OVER_HINT = (
-    "The cluster has never had all of its members. To discard its volumes and start again, run the"
+    "This cluster never finished its first start. To discard its volumes and start again, run the"
     " ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook."
 )
 
@@ -40,9 +40,10 @@ START_OVER_HINT = (
 def make_config_map_mutable(
     kube: Kube, cluster: ClusterSpec, name: str, files: ConfigFiles, started_members: int
 ) -> None:
-    """Make the members' ConfigMap writable for the join guard, before a pod mounts it.
+    """Make the members' ConfigMap mutable, so that the bootstrap can edit its list of peers.
 
-    A kubelet stops watching a ConfigMap after it has read an immutable version of it.
+    The bootstrap adds a temporary peer entry, the split-brain guard. Call this before a pod mounts the
+    ConfigMap, because a kubelet stops watching a ConfigMap after it has read an immutable version.
     """
     if name != cluster.config_map_name:
         config_map = kube.get("ConfigMap", name, cluster.namespace)
@@ -58,7 +59,10 @@ def make_config_map_mutable(
 def _write_join_guard(
     kube: Kube, profile: Profile, namespace: str, cluster_name: str, config_map_name: str, enabled: bool
 ) -> None:
-    """Add the join guard to a ConfigMap, or remove it and make a versioned ConfigMap immutable."""
+    """Add or remove the split-brain guard, a temporary peer entry, in the members' ConfigMap.
+
+    After the guard is removed, a versioned ConfigMap (one with a hash in its name) is made immutable.
+    """
 
     def patch_config_map() -> None:
         config_map = kube.get("ConfigMap", config_map_name, namespace)
@@ -76,7 +80,10 @@ def _write_join_guard(
 
 
 class BootstrapState(t.NamedTuple):
-    """One observation, its health, and the next action. ``action`` is None once the bootstrap is over."""
+    """One bootstrap step: the observed cluster, its health, and the next action.
+
+    ``action`` is None once the bootstrap is over.
+    """
 
     observation: Observation
     health: Health
@@ -103,8 +110,9 @@ def start_members(ctx: ModuleContext) -> bool:
 class Bootstrap:
     """The loop that observes the cluster and adds members until the last member is a raft voter.
 
-    It takes no Lease. Other operations reject a cluster that has the bootstrap annotation, and every write to
-    the StatefulSet carries the resourceVersion that its decision was based on.
+    The loop does not lock the cluster with the Lease, for two reasons. Other operations do not start while
+    the StatefulSet has the bootstrap annotation. Also, every write to the StatefulSet includes the observed
+    resourceVersion, so it fails after a concurrent change.
     """
 
     def __init__(self, ctx: ModuleContext, profile: Profile) -> None:
@@ -178,7 +186,8 @@ class Bootstrap:
         self._patch_statefulset(sts, {}, {"replicas": replicas})
         if replicas < sts.replicas:
             self._progress.log(
-                "no earlier member answers; stopping the newest member until an earlier one is back"
+                "no earlier member answers; stopping the newest member until one of them is back, so that"
+                " it does not form a separate cluster"
             )
 
     def _finish_join(self, action: FinishJoin) -> None:

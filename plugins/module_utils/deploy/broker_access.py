@@ -46,7 +46,10 @@ def build_connection_info(
 
 
 def _find_client_labels(policy: Object | None, profile: Profile) -> dict[str, str] | None:
-    """Return pod labels with which the NetworkPolicy admits a broker; None if labels are not sufficient."""
+    """Return the labels that a broker pod needs so that the NetworkPolicy lets it connect.
+
+    An empty result means that no labels are needed. None means that no set of labels is enough.
+    """
     if policy is None:
         return {}
     non_client_sources = [

@@ -38,14 +38,17 @@ def render_config_files(
     settings: Settings | None = None,
     uses_dns_names: bool | None = None,
 ) -> dict[str, str]:
-    """Return the server's TOML file and, if the server needs one, its logger file, by file name.
+    """Render the server's configuration files, and return their content by file name.
+
+    They are the main TOML file and, if the server needs one, a logger configuration file.
 
     :param overrides: the user's values, which are merged over the base configuration.
     :param level: the log level; empty for the server's default.
     :param version: the server version, which determines the valid keys; None if it is unknown.
-    :param settings: written explicitly unless ``overrides`` has them; None means those of a new cluster.
-    :param uses_dns_names: whether members register their DNS names; None means yes if the settings make that
-        safe.
+    :param settings: numeric settings, such as raft group counts, to write unless ``overrides`` sets them.
+        None selects the values for a new cluster.
+    :param uses_dns_names: whether members register their DNS names instead of their IP addresses. With None,
+        they use DNS names if the settings make that safe.
     :raises BadInput: a key is unknown to the profile or the version, or the collection manages it.
     """
     profile = cluster.profile
@@ -70,12 +73,12 @@ def render_config_files(
 
 
 def merge_settings(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:
-    """Return the configuration with these settings written explicitly."""
+    """Return a copy of the configuration in which each setting is written to its TOML table."""
     return _deep_merge(config, defaults.to_toml_tables(settings))
 
 
 def render_logger_config(profile: Profile, level: str) -> dict[str, str]:
-    """Return the logger configuration file by file name; empty if the server does not need one."""
+    """Return ``{file name: content}`` for the logger configuration; empty if the server needs none."""
     tables = profile.build_logger_file_config(validate_log_level(level) or "info")
     return {profile.logger_config_file: toml.render(tables)} if tables else {}
 
@@ -143,14 +146,19 @@ def _check_settings(profile: Profile, overrides: Options) -> None:
 
 
 def _check_node_timeout(merged: Options, profile: Profile) -> None:
-    """Raise BadInput if members would keep their DNS names with settings that make them reset shards."""
+    """Raise BadInput if the node timeout could make a restarted member lose its messages.
+
+    That can happen if members register DNS names, nodes can time out, and topics have only one replica.
+    """
     settings = defaults.read_explicit_settings(profile, merged)
     if node_address.has_address_placeholder(profile, merged) and not node_address.is_dns_name_safe(settings):
         raise BadInput(
             f"config.values.{defaults.NODE_TIMEOUT_KEY}",
             settings.get(defaults.NODE_TIMEOUT_KEY),
-            "it would let a member lose its messages after a restart, because topics have only one replica.",
-            "Make this change with the ``deploy`` playbook, which also changes the members' addresses.",
+            "with this timeout a member could lose its messages after a restart, because topics have only one"
+            " replica.",
+            "Make this change with the ``deploy`` playbook instead. It also switches the members from"
+            " DNS names to IP addresses, which avoids this data loss.",
             "config_invalid",
         )
 
@@ -165,8 +173,8 @@ def _reject_admin_credentials(path: str, overrides: Options, profile: Profile) -
     for key in profile.admin_credential_env_vars:
         if isinstance(admin_table, t.Mapping) and key in admin_table:
             hint = (
-                "Put the credentials into a Secret with the keys username, password and jwt_secret, and name"
-                " that Secret in ``admin_secret`` (``pc_admin_secret``)."
+                "Put the credentials into a Secret with the keys username, password and jwt_secret. Set"
+                " ``pc_admin_secret`` (module option ``admin_secret``) to that Secret's name."
             )
             raise BadInput(
                 f"{path}.admin.{key}",
@@ -211,10 +219,10 @@ def has_logs_on_data_volume(profile: Profile, files: t.Mapping[str, str]) -> boo
 
 
 def find_unsupported_key(profile: Profile, config: Options, version: Version | None) -> str:
-    """Return the first key that only other server versions support; empty if there is none.
+    """Return the first configuration key that this server version does not support; empty if none.
 
-    The key is followed by the versions that support it. A setting is ignored if this version uses the same
-    value without the key.
+    The result has the form ``key (versions that support it)``. A key is not reported if its value equals the
+    value that this version uses anyway.
     """
     explicit = defaults.read_explicit_settings(profile, config)
     implied = defaults.resolve_effective_settings(profile, defaults.omit_settings(config, explicit), version)
@@ -228,7 +236,7 @@ def find_unsupported_key(profile: Profile, config: Options, version: Version | N
 
 
 def list_ignored_tables(profile: Profile, config: Options) -> list[str]:
-    """Return the tables in the configuration that no release of the server reads."""
+    """Return the names of the TOML tables in the configuration that no server version reads."""
     keys = KEYS_BY_PROFILE[profile.name]
     return sorted(
         name
@@ -283,7 +291,7 @@ def validate_user_env(profile: Profile, env_names: t.Iterable[str]) -> None:
     for name in env_names:
         if name in managed_vars:
             problem = (
-                "it differs for each member and is set in the member's pod."
+                "it sets the raft id, which must differ for each member."
                 if not managed_vars[name]
                 else "it would override a setting that the collection manages."
             )
@@ -300,9 +308,9 @@ def _reject_managed_key_overrides(overrides: Options, base: Options) -> None:
             raise BadInput(
                 f"config.values.{path}",
                 override,
-                f"the members need the value {required!r}."
+                f"the collection manages this key, and its value must be {required!r}."
                 if required
-                else "each member has its own value for this key.",
+                else "each member needs its own value for this key, so one value cannot be set for all.",
                 MANAGED_KEY_HINT,
                 "config_owned",
             )
@@ -362,8 +370,8 @@ def _validate_keys_and_types(
                 key_path,
                 value,
                 f"it must be {expected_type}.",
-                "Check the quoting. Numbers and booleans must not be quoted; a string that looks like one"
-                " must be.",
+                "Check the quoting. Do not quote numbers and booleans. Do quote a string that looks like a"
+                " number or a boolean.",
                 "config_invalid",
             )
 

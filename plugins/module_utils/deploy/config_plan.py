@@ -40,15 +40,16 @@ def resolve_mounted_config(
             f"ConfigMap {cluster.config_map_name} has no file {cluster.profile.config_file}, because it was"
             f" created for profile {matching_profiles[0]}."
         )
-        hint = f"Run the config role with profile {cluster.profile.name} first."
+        hint = f"First run the ``config`` role with profile {cluster.profile.name} to update the ConfigMap."
         raise Refused("config_missing", text, hint)
     return name, config_map.get("data", {})
 
 
 def plan_config_maps(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
-    """Return the desired ConfigMaps.
+    """Return the ConfigMaps that the deployment should write.
 
-    Existing content is kept if an older release of this collection rendered it from the same options.
+    An older release of this collection may have rendered the same options differently. In that case the
+    existing content is kept.
     """
     config, profile = params["config"], cluster.profile
     version = render.parse_image_version(params["statefulset"])
@@ -117,7 +118,11 @@ def _build_member_config_from_files(
 
 
 def _list_current_settings(cluster: ClusterSpec, facts: DeployFacts) -> list[Settings]:
-    """Return the settings that the cluster uses, those of the pod template first; empty for a new cluster."""
+    """Return the server settings in use: first the pod template's, then each pod's.
+
+    If those are unknown, the settings come from the remaining ConfigMap or PVCs. The list is empty for a new
+    cluster.
+    """
     profile = cluster.profile
     if facts.server_never_ran:
         return []
@@ -153,7 +158,7 @@ def _list_current_settings(cluster: ClusterSpec, facts: DeployFacts) -> list[Set
 
 
 def list_settings_refusals(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Refused]:
-    """Return an error for each raft group count that the desired configuration would change."""
+    """Check that the desired configuration keeps the number of raft groups; return one error per change."""
     if not params["config"] and not params["statefulset"]:
         return []
     settings = preserved_settings.get_effective_settings(
@@ -184,10 +189,13 @@ def list_required_engine_ports(cluster: ClusterSpec, params: Options, facts: Dep
 
 
 def _resolve_config_map_name(cluster: ClusterSpec, sts_options: Options, facts: DeployFacts) -> str:
-    """Return the name of the existing ConfigMap that pods mount if this call has no ``config`` option."""
+    """Return the name of the existing ConfigMap that the pods should mount.
+
+    This is used when the module is called without the ``config`` option, and so renders no ConfigMap.
+    """
     if not sts_options["config_versioned"]:
         return cluster.config_map_name
     if facts.config_map is None:
-        hint = "Run the config role before the statefulset role."
+        hint = "Run the ``config`` role, which creates the ConfigMap, before the ``statefulset`` role."
         raise Refused("config_missing", f"ConfigMap {cluster.config_map_name} does not exist.", hint)
     return render.build_versioned_config_map_name(cluster, facts.config_map.get("data", {}))

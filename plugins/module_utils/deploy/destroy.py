@@ -141,7 +141,11 @@ def _read_objects_by_name(kube: Kube, namespace: str, name: str) -> list[Object]
 
 
 def _list_config_maps(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Return the cluster's ConfigMap, its immutable copies, and the ConfigMap of a pending recreate."""
+    """Return the cluster's configuration ConfigMap and its immutable copies.
+
+    The list also includes the ConfigMap that stores the StatefulSet's definition while the ``expand``
+    playbook recreates the StatefulSet.
+    """
     name_pattern = re.compile(re.escape(name) + r"-(config(-[0-9a-f]{10})?|recreate)")
     labelled = kube.list_objects("ConfigMap", namespace, f"app=robustmq,component={name}").items
     return [config_map for config_map in labelled if name_pattern.fullmatch(config_map["metadata"]["name"])]
@@ -191,9 +195,9 @@ def find_retained_volumes(
 def filter_retained_volumes(
     volumes: t.Iterable[Object], namespace: str, is_cluster_pvc_name: t.Callable[[str], object]
 ) -> dict[str, str]:
-    """Return PV name -> PVC name for the retained volumes of matching PVCs in the namespace, oldest first.
+    """Select the PersistentVolumes that belonged to the cluster's PVCs and have the reclaim policy Retain.
 
-    A volume whose reclaim policy is not Retain is never included, regardless of its phase.
+    Return a mapping from PV name to PVC name, oldest volume first. The volume's phase does not matter.
     """
     retained = []
     for volume in volumes:
@@ -208,7 +212,9 @@ def filter_retained_volumes(
 def list_kept_storage(
     pvcs: t.Sequence[Object], retained_volumes: t.Mapping[str, str]
 ) -> list[dict[str, str]]:
-    """Return the storage that is kept: first the PVCs, bound or not, then the volumes without a PVC.
+    """Return the storage that remains after the cluster is destroyed.
+
+    The PVCs come first, whether bound or not. The retained PersistentVolumes that have no PVC follow.
 
     :param retained_volumes: PV name -> name of the PVC that the volume was bound to.
     """
@@ -228,9 +234,9 @@ def format_kept_summary(kept_storage: t.Iterable[t.Mapping[str, str]], other_kep
     storage_names = [" ".join(filter(None, (entry["claim"], entry["volume"]))) for entry in kept_storage]
     listing = (
         ", ".join([*storage_names, *other_kept])
-        or "no PVC, and no PersistentVolume that this account can see"
+        or "no PVCs, and no PersistentVolumes that are visible to this account"
     )
-    return f"Kept: {listing}. Backups, receipts and the namespace are never deleted."
+    return f"Kept: {listing}. Backups, receipts (operation records) and the namespace are never deleted."
 
 
 def _was_bound_to_cluster_pvc(
@@ -370,10 +376,12 @@ def _wait_until_empty(
 def mark_volumes_retired(
     kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: bool
 ) -> list[str]:
-    """Mark volumes whose PVCs were deleted on purpose, and return the names of the newly marked ones.
+    """Annotate retained PersistentVolumes as no longer needed, because the user had their PVCs deleted.
 
-    A later deployment may start without marked volumes. If this account cannot patch a volume, the volume is
-    skipped, and the later deployment reports it as ``volumes_left``.
+    The annotation lets a later deployment start with empty volumes. A volume that this account cannot patch
+    is skipped, and the later deployment then reports the error ``volumes_left``.
+
+    Return the names of the newly annotated volumes.
 
     :param volumes: PV name -> PVC name.
     """
@@ -454,7 +462,7 @@ def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) ->
             )
         )
         raise TimedOut(
-            text, "Find out what blocks their deletion, then run again to continue waiting.", result
+            text, "Find out what blocks the deletion of these objects, then run the playbook again.", result
         )
     return _retire_retained_volumes(ctx, resources, result)
 
@@ -462,7 +470,10 @@ def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) ->
 def _retire_retained_volumes(
     ctx: ModuleContext, resources: ClusterResources, result: dict[str, t.Any]
 ) -> dict[str, t.Any]:
-    """Mark the retained volumes as retired if their PVCs were deleted; return the updated module result."""
+    """If ``delete_claims`` is set, annotate the retained PersistentVolumes as no longer needed.
+
+    Return the module result with an action added for each annotated volume.
+    """
     if not ctx.params["delete_claims"]:
         return result
     retained_volumes = find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, resources.pvc_template_names)
@@ -481,7 +492,10 @@ def _preserve_pvcs(ctx: ModuleContext, resources: ClusterResources, pvc_owner: O
 
 
 def _record_settings_on_pvcs(ctx: ModuleContext, resources: ClusterResources) -> None:
-    """Record on the PVCs the settings that a later deployment must keep, since the ConfigMaps are deleted."""
+    """Save the server settings in an annotation on each PVC.
+
+    A later deployment on these PVCs must use the same settings, and the ConfigMaps are about to be deleted.
+    """
     if not resources.pvcs:
         return
     templates = [obj["spec"]["template"] for obj in resources.objects if obj["kind"] == "StatefulSet"]
@@ -524,7 +538,10 @@ def _delete_and_wait(ctx: ModuleContext, resources: ClusterResources, pvcs: list
 
 
 def _remove_temporary_copies(ctx: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
-    """Delete temporary copies and their storage; return kind and name of those that could not be deleted."""
+    """Delete the pods, PVCs and snapshots, with their storage, that a member replacement left behind.
+
+    Return the kind and name of each object that could not be deleted.
+    """
     snapshots = VolumeSnapshotClient(ctx.kube, ctx.namespace, Waiter(ctx.params["wait_timeout"]))
     not_removed = []
     for obj in copies:

@@ -12,8 +12,9 @@ from ..operation.run_context import RunContext
 from . import destroy
 
 NO_LEASE_WARNING = (
-    "This account may not take the cluster's Lease, so destroy did not check whether another operation was"
-    " running. The Role in docs/permissions/deploy.yml has the missing permission."
+    "This account is not allowed to acquire the Lease that locks the cluster, so the destroy playbook did not"
+    " check whether another operation was running. The Role in docs/permissions/deploy.yml grants the missing"
+    " permission."
 )
 
 

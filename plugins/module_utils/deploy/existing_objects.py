@@ -42,22 +42,25 @@ def check_immutable_fields(
 
 
 def check_start_ordinal(statefulset: Object, desired: Object) -> t.Iterator[Refused]:
-    """Yield an error if the first ordinal would change, which would give the members other raft ids."""
+    """Yield an error if the StatefulSet's first ordinal would change, because raft ids depend on it."""
     current_start, desired_start = (get_desired_ordinals(sts).start for sts in (statefulset, desired))
     if current_start != desired_start:
         text = (
-            f"Cannot deploy: the StatefulSet starts at ordinal {current_start}, but raft id 1 belongs to"
-            f" ordinal {desired_start}."
+            f"Cannot deploy: the StatefulSet starts at ordinal {current_start}, but this deployment would"
+            f" start it at ordinal {desired_start}. That would change the members' raft ids."
         )
         hint = (
-            "If you changed ordinals.start, change it back. Otherwise, you can manage this cluster with"
-            " every playbook except deploy."
+            "If you changed spec.ordinals.start of the StatefulSet, change it back. Otherwise, deploying is"
+            " not supported for this cluster, but all other playbooks work."
         )
         yield Refused("set_immutable", text, hint)
 
 
 def must_keep_pod_template(profile: Profile) -> bool:
-    """Return whether this collection's pod template would change the raft ids by using the ordinals."""
+    """Return whether switching to this collection's pod template would change the members' raft ids.
+
+    That template uses the pod ordinal as the raft id. An adopted cluster may number its members differently.
+    """
     return (
         profile.node_id_env_var is not None
         and profile.member_id(profile.first_ordinal) != profile.first_ordinal
@@ -67,12 +70,13 @@ def must_keep_pod_template(profile: Profile) -> bool:
 def build_raft_id_mismatch_error(profile: Profile) -> Refused:
     """Return the error for a StatefulSet whose raft ids differ from its ordinals."""
     text = (
-        f"Cannot replace the pod template: ordinal {profile.first_ordinal} has raft id 1, but this"
-        " collection's template uses the ordinal as the raft id."
+        f"Cannot replace the pod template: the members' raft ids would change. The pod with ordinal"
+        f" {profile.first_ordinal} has raft id 1, but this collection's template uses the ordinal as the"
+        " raft id."
     )
     hint = (
-        "Set ``pc_adopt=true`` (module option ``adopt``) to keep the template. Later changes to it need the"
-        " ``robustmq.placement_center.upgrade`` playbook."
+        "Set ``pc_adopt=true`` (module option ``adopt``) to keep the existing pod template. To change that"
+        " template later, use the ``robustmq.placement_center.upgrade`` playbook."
     )
     return Refused("set_immutable", text, hint)
 
@@ -88,8 +92,8 @@ def _check_pvc_template(
             f" {DEFAULT_PVC_TEMPLATE}, but it has: {', '.join(template_names) or 'none'}."
         )
         hint = (
-            "The volumeClaimTemplates are immutable. You can manage this StatefulSet with every playbook"
-            " except deploy."
+            "The volumeClaimTemplates are immutable, so deploying is not supported for this StatefulSet. All"
+            " other playbooks work."
         )
         yield Refused("claim_template_changed", text, hint)
         return
@@ -116,7 +120,7 @@ def _check_pvc_template(
     hint = f"Keep the current size with ``pc_storage_size={current_size}``. {hint}"
     yield Refused(
         "claim_template_changed",
-        f"Cannot change the size of the PVCs from {current_size} to {desired_size} in a deployment.",
+        f"Cannot change the size of the PVCs from {current_size} to {desired_size} by deploying again.",
         hint,
     )
 
@@ -135,8 +139,9 @@ def _get_storage_class_name(template_spec: Object, pvcs: t.Iterable[Object]) -> 
 def preserve_existing_fields(desired: Object, current: Object | None) -> Object:
     """Return the desired object, adjusted so that it can be applied over the existing one.
 
-    A volumeClaimTemplate keeps its entire spec, including unset fields. A PodDisruptionBudget that was
-    changed to ``minAvailable`` keeps that, because Kubernetes does not accept ``maxUnavailable`` in addition.
+    A StatefulSet keeps the entire spec of its existing volumeClaimTemplates, including unset fields. If the
+    existing PodDisruptionBudget sets ``minAvailable``, ``maxUnavailable`` is left out, because Kubernetes
+    does not accept both.
     """
     current_spec = (current or {}).get("spec") or {}
     if desired["kind"] == "PodDisruptionBudget" and "minAvailable" in current_spec:
@@ -167,7 +172,7 @@ def set_default_openshift_user(
 ) -> None:
     """Set the ``user`` option to a UID that the OpenShift project allows, unless the option is already set.
 
-    :param statefulset: a StatefulSet whose members have written data. They keep their current UID.
+    :param statefulset: the existing StatefulSet, if its members have written data. Its UID is then kept.
     """
     project_uid = get_openshift_project_uid(namespace)
     if not sts_options or sts_options["user"] is not None or project_uid is None:
@@ -179,9 +184,10 @@ def set_default_openshift_user(
 def check_unfinished_image_update(
     statefulset: Object, pvcs: t.Iterable[Object], image: str
 ) -> Refused | None:
-    """Return an error if a rollout to another image is unfinished, for example after a canary; else None.
+    """Return an error if an image update has reached only some members; otherwise None.
 
-    Any other template change would move all members to the template's image, which the user did not request.
+    This is called when the user changes the pod template without setting an image. Rolling out that change
+    would also finish the image update, for example after a canary, and the user did not ask for that.
 
     :param pvcs: the member PVCs, whose annotations record the image that writes to them.
     :param image: the image in the pod template.
@@ -191,8 +197,8 @@ def check_unfinished_image_update(
     if not other_images or not history.has_unfinished_rollout(statefulset):
         return None
     text = (
-        f"The update from {', '.join(other_images)} to {image} is not finished, and this run does not"
-        " specify an image."
+        f"The update from {', '.join(other_images)} to {image} is not finished. This run specifies no image,"
+        " so it is unclear which image the members should run."
     )
     hint = (
         f"Set the image that all members should run: ``pc_image={shlex.quote(image)}``, or"

@@ -36,10 +36,11 @@ class LeftoverVolume(t.NamedTuple):
 def find_leftover_volumes(
     cluster: ClusterSpec, existing_pvc_names: t.Container[str], volumes: t.Iterable[Object]
 ) -> dict[str, LeftoverVolume]:
-    """Return the leftover volume of each deleted member PVC, by PVC name.
+    """Return the PersistentVolume that each deleted member PVC left behind, by PVC name.
 
-    A volume that will bind to a new PVC is preferred; otherwise the newest volume is chosen. Volumes that
-    were retired, or that are deleted together with their PVC, are ignored.
+    If a PVC left several volumes, one that will bind to a new PVC is preferred, and otherwise the newest. A
+    volume is ignored if it is deleted together with its PVC, or if the ``destroy`` playbook marked it as no
+    longer needed.
     """
     candidates = []
     for volume in volumes:
@@ -70,7 +71,11 @@ def find_leftover_volumes(
 def list_reusable_pvcs(
     cluster: ClusterSpec, pvcs: t.Mapping[str, Object], leftovers: t.Mapping[str, LeftoverVolume]
 ) -> list[Object]:
-    """Return the existing member PVCs, plus a stub for each PVC that will bind to a leftover volume."""
+    """Return the member PVCs that a deployment would reuse.
+
+    These are the existing PVCs, and a placeholder for each deleted PVC whose old PersistentVolume will bind
+    to the recreated PVC.
+    """
     reusable = []
     for name in cluster.pvcs:
         if name in pvcs:
@@ -103,7 +108,7 @@ def _check_terminating_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
         meta = pvc["metadata"]
         finalizers = meta.get("finalizers", ())
         text = f"PVC {meta['name']} is Terminating (finalizers: {', '.join(finalizers) or 'none'})"
-        hint = "Wait until the PVC is gone, then run again."
+        hint = "Wait until the PVC is gone, then run the playbook again."
         if names.has_collection_finalizer(finalizers):
             hint = (
                 "Run the ``restore`` playbook, which replaces the PVC with data from a backup. To start"
@@ -137,9 +142,9 @@ def _build_released_volumes_error(volumes: t.Mapping[str, str]) -> Refused:
     )
     return Refused(
         "volumes_left",
-        f"{text} The members would start with empty volumes instead.",
-        f"{reuse_hint} To start without the volumes, {START_OVER_HINT}, using an account that may patch"
-        " PersistentVolumes.",
+        f"{text} The new members would not use them and would start with empty volumes.",
+        f"{reuse_hint} To start without the volumes, {START_OVER_HINT}. For that, use an account that is"
+        " allowed to patch PersistentVolumes.",
     )
 
 
@@ -148,8 +153,8 @@ def _check_majority_has_data(
 ) -> t.Iterator[Refused]:
     """Yield an error unless the members that start first have data and form a majority.
 
-    Members start in ordinal order. A member with an empty volume joins a running majority, but does not wait
-    for one.
+    Members start in ordinal order. A member with an empty volume can join only if a majority is already
+    running. Otherwise it bootstraps a separate cluster.
     """
     if not bound_names:
         return
@@ -188,9 +193,9 @@ def list_replica_change_refusals(
         yield from check_leftover_storage(cluster, pvcs, leftovers)
     text = (
         f"Cannot change the replicas of StatefulSet {cluster.name} from {current_replicas} to"
-        f" {cluster.replicas} in a deployment."
+        f" {cluster.replicas} by deploying again."
     )
-    hint = "Members must join and leave raft one at a time, so use the playbook scale to change their number."
+    hint = "To change the number of members, use the ``scale`` playbook, which adds or removes one at a time."
     if current_replicas:
         hint = f"Keep the current number with ``pc_replicas={current_replicas}``. {hint}"
     yield Refused("replicas_changed", text, hint)
@@ -218,6 +223,6 @@ def check_pvcs_match_template(
             hint = (
                 f"This deployment requests size {size} and StorageClass {storage_class}. Request"
                 f" StorageClass {current_class} and size {smallest_size} instead"
-                f" (``pc_storage_size={smallest_size}``), or move that PVC out of the way."
+                f" (``pc_storage_size={smallest_size}``), or remove that PVC if you no longer need its data."
             )
             yield Refused("claim_taken", text, hint)

@@ -45,7 +45,8 @@ NULL_VALUES = (None,)  # some API servers write an unset timestamp as null
 def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
     """Return the cluster's names, replica count and profile, from the options and the existing cluster.
 
-    The profile can differ from the StatefulSet's. The plan rejects that unless no member has ever run.
+    The returned server profile can differ from the existing StatefulSet's. A later check rejects such a
+    change, unless no member has ever run.
     """
     params, requested_profile = ctx.params, ctx.params["profile"]
     cluster = settings.parse_cluster_spec(
@@ -68,7 +69,9 @@ def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
 
 
 def choose_desired_profile(statefulset: Object | None, requested_profile: str, image: str) -> Profile:
-    """Return the profile that the option or the image selects, or else the StatefulSet's profile.
+    """Return the server profile (the description of a RobustMQ version) to deploy.
+
+    The ``profile`` option takes precedence, then the image, then the existing StatefulSet's profile.
 
     :param image: empty if the user did not set an image.
     :raises Refused: the profile of a new cluster cannot be detected from its image.
@@ -139,7 +142,11 @@ def delete_outdated_unready_pods(
 
 
 def _record_first_pod(kube: Kube, cluster: ClusterSpec, deleted_pod: Object) -> None:
-    """Record on the PVC that no server ran before the next pod, so that the profile can still be changed."""
+    """Wait for the pod that replaces ``deleted_pod``, and annotate the PVC with the new pod's UID.
+
+    The annotation shows that no earlier pod ran a server on the PVC. A later deployment may therefore still
+    switch to another server profile.
+    """
     for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, 0.2):
         pvcs = kube.list_objects("PersistentVolumeClaim", cluster.namespace).items
         pvc = next((pvc for pvc in pvcs if pvc["metadata"]["name"] == cluster.pvcs[0]), None)
@@ -167,7 +174,7 @@ def check_statefulset_terminating(statefulset: Object | None) -> list[Refused]:
     meta = statefulset["metadata"]
     finalizers = ", ".join(meta.get("finalizers") or ()) or "none"
     text = f"StatefulSet {meta['name']} is being deleted (finalizers: {finalizers})."
-    return [Refused("set_missing", text, "Wait until the StatefulSet is gone, then run again.")]
+    return [Refused("set_missing", text, "Wait until the StatefulSet is gone, then run the playbook again.")]
 
 
 def _wait_for_update_revision(kube: Kube, cluster: ClusterSpec, skip_wait: bool) -> str:
@@ -179,8 +186,8 @@ def _wait_for_update_revision(kube: Kube, cluster: ClusterSpec, skip_wait: bool)
         if skip_wait or status.get("observedGeneration") == statefulset["metadata"].get("generation"):
             return str(status.get("updateRevision", ""))
     raise TimedOut(
-        f"The controller has not observed StatefulSet {cluster.name} within {CONTROLLER_TIMEOUT_SECONDS:.0f}"
-        " s.",
+        f"The StatefulSet controller did not process the change to StatefulSet {cluster.name} within"
+        f" {CONTROLLER_TIMEOUT_SECONDS:.0f} s.",
         "Check that kube-controller-manager is running.",
     )
 
@@ -191,10 +198,10 @@ def adopt_orphaned_pods(
     changes: list[ObjectChange],
     dry_run_first_generation: t.Callable[[], ObjectChange],
 ) -> list[ObjectChange]:
-    """Return the changes with a StatefulSet whose pod template matches the orphaned pods.
+    """Return the planned changes, with a StatefulSet whose pod template matches the orphaned pods.
 
-    The controller then adopts the pods without restarting them. With any other template, it would replace all
-    of them one at a time, checking only their readiness.
+    The StatefulSet controller then adopts the pods without restarting them. With any other template, it would
+    replace the pods one at a time and check only their readiness, not raft health.
 
     :param dry_run_first_generation: returns the StatefulSet change that an older release of this collection
         would build from the same options.
@@ -243,8 +250,8 @@ def _check_orphan_count(cluster: ClusterSpec, facts: DeployFacts) -> None:
     member_count = max(ordinals) - first + 1
     if member_count != cluster.replicas:
         text = (
-            f"Found {member_count} members without a StatefulSet, but this deployment requests"
-            f" {cluster.replicas}."
+            f"Found {member_count} members whose StatefulSet was deleted, but this deployment requests"
+            f" {cluster.replicas} members."
         )
         raise Refused(
             "replicas_changed",
@@ -260,21 +267,22 @@ def _build_orphaned_pods_error(cluster: ClusterSpec, facts: DeployFacts, fields:
     }
     listing = ", ".join(f"{name} ({image})" for name, image in image_by_pod.items())
     text = (
-        f"These pods run without a StatefulSet: {listing}. Creating one with a different pod template would"
-        f" restart them all. Fields that differ: {', '.join(fields[:MAX_FIELDS_SHOWN])}."
+        f"These pods run without a StatefulSet: {listing}. The new StatefulSet has a different pod template,"
+        f" so it would restart them all. Fields that differ: {', '.join(fields[:MAX_FIELDS_SHOWN])}."
     )
     images = sorted(set(image_by_pod.values()))
     image_setting = f"``pc_image={shlex.quote(images[0])}``"
     advice = (
-        f"Deploy with the pods' current image ({image_setting}) and their original options, and update them"
-        " afterwards."
+        f"Deploy with the pods' current image ({image_setting}) and the options that they were created"
+        " with. Update the pods afterwards."
     )
     if len(images) > 1:
-        advice = "The pods run different images, so a deployment cannot adopt them."
+        advice = "The pods run different images, so no single StatefulSet can adopt them without a restart."
     return Refused(
         "members_orphaned",
         text,
-        f"{advice} You can instead run the playbook destroy, which keeps the PVCs, and then deploy again.",
+        f"{advice} You can instead run the ``destroy`` playbook, which keeps the PVCs, and then"
+        " deploy again.",
     )
 
 
@@ -283,8 +291,10 @@ def is_scaled_in_with_volumes_intact(
 ) -> bool:
     """Return whether the StatefulSet was scaled in while all member volumes still exist.
 
-    Scaling it back up then does not change the raft membership. The result is False if some members still run
-    and no PVC records the member count, because the others may have left the cluster permanently.
+    Scaling it back up then does not change the raft membership.
+
+    PVC annotations normally record the cluster's member count. Without that count, the result is False unless
+    the StatefulSet is scaled to zero, because the stopped members may have left the cluster permanently.
     """
     replicas = statefulset["spec"].get("replicas", 1) if statefulset else cluster.replicas
     if replicas >= cluster.replicas:
@@ -304,7 +314,10 @@ def is_scaled_in_with_volumes_intact(
 
 
 def build_scaled_in_template_error(cluster: ClusterSpec, change: ObjectChange) -> Refused:
-    """Return the error for a template change on a scaled-in StatefulSet, whose health cannot be checked."""
+    """Return the error for changing the pod template while the StatefulSet is scaled in.
+
+    The change is rejected because the cluster's health cannot be checked while members are stopped.
+    """
     current_spec = (change.current or {})["spec"]
     fields = sorted(
         iter_changed_paths("", current_spec["template"], change.dry_run_result["spec"]["template"])
@@ -320,12 +333,14 @@ def build_scaled_in_template_error(cluster: ClusterSpec, change: ObjectChange) -
     return Refused(
         "template_changed",
         text,
-        f"First bring the members back unchanged with ``{scale_command}``, then run again.",
+        f"First scale the StatefulSet back up with ``{scale_command}``, then run the playbook again.",
     )
 
 
 def restore_replica_count(ctx: ModuleContext, cluster: ClusterSpec) -> list[Object]:
-    """Scale the StatefulSet back to its full number of members, and return that action.
+    """Scale the StatefulSet back to its full number of members.
+
+    Return the entry for the module's ``actions`` result.
 
     :raises Refused: another operation is running and may have scaled the StatefulSet on purpose.
     """

@@ -18,7 +18,11 @@ DNS_PORTS = (53, 5353)  # the ports of the cluster DNS pods; OpenShift uses 5353
 
 
 def build_container_ports(profile: Profile) -> list[Object]:
-    """Return the container ports. Port 1227 is configured, and so declared, even if the server ignores it."""
+    """Return the container's gRPC and HTTP ports.
+
+    A server without an HTTP endpoint still declares port 1227, because its configuration file lists that
+    port.
+    """
     return [
         {"name": "grpc", "containerPort": profile.grpc_port, "protocol": "TCP"},
         {"name": "http", "containerPort": profile.http_port or 1227, "protocol": "TCP"},
@@ -119,7 +123,10 @@ def build_network_policy(
 
 
 def list_open_engine_ports(policy: Object | None, profile: Profile) -> list[int]:
-    """Return the engine ports that a policy of this collection opens; empty for any other policy."""
+    """Return the storage engine ports that the NetworkPolicy opens.
+
+    The list is empty if the policy is missing or is not managed by this collection.
+    """
     rule = _find_engine_rule(policy, profile) if policy else None
     return [entry["port"] for entry in rule["ports"]] if rule else []
 
@@ -138,7 +145,10 @@ def build_engine_ports_patch(policy: Object, profile: Profile, ports: t.Iterable
 
 
 def _find_engine_rule(policy: Object, profile: Profile) -> Object | None:
-    """Return the ingress rule that admits members to ports other than gRPC and HTTP, or None."""
+    """Return the NetworkPolicy's ingress rule for the storage engine; None if there is none.
+
+    That is the rule that lets members reach ports other than gRPC and HTTP.
+    """
     if all(entry.get("manager") != FIELD_MANAGER for entry in policy["metadata"].get("managedFields") or ()):
         return None
     peers = {"podSelector": policy["spec"].get("podSelector")}

@@ -36,7 +36,10 @@ def has_address_placeholder(profile: Profile, config: ServerConfig) -> bool:
 
 
 def is_dns_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
-    """Return whether members with these settings can register DNS names without resetting shards.
+    """Return whether members can register their DNS names without the risk of losing messages.
+
+    A member that returns under the same name after its node timeout resets the shards that only it stores.
+    DNS names are therefore safe if nodes never time out, or if topics have several replicas.
 
     :param is_replicated: False if existing topics may have fewer replicas than the settings specify.
     """
@@ -44,7 +47,10 @@ def is_dns_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
 
 
 def build_env(cluster: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
-    """Return the environment variable with each member's DNS name; empty if the files do not need it."""
+    """Return the environment variable that gives each member its own DNS name.
+
+    The result is empty if the configuration files do not use DNS names.
+    """
     profile = cluster.profile
     if not has_address_placeholder(profile, preserved_settings.parse_config(profile, files)):
         return {}
@@ -55,7 +61,10 @@ def build_env(cluster: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
 
 
 def list_warnings(profile: Profile, member: MemberConfig, has_single_copies: bool) -> list[Reason]:
-    """Return a warning if restarting a member can break message delivery or reset shards."""
+    """Return a warning if restarting a member can stop message delivery or lose stored messages.
+
+    :param has_single_copies: some message shards are stored on only one member.
+    """
     settings = preserved_settings.get_effective_settings(profile, member)
     if not settings:
         return []

@@ -83,7 +83,11 @@ class DeployFacts:
         return [self.pvcs[name] for name in cluster.pvcs if name in self.pvcs]
 
     def list_reusable_pvcs(self, cluster: ClusterSpec) -> list[Object]:
-        """Return the existing member PVCs, plus a stub for each PVC that will bind to a leftover volume."""
+        """Return the member PVCs that the deployment would reuse.
+
+        These are the existing PVCs, and a placeholder for each deleted PVC whose old PersistentVolume will
+        bind to the recreated PVC.
+        """
         return leftover_volumes.list_reusable_pvcs(cluster, self.pvcs, self.leftover_volumes)
 
 
@@ -119,7 +123,11 @@ def strip_server_fields(obj: Object | None) -> Object:
 
 
 def choose_provisioner(requested: str, facts: DeployFacts) -> str:
-    """Return the requested provisioner, else the StorageClass's EBS provisioner, else the EBS default."""
+    """Return the provisioner for the StorageClass.
+
+    The user's choice takes precedence. Otherwise an existing StorageClass keeps its AWS EBS provisioner. In
+    all other cases the default EBS provisioner is used.
+    """
     if requested:
         return requested
     if facts.storage_class is not None and facts.storage_class["provisioner"] in EBS_PROVISIONERS:
@@ -191,7 +199,10 @@ def find_template_change(changes: t.Iterable[ObjectChange]) -> ObjectChange | No
 
 
 def build_template_changed_error(change: ObjectChange) -> Refused:
-    """Return the error for a pod template change when the ``stage`` option is not set."""
+    """Return the error for a pod template change that the caller has not allowed.
+
+    The ``stage`` option allows it. The module then returns the new template for a later rolling update.
+    """
     fields = ", ".join(
         sorted(
             iter_changed_paths(
@@ -200,8 +211,9 @@ def build_template_changed_error(change: ObjectChange) -> Refused:
         )
     )
     hint = (
-        "Changing the pod template restarts the members. Set the stage option and update the members with"
-        " pc_partition_step, as the playbooks do."
+        "Changing the pod template restarts the members. Set the stage option, which returns the new template"
+        " without applying it. Then roll the template out with the pc_partition_step module, as the playbooks"
+        " do."
     )
     return Refused(
         "template_changed",
@@ -213,10 +225,10 @@ def build_template_changed_error(change: ObjectChange) -> Refused:
 def is_first_start_unfinished(
     cluster: ClusterSpec, statefulset: Object | None, pvc_names: t.Container[str]
 ) -> bool:
-    """Return whether a StatefulSet exists that has not finished its first start.
+    """Return whether the StatefulSet exists but has not finished starting for the first time.
 
-    Without the bootstrap annotation, that means: no member is Ready, only the first member has a PVC, and no
-    PVCs were ever recorded.
+    The bootstrap annotation normally shows that. A StatefulSet without the annotation also counts if no
+    member is Ready, only the first member has a PVC, and no annotation lists the members' PVCs.
     """
     if statefulset is not None and get_bootstrap_replicas(statefulset):
         return True
@@ -233,7 +245,10 @@ def is_first_start_unfinished(
 
 
 def needs_bootstrap(cluster: ClusterSpec, facts: DeployFacts, deploys_members: bool) -> bool:
-    """Return whether members must start one at a time, because the cluster has never had all of them."""
+    """Return whether the members must be started one at a time.
+
+    That is necessary until the cluster has run with all of its members at least once.
+    """
     statefulset = facts.statefulset
     if statefulset is not None and get_bootstrap_replicas(statefulset):
         return True
@@ -253,7 +268,10 @@ def needs_bootstrap(cluster: ClusterSpec, facts: DeployFacts, deploys_members: b
 
 
 def list_unused_pvc_warnings(cluster: ClusterSpec, facts: DeployFacts) -> list[str]:
-    """Return a warning for each PVC that becomes unused because a new profile changes the first ordinal."""
+    """Return a warning for each PVC that this deployment leaves unused.
+
+    That happens when the user switches to a server profile whose pods start at a different ordinal.
+    """
     old_ordinals = (
         get_desired_ordinals(facts.statefulset) if facts.statefulset and facts.server_never_ran else ()
     )
@@ -262,7 +280,7 @@ def list_unused_pvc_warnings(cluster: ClusterSpec, facts: DeployFacts) -> list[s
     ]
     return [
         f"PVC {name} is no longer used, because the members of profile {cluster.profile.name} start at"
-        f" ordinal {cluster.ordinals[0]}. No server has run on it, so you can delete it."
+        f" ordinal {cluster.ordinals[0]}. No server has ever run on this PVC, so you can delete it."
         for name in unused
         if name in facts.pvcs
     ]
@@ -290,11 +308,15 @@ def _check_namespace_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
 def _check_profile(
     cluster: ClusterSpec, statefulset: Object, is_first_start_unfinished: bool
 ) -> t.Iterator[Refused]:
-    """Yield an error if the profile differs from the StatefulSet's, whose volumes may contain data."""
+    """Yield an error if the deployment would switch an existing StatefulSet to another server profile.
+
+    The switch is rejected because the volumes may contain data from the current server.
+    """
     for refusal in check_profile_matches(statefulset, cluster.profile.name):
         if refusal.reason == "profile_differs" and is_first_start_unfinished:
             text = (
-                f"{end_sentence(str(refusal))} A member has run on the volumes, or that cannot be ruled out."
+                f"{end_sentence(str(refusal))} The profile cannot be changed because a member has, or may"
+                " have, already written to the volumes."
             )
             yield Refused(
                 refusal.reason,
@@ -307,7 +329,10 @@ def _check_profile(
 
 
 def _check_cluster_domain(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
-    """Yield an error for a wrong DNS domain, with which each member would bootstrap a separate cluster."""
+    """Yield an error if the configured DNS domain differs from the Kubernetes cluster's.
+
+    With the wrong domain, members cannot find each other, and each would bootstrap a separate cluster.
+    """
     if facts.cluster_domain and facts.cluster_domain != cluster.domain.strip(".").lower():
         text = (
             f"This Kubernetes cluster uses the DNS domain {facts.cluster_domain}, but the members' addresses"
@@ -339,7 +364,7 @@ def _check_statefulset(
             "class_missing",
             text,
             f"{storage_class.format_alternatives_hint(facts.storage_classes)} Or create the missing"
-            " StorageClass with the storage role.",
+            " StorageClass with the ``storage`` role.",
         )
 
     if statefulset is None and not facts.orphaned_pods:
@@ -368,9 +393,9 @@ def _check_statefulset(
 def _check_data_compatibility(
     cluster: ClusterSpec, template: Object, facts: DeployFacts
 ) -> t.Iterator[Refused]:
-    """Yield an error if the desired image cannot take over the data on the existing PVCs.
+    """Yield an error if the desired image cannot use the data on the existing PVCs.
 
-    Data from a first deployment that never finished starting does not count.
+    Data is ignored if it comes from a first deployment that never finished starting.
     """
     desired = DataAnnotation(
         find_server_container(template["spec"], cluster.profile.container_name)["image"], cluster.replicas
@@ -413,7 +438,7 @@ def _check_pending_recreate(cluster: ClusterSpec, facts: DeployFacts) -> t.Itera
         yield Refused(
             "recreate_pending",
             text,
-            "Run the ``expand`` playbook again. It recreates the StatefulSet as it was.",
+            "Run the ``expand`` playbook again. It recreates the StatefulSet from its saved definition.",
         )
 
 
@@ -484,7 +509,9 @@ def check_requests_fit_a_node(
                 f"A member requests {value} of {resource}, but the largest of the {len(nodes)} schedulable"
                 f" nodes has only {largest} allocatable."
             )
-            yield Refused("node_too_small", text, "Request less in ``pc_resources``, or add a larger node.")
+            yield Refused(
+                "node_too_small", text, "Lower the requests in ``pc_resources``, or add a larger node."
+            )
 
 
 def iter_changed_paths(path: str, old: object, new: object) -> t.Iterator[str]:
@@ -508,10 +535,11 @@ MAX_FIELDS_SHOWN = 6  # per object, in messages
 
 
 def is_externally_created(statefulset: Object | None) -> bool:
-    """Return whether the StatefulSet exists and this collection has neither applied nor created it.
+    """Return whether the StatefulSet exists and was created by another tool.
 
-    A restore creates the StatefulSet without applying it. An upgrade also patches StatefulSets that other
-    tools created, so only ownership of the selector identifies the creator.
+    It counts as this collection's if ``managedFields`` shows that the collection used server-side apply on
+    it, or owns its selector. The selector identifies a StatefulSet that a restore created without apply.
+    Owning other fields is not enough, because an upgrade also patches StatefulSets of other tools.
     """
     if statefulset is None:
         return False
@@ -525,7 +553,11 @@ def is_externally_created(statefulset: Object | None) -> bool:
 
 
 def is_adopted(cluster: ClusterSpec, facts: DeployFacts) -> bool:
-    """Return whether this deployment leaves the StatefulSet's pod template and configuration unchanged."""
+    """Return whether this deployment must leave the existing pod template and configuration unchanged.
+
+    That is the case if another tool created the StatefulSet, or if this collection's pod template would
+    change the members' raft ids.
+    """
     return is_externally_created(facts.statefulset) or existing_objects.must_keep_pod_template(
         cluster.profile
     )

@@ -35,7 +35,7 @@ class MemberConfig(t.NamedTuple):
 
 
 class ActiveConfigs(t.NamedTuple):
-    """The configurations that a cluster uses: first that of the pod template, then those of the pods."""
+    """The server configurations in use: first the pod template's, then each pod's."""
 
     configs: tuple[MemberConfig, ...] = ()
     all_pods_exist: bool = True  # a missing pod can come back on an older revision
@@ -82,10 +82,11 @@ def get_effective_settings(profile: Profile, member: MemberConfig) -> Settings:
 
 
 def read_settings_from_pvcs(profile: Profile, pvcs: t.Iterable[Object], image: str) -> Settings:
-    """Return the settings of a destroyed cluster, which ``destroy`` records on its PVCs.
+    """Return the server settings of a destroyed cluster, from the annotation on its remaining PVCs.
 
-    Earlier releases of this collection recorded nothing. Their configuration had the table ``[runtime]``, so
-    the topic replica count follows from the image that wrote the volumes.
+    The ``destroy`` playbook of earlier releases wrote no such annotation. The topic replica count and node
+    timeout are then derived from ``image``, the image that wrote the volumes. This assumes a configuration
+    with a ``[runtime]`` table, which those releases rendered.
     """
     default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
@@ -119,7 +120,11 @@ def build_pvc_settings_patch(pvc: Object, settings: Settings) -> Object | None:
 
 
 def has_same_content(profile: Profile, existing: ConfigFiles, desired: ConfigFiles) -> bool:
-    """Return whether two sets of rendered files are equal apart from preserved settings and key order."""
+    """Return whether two sets of rendered configuration files are equivalent.
+
+    Key order is ignored. So are the settings that a cluster keeps from its first deployment, such as the raft
+    group counts.
+    """
     config = parse_config(profile, existing)
     if not config or {**desired, profile.config_file: toml.render(config)} != existing:
         return False
@@ -137,9 +142,10 @@ def has_same_settings(profile: Profile, existing: ConfigFiles, desired: MemberCo
 
 
 def check_raft_group_counts(current: t.Iterable[Settings], desired: Settings) -> list[Refused]:
-    """Return an error for each desired raft group count that no member currently uses.
+    """Return an error for each setting that would change the number of raft groups.
 
-    A member with data never creates another group, but it routes writes by the new count immediately.
+    A member that already has data never creates more groups, but it would route writes by the new number
+    immediately. A number that some member already uses is accepted.
     """
     current_settings = list(current)
     refusals = []
@@ -157,8 +163,8 @@ def check_raft_group_counts(current: t.Iterable[Settings], desired: Settings) ->
 def list_engine_ports(profile: Profile, active: ActiveConfigs, open_ports: t.Iterable[int]) -> list[int]:
     """Return the ports on which a member's storage engine listens, or will listen after a restart.
 
-    :param open_ports: the engine ports of the NetworkPolicy. They stay open while a member's port is
-        uncertain.
+    :param open_ports: the storage engine ports that the NetworkPolicy opens now. They are included if the
+        port of any member is not known for certain.
     """
     if profile.engine_port is None:
         return []

@@ -20,9 +20,11 @@ from .settings import ClusterSpec
 def find_unused_copies(
     kube: Kube, cluster: ClusterSpec, pending_template: Object | None, current: t.Container[KindAndName]
 ) -> list[Object]:
-    """Return the copies that no revision references; empty if this account may not list them.
+    """Return the immutable ConfigMap and Secret copies that no StatefulSet revision references.
 
-    :param pending_template: a pod template that is about to be staged.
+    The list is empty if this account is not allowed to list them.
+
+    :param pending_template: the pod template of an upcoming rolling update, whose copies are kept.
     :param current: kind and name of the copies of the current configuration, which are always kept.
     """
     statefulset = kube.get("StatefulSet", cluster.name, cluster.namespace)
@@ -50,7 +52,7 @@ def find_unused_copies(
 
 
 def _is_outdated_copy(obj: Object, cluster: ClusterSpec, current: t.Container[KindAndName]) -> bool:
-    """Return whether the object is an immutable copy that does not belong to the current configuration."""
+    """Return whether the object is an immutable ConfigMap or Secret copy of an earlier configuration."""
     kind_and_name = (obj["kind"], obj["metadata"]["name"])
     return names.is_revision_config_copy(obj, cluster.name) and kind_and_name not in current
 
@@ -61,10 +63,10 @@ def delete_unused_copies(
     pending_template: Object | None,
     current: t.Container[KindAndName],
 ) -> list[Object]:
-    """Delete the copies that no revision references, and return those that were deleted.
+    """Delete the immutable ConfigMap and Secret copies that no StatefulSet revision references.
 
-    This takes the Lease, because staging an update creates its copies before the template that references
-    them.
+    This locks the cluster with the Lease first. A concurrent update creates its copies before it writes the
+    pod template, so those copies would briefly look unused. Return the deleted objects.
     """
     kube = ctx.kube
     if not find_unused_copies(kube, cluster, pending_template, current):

@@ -59,10 +59,12 @@ DEFAULT_RESOURCES = {
 
 
 def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: bool = True) -> None:
-    """Validate the module options. This runs before anything except the StatefulSet's profile is read.
+    """Validate the module options.
 
-    :param is_image_specified: False if the members may keep their current image, whose version is unknown
-        here.
+    This runs early, when only the StatefulSet has been read to detect the server profile.
+
+    :param is_image_specified: False if the user set no image. Configuration keys are then not checked against
+        a server version, because the members may keep their current image.
     :raises BadInput: an option is invalid.
     """
     storage = params["storage"]
@@ -96,7 +98,8 @@ def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
     ignored_tables = deploy_config.list_ignored_tables(profile, config["values"]) if config else []
     if ignored_tables:
         warnings.append(
-            f"No release of this server reads these tables in config.values: {', '.join(ignored_tables)}."
+            "These TOML tables in config.values have no effect, because no version of the server reads them:"
+            f" {', '.join(ignored_tables)}."
         )
     if config and config["log_level"] and not profile.writes_logs:
         warnings.append(
@@ -169,9 +172,9 @@ def build_versioned_config_map_name(cluster: ClusterSpec, files: t.Mapping[str, 
 def build_pdb(cluster: ClusterSpec) -> Object:
     """Return a PodDisruptionBudget that allows at most one unavailable member.
 
-    The default eviction policy lets a member that is not Ready be evicted while the others are Ready, so that
-    member does not block a node drain. ``AlwaysAllow`` would evict it regardless of the other members'
-    health, and a local volume could then be lost with the node.
+    ``unhealthyPodEvictionPolicy`` is left at its default. An unready member can then be evicted while the
+    others are Ready, so it does not block a node drain. ``AlwaysAllow`` is not used because it would evict
+    that member even if the others are unhealthy, and its local volume could be lost with the node.
     """
     spec = {"maxUnavailable": 1, "selector": {"matchLabels": cluster.labels}}
     return _build_object(cluster, "policy/v1", "PodDisruptionBudget", cluster.name, spec=spec)
@@ -300,9 +303,10 @@ def build_container_security_context(profile: Profile, files: t.Mapping[str, str
 
 
 def build_lifecycle_hooks(profile: Profile, user_handler: Options | None) -> Object:
-    """Return the container's ``lifecycle`` with the user's preStop handler, or else the profile's.
+    """Return the container's ``lifecycle`` field, which contains the preStop hook.
 
-    An empty ``user_handler`` disables the hook.
+    :param user_handler: the user's preStop handler. None selects the default for this server version. An
+        empty dictionary disables the hook.
     """
     default_handler = (
         {"exec": {"command": list(profile.pre_stop_command)}} if profile.pre_stop_command else {}
@@ -413,5 +417,8 @@ def _build_object(cluster: ClusterSpec, api_version: str, kind: str, name: str, 
 
 
 def _drop_empty_fields(**fields: t.Any) -> Object:
-    """Return the fields that have a value. The reference manifests contain no empty lists or dictionaries."""
+    """Return the keyword arguments that have a non-empty value.
+
+    Empty fields are dropped so that the objects match the reference manifests, which have none.
+    """
     return {name: value for name, value in fields.items() if value}

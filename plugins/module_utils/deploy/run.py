@@ -77,7 +77,10 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
 
 
 def _should_continue_bootstrap(ctx: ModuleContext, deploy_plan: DeployPlan) -> bool:
-    """Return whether this call starts the members. A call for only the StorageClass or ConfigMap does not."""
+    """Return whether this module call should start the remaining members of a new cluster.
+
+    A call that manages only the StorageClass or the ConfigMap does not start members.
+    """
     params = ctx.params
     has_components = any(params[component] for component in settings.COMPONENTS_SPEC)
     is_responsible = bool(params["statefulset"] and deploy_plan.facts.needs_bootstrap) or not has_components
@@ -173,9 +176,10 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
 
 
 def _revive_members(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[dict[str, str]]:
-    """Replace pods that are stuck on a pod template that never worked, and undo a scale-in.
+    """Start members that would otherwise stay down, and return the actions that were taken.
 
-    Return the actions that were taken.
+    During a cluster's first start, unready pods with an outdated pod template are deleted. A StatefulSet that
+    was scaled in is scaled back up.
     """
     actions: list[dict[str, str]] = []
     if deploy_plan.facts.is_first_start_unfinished:
@@ -194,7 +198,10 @@ def _revive_members(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[dict[st
 def _finalize_and_build_result(
     ctx: ModuleContext, deploy_plan: DeployPlan, revive_actions: list[dict[str, str]]
 ) -> dict[str, t.Any]:
-    """Delete unused ConfigMap and Secret copies, record the PVCs, and return the module result."""
+    """Finish the deployment and return the module result.
+
+    This deletes the unused ConfigMap and Secret copies, and records the members' PVCs in annotations.
+    """
     params, sts_options = ctx.params, ctx.params["statefulset"]
     cluster, facts, staged_change = deploy_plan.cluster, deploy_plan.facts, deploy_plan.staged_template_change
     template = staged_change.dry_run_result["spec"]["template"] if staged_change else {}
@@ -297,9 +304,10 @@ def _build_broker_connection_info(ctx: ModuleContext, deploy_plan: DeployPlan) -
 def _record_pvcs(
     ctx: ModuleContext, deploy_plan: DeployPlan, is_bootstrapping: bool
 ) -> tuple[PvcRecordResult, list[str], list[str]]:
-    """Record the member PVCs on the StatefulSet, and annotate each PVC with the server that writes to it.
+    """Record in annotations which PVC each member uses, and which server image writes to each PVC.
 
-    Return the record's result, the PVCs that were annotated, and the PVCs that are not annotated yet.
+    The first annotation is on the StatefulSet, and the second is on each PVC. Return three values: the
+    outcome for the StatefulSet, the PVCs that were annotated, and the PVCs that are not annotated yet.
 
     :param is_bootstrapping: the bootstrap is not finished, so nothing is recorded yet.
     """
@@ -352,7 +360,8 @@ def _check_and_dry_run(
 ) -> tuple[list[plan.ObjectChange], bool]:
     """Check the preconditions and dry-run all objects.
 
-    Return the changes, and whether field conflicts are forced. Adopting a StatefulSet always forces them.
+    Return the planned changes, and whether server-side apply must force field conflicts. Conflicts are always
+    forced when an existing StatefulSet is adopted.
 
     :raises Refused: a precondition failed, or another tool created the StatefulSet and ``adopt`` is not set.
     """

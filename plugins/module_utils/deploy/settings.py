@@ -159,18 +159,25 @@ def is_default_image(value: str) -> bool:
 
 
 def format_published_image_hint(namespace: str, name: str) -> str:
-    """Return a hint with the command that switches a failed first deployment to the published image."""
+    """Return the hint for a first deployment that failed because the default image is not published.
+
+    The hint contains the command that deploys a published image instead.
+    """
     target_arguments = "" if namespace == "robustmq" else f" -e pc_namespace={namespace}"
     target_arguments += "" if name == "placement-center" else f" -e pc_name={name}"
     return (
         f"RobustMQ does not publish the default image {DEFAULT_IMAGE}. You do not need to destroy the"
-        " cluster. Deploy the published image, and add the other variables that you used: ansible-playbook"
-        f" robustmq.placement_center.deploy -e pc_image={PUBLISHED_IMAGE}{target_arguments}"
+        " cluster. To deploy a published image, run this command with any other variables that you used"
+        " before: ansible-playbook robustmq.placement_center.deploy"
+        f" -e pc_image={PUBLISHED_IMAGE}{target_arguments}"
     )
 
 
 def apply_default_image(sts_options: t.MutableMapping[str, t.Any] | None) -> bool:
-    """Set the ``image`` option to the default if it is unset; return False if the default was applied."""
+    """Set the ``image`` option to the default image if the user left it unset.
+
+    Return False if the default was applied, and True otherwise.
+    """
     if not sts_options or sts_options["image"]:
         return True
     sts_options["image"] = DEFAULT_IMAGE

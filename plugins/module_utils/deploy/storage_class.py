@@ -143,9 +143,9 @@ def check_storage_class(
         ]
         installed = ", ".join(sorted(drivers)) or "none"
         hint = (
-            f"{format_alternatives_hint(usable)} Or install the driver, or choose another one with"
-            f" ``pc_storage_provisioner``. Installed CSI drivers: {installed}. For a provisioner that is not"
-            " a CSI driver, set ``pc_storage_require_driver=false``."
+            f"{format_alternatives_hint(usable)} Alternatively, install the missing CSI driver, or choose"
+            f" another driver with ``pc_storage_provisioner``. Installed CSI drivers: {installed}. For a"
+            " provisioner that is not a CSI driver, set ``pc_storage_require_driver=false``."
         )
         yield Refused(
             "driver_missing", f"StorageClass {name} needs CSI driver {driver}, which is not installed.", hint

@@ -19,7 +19,7 @@ CREATED_TOGETHER_SECONDS = 3
 
 
 def has_server_never_run(pvcs: t.Iterable[Object], pods: t.Sequence[Object]) -> bool:
-    """Return whether no server has ever run on these PVCs; False if that is unknown."""
+    """Return True only if it is certain that no RobustMQ server has ever run on these PVCs."""
     return all(_is_unused(pvc, find_mounting_pod(pvc, pods)) for pvc in pvcs)
 
 
@@ -33,7 +33,10 @@ def find_mounting_pod(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
 
 
 def build_first_pod_patch(pvc: Object, pod: Object) -> Object:
-    """Return the merge patch which records that no pod before this one has run a server on the PVC."""
+    """Return the merge patch that annotates the PVC with the pod's UID.
+
+    The annotation shows that no earlier pod has run a server on the PVC.
+    """
     annotations = {names.FIRST_POD_ANNOTATION: pod["metadata"]["uid"]}
     return {"metadata": {"resourceVersion": pvc["metadata"]["resourceVersion"], "annotations": annotations}}
 

@@ -31,7 +31,7 @@ MAX_LAG, MIN_FREE_PERCENT = 100, 10  # the defaults of pc_health
 
 
 class CollectedItems:
-    """The collected content by path in the archive, and the items that could not be collected."""
+    """The items collected for a support bundle, by path in the archive, and a list of those that failed."""
 
     def __init__(self) -> None:
         self.content_by_path: dict[str, t.Any] = {}
@@ -47,7 +47,11 @@ class CollectedItems:
 
 
 def collect_items(ctx: ModuleContext, client: CliClient, tail: int) -> CollectedItems:
-    """Collect the cluster's health report, objects, events, logs, receipts and revision history."""
+    """Collect the content of the support bundle.
+
+    That is the cluster's health report, Kubernetes objects, events, logs, receipts (operation records) and
+    revision history.
+    """
     collected = CollectedItems()
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL_COMMANDS) as pool:
         pool.submit(collected.collect_item, "health.json", _build_health_report, ctx)

@@ -33,7 +33,10 @@ UNSUPPORTED_AUTH_OPTIONS = ("username", "password", "proxy", "no_proxy", "proxy_
 
 
 class ConnectionFlags(t.NamedTuple):
-    """The connection arguments for ``oc`` or ``kubectl``. Without a kubeconfig, it uses its default."""
+    """The connection arguments for ``oc`` or ``kubectl``.
+
+    If ``kubeconfig`` is None, the program uses its default kubeconfig.
+    """
 
     kubeconfig: str | None
     flags: list[str]
@@ -86,7 +89,7 @@ class CliClient:
 
 
 def find_cli_binary(configured: str | None) -> str:
-    """Return the path of the configured binary, or by default of ``oc`` or else ``kubectl``.
+    """Return the path of the command-line client: the configured one, or else ``oc``, or else ``kubectl``.
 
     :raises MissingLibrary: the binary is not found, or openshift-client is not installed.
     """
@@ -108,9 +111,9 @@ def find_cli_binary(configured: str | None) -> str:
 
 @contextlib.contextmanager
 def prepare_connection_flags(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFlags]:
-    """Yield the CLI arguments for kubernetes.core's connection options and environment variables.
+    """Convert kubernetes.core's connection options and environment variables to ``oc``/``kubectl`` flags.
 
-    If a temporary kubeconfig is needed, it is deleted at the end of the block.
+    This is a context manager. If it creates a temporary kubeconfig, it deletes that file on exit.
 
     :raises BadInput: an option is set that cannot be passed to the CLI.
     """
@@ -133,7 +136,7 @@ def prepare_connection_flags(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iter
             raise BadInput(
                 name,
                 "(set)",
-                "it cannot be passed to oc or kubectl, which collects the support bundle.",
+                "it cannot be passed to oc or kubectl, the program that collects the support bundle.",
                 "Put this setting into a kubeconfig instead.",
             )
 
@@ -224,9 +227,9 @@ def _get_auth_option(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.A
 
 
 def _is_unknown_auth_variable(key: str) -> bool:
-    """Return whether the key is a K8S_AUTH_ variable that ``auth.read_simple_settings`` does not support.
+    """Return whether ``key`` is a K8S_AUTH_* variable that ``auth.read_simple_settings`` cannot handle.
 
-    Such a setting is either passed as a flag or rejected.
+    The caller either passes such a variable to the CLI as a flag, or rejects it.
     """
     known = {f"K8S_AUTH_{name.upper()}" for pair in auth.AUTH_OPTION_ALIASES.items() for name in pair}
     return key.startswith("K8S_AUTH_") and key not in known

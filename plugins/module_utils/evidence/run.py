@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_evidence``: collects, redacts and writes the support bundle."""
+"""Run the ``pc_evidence`` module: collect, redact and write the support bundle."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def collect_evidence(ctx: ModuleContext) -> dict[str, t.Any]:
                 "changed": True,
                 "path": path,
                 "size": 0,
-                "summary": "A support bundle would be collected.",
+                "summary": "A support bundle would be collected, but this run is in check mode.",
                 "entries": [],
                 "failed_items": [],
                 "notes": selection.list_bundle_limitations(profile),
@@ -76,7 +76,10 @@ def collect_evidence(ctx: ModuleContext) -> dict[str, t.Any]:
 
 
 def _get_profile_or_default(ctx: ModuleContext) -> Profile:
-    """Return the cluster's profile, or a default if it is unknown, so that the bundle is still collected."""
+    """Return the cluster's server profile, or the default profile if detection fails.
+
+    A failed detection must not prevent collecting the support bundle.
+    """
     try:
         return ctx.profile
     except PcError:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Selects the content of a support bundle: the cluster's objects, nodes, volumes and logs. Pure."""
+"""Select the content of a support bundle: the cluster's objects, nodes, volumes and logs. Does no I/O."""
 
 from __future__ import annotations
 
@@ -57,7 +57,10 @@ def get_archive_path(kind: str) -> str:
 
 
 def build_cluster_identity(name: str, statefulsets: list[Object]) -> ClusterIdentity:
-    """Return the identity from the StatefulSet, or with the default labels if ``statefulsets`` is empty."""
+    """Return the name, UID and pod labels that identify the cluster's objects.
+
+    They come from the StatefulSet. If ``statefulsets`` is empty, the default labels are used.
+    """
     if not statefulsets:
         return ClusterIdentity(name, "", cluster_labels(name))
     template = statefulsets[0]["spec"]["template"]
@@ -119,7 +122,7 @@ def list_container_logs(pods: list[Object]) -> list[ContainerLog]:
 
 
 def list_bundle_limitations(profile: Profile) -> list[str]:
-    """Return notes on what a support bundle can never contain for this server profile."""
+    """Return notes for the user about data that this server version cannot provide, such as logs."""
     if profile.writes_logs:
         return []
     text = f"A server with profile {profile.name} writes no log."
@@ -127,7 +130,7 @@ def list_bundle_limitations(profile: Profile) -> list[str]:
 
 
 def find_receipts(config_maps: list[Object], name: str) -> Object | None:
-    """Return the data of the cluster's receipts ConfigMap, or None if it does not exist."""
+    """Return the cluster's receipts (operation records) from their ConfigMap; None if it does not exist."""
     for config_map in config_maps:
         if config_map["metadata"]["name"] == f"{name}-receipts":
             return config_map.get("data") or {}
