@@ -27,7 +27,7 @@ DAMAGED_VOLUME_CODES = ("wrong_id", "storage_error", "raft_stopped", "content_mi
 
 
 class VolumeDamage(t.NamedTuple):
-    """Which members have lost their volumes, and which have an intact volume that must be bound again."""
+    """The state of the members' volumes: which are lost, and which are intact but not bound to their PVC."""
 
     ordinals: range
     lost_members: t.Mapping[int, str]  # ordinal -> text that explains why the volume counts as lost
@@ -60,7 +60,10 @@ def find_member_ordinals(state: StepState, requested_replicas: int | None) -> ra
 
 
 def read_recorded_volumes(state: StepState) -> dict[str, str]:
-    """Return, for each PVC name, the PersistentVolume that its member used when it was verified healthy."""
+    """Return the last known good PersistentVolume of each member, keyed by PVC name.
+
+    A StatefulSet annotation records these volumes when the members pass a health check.
+    """
     return {
         pvc_name: binding.volume
         for pvc_name, binding in (pvc_findings.read_pvc_record(state.sts.annotations) or {}).items()
@@ -68,13 +71,14 @@ def read_recorded_volumes(state: StepState) -> dict[str, str]:
 
 
 def assess_damage(state: StepState, ordinals: range, declared_lost: t.Container[int]) -> VolumeDamage:
-    """Return which members have lost their volumes, and which can get their recorded volume back.
+    """Determine which members have lost their volumes, and which can get their last known good volume back.
 
-    A member without a PVC always gets its recorded volume back. A member with a different or terminating PVC
-    gets it back only if there is no majority otherwise, because a new volume would get more recent data.
+    A member without a PVC always gets that volume back. If the PVC is terminating or uses another volume, the
+    member gets the old volume back only if that is needed for a majority. Otherwise the member is given a new
+    volume, which receives more recent data from the other members.
 
-    :param declared_lost: the ordinals whose volumes the user declared lost. This is ignored for a member that
-        responds and shows no sign of damaged data.
+    :param declared_lost: the ordinals of the members whose volumes the user declared lost. A member is not
+        treated as lost for this reason if it responds and shows no sign of damaged data.
     """
     lost, released, fallback_volumes = {}, {}, {}
     for ordinal in ordinals:
@@ -84,7 +88,7 @@ def assess_damage(state: StepState, ordinals: range, declared_lost: t.Container[
             _find_recorded_volume(state, ordinal),
         )
         if ordinal in declared_lost and not (member and _is_responding_with_intact_data(state, member)):
-            lost[ordinal] = "the member is listed in pc_lost"
+            lost[ordinal] = "the member's volume is declared lost in pc_lost"
         elif recorded_volume and (
             pvc is None or (_is_pvc_for_volume(pvc, recorded_volume) and _read_pvc_phase(pvc) == "Pending")
         ):
@@ -114,7 +118,10 @@ def _is_responding_with_intact_data(state: StepState, member: Member) -> bool:
 
 
 def _find_recorded_volume(state: StepState, ordinal: int) -> Object | None:
-    """Return the PersistentVolume recorded for a member, or None if it is gone or no longer the member's."""
+    """Return the PersistentVolume that the member used when it last passed a health check.
+
+    Return None if that volume is gone or no longer belongs to the member.
+    """
     pvc_name = state.sts.pvc_name(ordinal)
     raw_volume = state.objects.get((steps.PV_KIND, read_recorded_volumes(state).get(pvc_name, "")))
     replacement = names.read_unfinished_replacement(state.sts.annotations)
@@ -139,7 +146,10 @@ def _read_pvc_phase(pvc: Object) -> str:
 
 
 def _diagnose_loss_from_pvc(state: StepState, ordinal: int) -> str:
-    """Return how the member's PVC shows that its volume is lost, or an empty string if it does not."""
+    """Check the member's PVC for signs that the member has lost its volume.
+
+    Return a clause that describes the sign, or an empty string if there is no such sign.
+    """
     pvc = state.find_pvc(ordinal)
     replacement = names.read_unfinished_replacement(state.sts.annotations)
     if replacement and replacement.ordinal == ordinal:
@@ -156,20 +166,22 @@ def _diagnose_loss_from_pvc(state: StepState, ordinal: int) -> str:
     return (
         ""
         if recorded_volume == bound_volume
-        else f"the member uses PersistentVolume {bound_volume}, but was verified healthy on {recorded_volume}"
+        else f"the member uses PersistentVolume {bound_volume}, but its last known good volume is"
+        f" {recorded_volume}"
     )
 
 
 def _diagnose_loss_from_raft(state: StepState, member: Member, member_count: int) -> str:
-    """Return how the member's raft status shows that its volume is lost, or an empty string if it does not.
+    """Check the member's raft status for signs that the member has lost its volume.
 
-    In a split brain, the original cluster is the one that lists all members as voters.
+    Return a clause that describes the sign, or an empty string if there is no such sign. In a split brain,
+    the side that lists all members as voters counts as the original cluster.
     """
     reasons = state.health.reasons
     if any(reason.code == "member_empty" and reason.member == member.ordinal for reason in reasons):
         return "the member's volume is empty"
 
-    def has_all_voters(candidate: Member) -> bool:
+    def lists_every_member_as_voter(candidate: Member) -> bool:
         return all(
             len(config) == member_count for view in (candidate.raft or {}).values() for config in view.voters
         )
@@ -177,15 +189,18 @@ def _diagnose_loss_from_raft(state: StepState, member: Member, member_count: int
     is_split_brain = any(reason.code == "split_brain" for reason in reasons)
     if (
         is_split_brain
-        and not has_all_voters(member)
-        and any(other.raft and has_all_voters(other) for other in state.observation.members)
+        and not lists_every_member_as_voter(member)
+        and any(other.raft and lists_every_member_as_voter(other) for other in state.observation.members)
     ):
-        return "the member bootstrapped a separate cluster, whose writes remain only on its old volume"
+        return (
+            "the member started a separate raft cluster (split brain); the writes to that cluster remain only"
+            " on the member's old volume"
+        )
     return ""
 
 
 def can_survivors_accept_writes(state: StepState, damage: VolumeDamage) -> bool:
-    """Return whether every raft group accepts writes and has all survivors among its voters."""
+    """Return whether every raft group accepts writes and has every surviving member as a voter."""
     groups = state.health.groups
     survivor_ids = {state.profile.member_id(ordinal) for ordinal in damage.surviving_ordinals}
     return bool(groups and survivor_ids) and all(
@@ -194,7 +209,10 @@ def can_survivors_accept_writes(state: StepState, damage: VolumeDamage) -> bool:
 
 
 def has_unchecked_rollout(state: StepState) -> bool:
-    """Return whether a pod template is rolling out without health checks, or a rollback is unfinished."""
+    """Return whether a rollout that bypasses this collection's health checks is in progress.
+
+    Also return True if a rollback of the pod template is unfinished.
+    """
     sts = state.sts
     if sts.annotations.get(names.STAGED_ANNOTATION) == sts.template_hash:
         return (
@@ -211,7 +229,8 @@ def has_unchecked_rollout(state: StepState) -> bool:
 def check_preconditions(state: StepState, damage: VolumeDamage) -> t.Iterator[Reason]:
     """Yield the reasons why the recovery cannot start.
 
-    Hibernation is such a reason only if every volume is in place, because the cluster then only has to wake.
+    A hibernated cluster is rejected only if all its volumes are in place. Such a cluster needs no recovery:
+    the user only has to wake it.
     """
     for reason in members.check_unfinished_operations(state.sts.annotations):
         if reason.code != "asleep" or not (damage.lost_members or damage.released_volumes):
@@ -280,8 +299,9 @@ def _check_majority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterat
 def _check_minority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterator[Reason]:
     if can_survivors_accept_writes(state, damage):
         message = (
-            "Cannot recover from a surviving volume: every raft group still accepts writes, although members"
-            f" {list(damage.lost_members)} have lost their volumes."
+            "Cannot restore the cluster from a surviving volume, because the cluster has not lost its quorum."
+            f" Every raft group still accepts writes, although members {list(damage.lost_members)} have lost"
+            " their volumes."
         )
         yield Reason("quorum_lives", message)
     if not peers.read_configured_peers(state):
@@ -297,10 +317,13 @@ def _check_minority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterat
 
 
 def _needs_all_members_stopped(state: StepState, damage: VolumeDamage) -> bool:
-    """Return whether the StatefulSet must first be scaled to zero. That is necessary in two cases:
+    """Return whether the StatefulSet must be scaled to zero before the recovery can continue.
 
-    - A PVC must be deleted to bind the member's own volume again, and the controller would recreate the PVC.
-    - A restore will follow, and a restore requires the StatefulSet to have either all its ordinals or none.
+    That is necessary in two cases:
+
+    - A PVC must be deleted so that the member's own volume can be bound again. Unless the StatefulSet is
+      scaled down, its controller would recreate that PVC.
+    - A restore will follow, and a restore requires the StatefulSet to run either all members or none.
     """
     has_conflicting_pvc = any(
         (pvc := state.find_pvc(ordinal)) and not _is_pvc_for_volume(pvc, volume)
@@ -314,7 +337,10 @@ def _needs_all_members_stopped(state: StepState, damage: VolumeDamage) -> bool:
 
 
 def format_plan_lines(state: StepState, damage: VolumeDamage) -> list[str]:
-    """Return the plan for the steps before any volume is replaced or copied; empty if there are none."""
+    """Return plan lines for the first phase of the recovery, which rebinds volumes and starts members.
+
+    Volumes are replaced or copied only after this phase. The list is empty if the phase has nothing to do.
+    """
     lines = [
         f"{state.get_pod_name(ordinal)}  gets its PersistentVolume {volume['metadata']['name']} back"
         for ordinal, volume in damage.released_volumes.items()
@@ -322,15 +348,15 @@ def format_plan_lines(state: StepState, damage: VolumeDamage) -> list[str]:
     if _needs_all_members_stopped(state, damage):
         lines.insert(
             0,
-            "all members are stopped and return to the volumes on which they were verified healthy; writes to"
-            " any other volumes are dropped",
+            "all members will be stopped and switched back to their last known good volumes; data that was"
+            " written to any other volume will be dropped",
         )
     if not damage.has_majority:
         minority_line = (
-            "too few volumes remain to elect a leader: the cluster is restored from a copy of one of the"
-            f" members {damage.surviving_ordinals}"
+            "too few members still have their volumes to elect a leader, so the cluster will be restored from"
+            f" a copy of the volume of one of the members {damage.surviving_ordinals}"
         )
-        return [*lines, f"{minority_line}, which may be missing the latest writes"] if lines else []
+        return [*lines, f"{minority_line}; that copy may be missing the latest writes"] if lines else []
 
     if sleep.restore_client_access(state):
         lines.append("client access is restored")
@@ -343,7 +369,7 @@ def format_plan_lines(state: StepState, damage: VolumeDamage) -> list[str]:
     ]
     volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
     return (
-        [f"{volume_count_text}: no raft write that their members acknowledged is lost", *lines]
+        [f"{volume_count_text}, so no raft write that the surviving members acknowledged is lost", *lines]
         if lines
         else []
     )
@@ -352,8 +378,8 @@ def format_plan_lines(state: StepState, damage: VolumeDamage) -> list[str]:
 def decide(state: StepState, damage: VolumeDamage, declared_lost: t.Container[int]) -> Action:
     """Return the next action of the recovery.
 
-    :param damage: the damage on which the plan was based.
-    :param declared_lost: the ordinals whose volumes the user declared lost.
+    :param damage: the lost and unbound volumes that were found when the plan was made.
+    :param declared_lost: the ordinals of the members whose volumes the user declared lost.
     """
     if not state.completed_writes:
         if (
@@ -417,14 +443,14 @@ def _decide_retain_volume(state: StepState, ordinal: int) -> Patch | None:
 
 
 def _decide_rebind_volume(state: StepState, ordinal: int) -> Action | None:
-    """Return the next action that binds a member's recorded volume to its PVC, or None once it is bound."""
+    """Return the next action that binds a member's PVC to its last known good volume; None when done."""
     volume, pvc, pvc_name = (
         _find_recorded_volume(state, ordinal),
         state.find_pvc(ordinal),
         state.sts.pvc_name(ordinal),
     )
     if volume is None:
-        message = f"The PersistentVolume that was recorded for PVC {pvc_name} is no longer available."
+        message = f"The last known good PersistentVolume of PVC {pvc_name} is no longer available."
         return Hold.from_reasons(Reason("changed_meanwhile", message, ordinal))
 
     volume_name = volume["metadata"]["name"]
@@ -456,9 +482,10 @@ def _decide_rebind_volume(state: StepState, ordinal: int) -> Action | None:
 
 
 def _decide_block_lost_member(state: StepState, ordinal: int) -> Action | None:
-    """Return the next action that blocks a member with a lost volume from starting, or None once it is.
+    """Return the next action that prevents a member with a lost volume from starting; None when done.
 
-    The StatefulSet controller creates no pod for a terminating PVC, and a finalizer keeps the PVC that way.
+    The member's PVC is kept in Terminating with a finalizer. This works because the StatefulSet controller
+    creates no pod whose PVC is terminating.
     """
     pod_name, pvc = state.get_pod_name(ordinal), state.find_pvc(ordinal)
     description = f"{pod_name}  blocking the member from starting"
@@ -485,7 +512,10 @@ def _decide_block_lost_member(state: StepState, ordinal: int) -> Action | None:
 
 
 def _decide_start_survivors(state: StepState, damage: VolumeDamage) -> Action | None:
-    """Return the next action that starts the survivors, or None once they are healthy and accept writes."""
+    """Return the next action that starts the members which still have their volumes.
+
+    Return None once these members are healthy and accept writes.
+    """
     ordinals = damage.ordinals
     for ordinal in damage.surviving_ordinals:
         if cause := _diagnose_loss_from_pvc(state, ordinal):

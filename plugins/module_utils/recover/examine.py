@@ -32,7 +32,7 @@ from .survivors import Survivor
 
 
 class ExaminedSurvivor(t.NamedTuple):
-    """A surviving member, the VolumeSnapshot of its volume, and what the server found in that snapshot."""
+    """A member that still has its volume, a VolumeSnapshot of that volume, and the snapshot's contents."""
 
     survivor: Survivor
     member: Member
@@ -67,9 +67,10 @@ class SurvivorExaminer:
         return self.backup_run.snapshots.choose_snapshot_class(driver, self.backup_run.snapshot_class)
 
     def snapshot_and_inspect(self, ordinal: int) -> ExaminedSurvivor:
-        """Snapshot a member's volume, run the server on a copy, and return what the copy contains.
+        """Snapshot a member's volume, and run a server on a copy to read its raft state and records.
 
-        :raises Refused: the volume cannot be copied or opened, or it belongs to another cluster.
+        :raises Refused: the volume cannot be copied, the server cannot open the copy, or the data belongs to
+            another cluster.
         """
         backup, state = self.backup_run, self.state
         member = self._find_or_build_member(ordinal)
@@ -112,7 +113,10 @@ class SurvivorExaminer:
         return ExaminedSurvivor(survivor, member, snapshot, source_pvc_info)
 
     def _find_or_build_member(self, ordinal: int) -> Member:
-        """Return the observed member, or a stopped one if the ordinal is outside the StatefulSet's range."""
+        """Return the Member with this ordinal.
+
+        If the StatefulSet is scaled so that it has no such ordinal, build a Member that has a PVC but no pod.
+        """
         state = self.state
         pvc = views.parse_pvc(t.cast(Object, state.find_pvc(ordinal)), ordinal)
         probe_results = CONTAINER_NOT_STARTED, CONTAINER_NOT_STARTED, None, CONTAINER_NOT_STARTED
@@ -123,7 +127,7 @@ class SurvivorExaminer:
         backup, observer = self.backup_run, self.backup_run.raft_monitor.observer
         record_lists: list[RecordLists | str] = []
 
-        def read_records(pod_name: str) -> None:
+        def collect_records_from_pod(pod_name: str) -> None:
             record_lists.append(
                 read_member_records(backup.kube, observer.namespace, pod_name, observer.profile)
             )
@@ -136,7 +140,7 @@ class SurvivorExaminer:
             pvc_name,
             backup.ref.object_name(f"open{ordinal}"),
             configured_groups,
-            read_records,
+            collect_records_from_pod,
         )
         backup.delete_temporary_pvc(pvc_name)
         if isinstance(groups_or_error, str):
@@ -194,9 +198,10 @@ class SurvivorExaminer:
         return backup.id
 
     def _build_manifest_fields(self, survivor: Survivor) -> Object:
-        """Return the manifest fields that a normal backup reads from the raft leaders.
+        """Return the backup manifest's fields about raft state and records, taken from a surviving volume.
 
-        ``canary`` is None, because a cluster without quorum cannot accept the write probe.
+        A normal backup reads these fields from the raft leaders. The ``canary`` field, which describes a test
+        write, is None because a cluster without quorum cannot accept writes.
         """
         group_name = self.state.profile.kv_raft_group
         view, groups = survivor.raft_groups[group_name], survivors.build_manifest_groups(survivor)

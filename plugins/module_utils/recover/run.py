@@ -66,7 +66,12 @@ def recover_cluster(ctx: ModuleContext) -> Object:
     if backup_id := _find_unfinished_survivor_restore(effective_ctx):
         result = _report_plan_and_next_playbooks(
             effective_ctx,
-            [f"the unfinished restore of backup {backup_id}, a copy of a surviving volume, is resumed"],
+            [
+                (
+                    f"the unfinished restore from backup {backup_id} will be resumed; that backup is a"
+                    " copy of a surviving member's volume"
+                )
+            ],
             "restore",
             id=backup_id,
         )
@@ -97,9 +102,12 @@ def _report_plan_and_next_playbooks(
 
 
 def _find_unfinished_survivor_restore(ctx: ModuleContext) -> str:
-    """Return the ID of the survivor backup whose restore is unfinished, or an empty string if there is none.
+    """Check whether an earlier recovery left a restore unfinished, and return the ID of its backup.
 
-    :raises Refused: the restore of an ordinary backup is unfinished.
+    Such a backup is a copy of a surviving member's volume. Return an empty string if no restore is
+    unfinished.
+
+    :raises Refused: the unfinished restore uses an ordinary backup, so it is not part of a recovery.
     """
     backup_id = names.get_unfinished_restore_backup(
         ctx.kube.get("ConfigMap", names.restore_config_map_name(ctx.name), ctx.namespace)
@@ -113,7 +121,11 @@ def _find_unfinished_survivor_restore(ctx: ModuleContext) -> str:
 
 
 def _recover_without_statefulset(ctx: ModuleContext) -> Object:
-    """Reserve each volume whose PVC is gone for a new PVC, which the ``deploy`` playbook then creates."""
+    """Prepare the remaining volumes of a cluster whose StatefulSet was deleted, and return the result.
+
+    Each volume whose PVC is gone is reserved for a new PVC with the same name. The ``deploy`` playbook then
+    creates those PVCs.
+    """
     kube = ctx.kube
     pvcs = {pvc["metadata"]["name"]: pvc for pvc in kube.list_objects(PVC_KIND, ctx.namespace).items}
     member_count = ctx.params["replicas"] or data_annotations.infer_member_count(
@@ -145,7 +157,7 @@ def _recover_without_statefulset(ctx: ModuleContext) -> Object:
     volumes_to_reserve = {
         pvc_name: leftover.pv_name for pvc_name, leftover in leftovers.items() if not leftover.awaits_new_pvc
     }
-    plan = ["the StatefulSet no longer exists: it is deployed again with the remaining volumes"]
+    plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
     plan += [
         f"PVC {pvc_name} gets its PersistentVolume {volume_name} back"
         for pvc_name, volume_name in volumes_to_reserve.items()
@@ -182,9 +194,13 @@ def _check_for_ambiguous_volumes(
     volumes: t.Sequence[Object],
     is_member_count_known: bool,
 ) -> t.Iterator[Refused]:
-    """Yield an error for each PVC that left several volumes, or that suggests the cluster had more members.
+    """Yield an error if it is unclear which leftover volumes belong to the cluster.
 
-    Without the StatefulSet, nothing records which volumes the members used last or how many there were.
+    Without the StatefulSet, nothing records the members' last volumes or the number of members. That matters
+    in two cases:
+
+    - Several leftover volumes were bound to PVCs with the same name.
+    - A leftover volume suggests that the cluster had more members than expected.
     """
     newest_by_pvc = leftover_volumes.find_leftover_volumes(spec, pvc_names, volumes)
     newest_volume_names = {leftover.pv_name for leftover in newest_by_pvc.values()}
@@ -197,19 +213,21 @@ def _check_for_ambiguous_volumes(
         if pvc_name not in newest_by_pvc:
             yield Refused(
                 "replicas_changed",
-                f"Cannot determine how many members the cluster had: PVC {pvc_name} also left a volume, so"
-                f" there may have been more than {spec.replicas}.",
+                f"Cannot determine how many members the cluster had: a PersistentVolume of the deleted PVC"
+                f" {pvc_name} still exists, so there may have been more than {spec.replicas} members.",
                 "Set ``pc_replicas`` to the number of members that the cluster had.",
             )
         elif not newest_by_pvc[pvc_name].awaits_new_pvc:
             message = (
-                f"Cannot determine which volume has the data of PVC {pvc_name}: the PVC used"
-                f" PersistentVolume {other.pv_name}, and later {newest_by_pvc[pvc_name].pv_name}."
+                f"Cannot determine which volume has the data of PVC {pvc_name}: a PVC with that name was"
+                f" first bound to PersistentVolume {other.pv_name}, and later to PersistentVolume"
+                f" {newest_by_pvc[pvc_name].pv_name}."
             )
             command = format_unbind_pv_command([newest_by_pvc[pvc_name].pv_name])
             hint = (
-                "Make the PersistentVolume that has the member's data available, then run the playbook again."
-                f" For the newer volume, use ``{command}``."
+                "Find out which PersistentVolume has the member's data, and clear the UID in its claimRef so"
+                " that a new PVC can bind to it. Then run the playbook again."
+                f" For the newer volume, the command is ``{command}``."
             )
             yield Refused("volumes_left", message, hint)
 
@@ -274,9 +292,10 @@ class Recovery(StepwiseOperation):
     def _describe_message_loss(
         self, state: StepState, ordinals: t.Collection[int], shards_can_fail_over: bool
     ) -> list[str]:
-        """Return plan lines about the messages that are lost with these members' volumes; empty if none are.
+        """Return plan lines that say which broker messages are lost together with these members' volumes.
 
-        Message loss is never an error here: ``pc_confirm`` confirms the whole plan, even an unknown loss.
+        The list is empty if no messages are lost. A loss never fails the recovery, even if its extent is
+        unknown, because the user accepts the whole plan by setting ``pc_confirm``.
         """
         if not ordinals:
             return []
@@ -295,16 +314,18 @@ class Recovery(StepwiseOperation):
         return shard_loss.format_plan_lines(loss, self.ctx.name)
 
     def _diagnose_without_volume_loss(self, state: StepState) -> Object | None:
-        """Return a result that names the playbook to fix an unchecked rollout or full volumes.
+        """Diagnose a cluster that has lost no volume, and return a result that names the playbook to run.
 
-        Return None if nothing is wrong, or if members only need their pods started.
+        A rollout that bypassed the health checks needs the ``rollback`` playbook. Full volumes need the
+        ``expand`` playbook. Return None if nothing is wrong, or if members only need their pods started.
 
         :raises Refused: volumes are full and no larger size is set, or recovery cannot fix the problem.
         """
         ctx = self.ctx
         if diagnosis.has_unchecked_rollout(state) and state.observation.members:
             line = (
-                "a pod template was rolled out without health checks: the members return to the previous one"
+                "a pod template was rolled out without health checks, so the members will be rolled back to"
+                " the previous pod template"
             )
             return _report_plan_and_next_playbooks(ctx, [line], "rollback")
 
@@ -322,22 +343,23 @@ class Recovery(StepwiseOperation):
                     f"Set ``pc_storage_size`` to more than {template.size}.",
                 )
             return _report_plan_and_next_playbooks(
-                ctx, [f"{problem}: all volumes are expanded to {ctx.params['size']}"], "expand"
+                ctx, [f"{problem}, so all volumes will be expanded to {ctx.params['size']}"], "expand"
             )
 
         if state.health.reasons and not self.describe_plan(state):
             reason = state.health.reasons[0]
             raise Refused(
                 "nothing_to_recover",
-                "Cannot recover the cluster, because no volume appears to be lost. The health check reports"
-                f" {reason.code}: {reason.message}",
+                "Cannot recover the cluster: a recovery repairs lost volumes, and no volume appears to be"
+                f" lost. The health check reports {reason.code}: {reason.message}",
             )
         return None
 
     def _replace_lost_members(self) -> Object:
-        """Give each lost member a new volume, starting with an unfinished replacement if there is one.
+        """Give a new volume to each member that has lost its volume.
 
-        Return the values to add to the module's result; empty if no member has lost its volume.
+        If an earlier run left a member's replacement unfinished, that member goes first. Return the values to
+        add to the module's result; empty if no member has lost its volume.
         """
         ctx, retained_volumes, concerns = self.ctx, list[Object](), list[str]()
         unfinished = names.read_unfinished_replacement(self.observe(None).sts.annotations)
@@ -359,9 +381,10 @@ class Recovery(StepwiseOperation):
         )
 
     def _recover_from_survivor(self, state: StepState, may_copy: bool) -> Object:
-        """Save the best surviving volume as a backup, for a cluster with too few volumes to elect a leader.
+        """Save the most complete surviving volume as a backup, from which the cluster can be restored.
 
-        The ``drill`` and ``restore`` playbooks then finish the recovery. In check mode no backup is saved.
+        This is used when too few members have their volumes to elect a leader. The ``drill`` (restore test)
+        and ``restore`` playbooks then finish the recovery. In check mode no backup is saved.
         """
         ctx, damage = self.ctx, self.damage
         candidates = self._list_candidate_survivors()
@@ -373,11 +396,11 @@ class Recovery(StepwiseOperation):
             examiner.dry_run(ordinal)
 
         volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
-        plan = [f"{volume_count_text}: too few to elect a leader"]
+        plan = [f"{volume_count_text}, which is too few to elect a leader"]
         plan += [f"{state.get_pod_name(ordinal)}  {cause}" for ordinal, cause in damage.lost_members.items()]
         restore_line = (
-            "a copy of a surviving volume is tested in isolation, then restored to every member; the old"
-            " volumes are retained"
+            "a copy of a surviving volume will be tested in an isolated test cluster, then restored to every"
+            " member; the old volumes will be retained"
         )
         if not may_copy:
             # With several candidates, any of them may be chosen, so any of them may be overwritten.
@@ -432,7 +455,9 @@ class Recovery(StepwiseOperation):
             backup_run.delete_temporary_objects()
 
     def _list_candidate_survivors(self) -> list[int]:
-        """Return the ordinals whose volumes to inspect: all survivors, or only the one that the user chose.
+        """Return the ordinals of the members from whose volumes the cluster could be recovered.
+
+        These are all members that still have a volume, or only the member that the user chose.
 
         :raises Refused: the member that the user chose has no surviving volume.
         """
@@ -446,7 +471,11 @@ class Recovery(StepwiseOperation):
         return surviving_ordinals if chosen_ordinal is None else [chosen_ordinal]
 
     def read_extra_objects(self, state: StepState) -> t.Iterator[Object | None]:
-        """Read the members' current and recorded PersistentVolumes, the NetworkPolicy and the ConfigMap."""
+        """Read the additional objects that a recovery needs.
+
+        These are the members' current and last known good PersistentVolumes, the NetworkPolicy and the
+        server's ConfigMap.
+        """
         kube, sts = self.ctx.kube, state.sts
         pvcs = names.filter_cluster_pvcs(state.pvcs, sts.name, state.statefulset, ())
         volume_names = {
@@ -463,7 +492,7 @@ class Recovery(StepwiseOperation):
         return diagnosis.check_preconditions(state, self.damage)
 
     def describe_plan(self, state: StepState) -> list[str]:
-        """Return lines that describe the remaining steps and the messages that are lost."""
+        """Return plan lines that describe the remaining steps and the broker messages that are lost."""
         return [*diagnosis.format_plan_lines(state, self.damage), *self.message_loss_lines]
 
     def choose_next_action(self, state: StepState) -> Action:

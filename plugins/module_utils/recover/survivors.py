@@ -20,7 +20,7 @@ from ..server.profiles import INTERNAL_KEY_PREFIX, SNAPSHOT_EMPTY, Profile
 
 
 class Survivor(t.NamedTuple):
-    """The raft state and the records that the server found in a copy of a surviving member's volume."""
+    """A member that still has its volume, with the raft state and records found in a copy of that volume."""
 
     ordinal: int
     raft_groups: t.Mapping[str, RaftGroupView]
@@ -33,13 +33,18 @@ class Survivor(t.NamedTuple):
 
 
 def describe_membership_mismatch(survivor: Survivor, peer_addresses: t.Mapping[str, str]) -> str:
-    """Return why the survivor's data does not belong to this cluster, or an empty string if it does.
+    """Check that the raft voters stored on a surviving volume are this cluster's configured members.
+
+    Return a clause that describes the mismatch, or an empty string if there is no mismatch.
 
     :param peer_addresses: raft ID -> address, from the server configuration.
     """
     for group_name, view in sorted(survivor.raft_groups.items()):
         if view.last_log is None or len(view.voters) != 1:
-            return f"raft group {group_name} on the volume has no log, or no settled list of voters"
+            return (
+                f"raft group {group_name} on the volume has no log, or its list of voters is missing or in"
+                " the middle of a change"
+            )
         voter_addresses = {str(voter): view.nodes.get(voter, "") for voter in view.voters[0]}
         if voter_addresses != dict(peer_addresses):
             return (
@@ -52,8 +57,8 @@ def describe_membership_mismatch(survivor: Survivor, peer_addresses: t.Mapping[s
 def _has_all_log_entries_of(candidate: RaftGroupView, other: RaftGroupView) -> bool:
     """Return whether the candidate's raft log is known to contain every entry of the other log.
 
-    Length alone is not enough. A longer log may come from a deposed leader, and the server does not report
-    the term of entries that it has not applied.
+    Comparing lengths is not enough, because a longer log may come from a deposed leader. The entries' terms
+    would show that, but the server reports terms only for applied entries.
     """
     if candidate.last_log != other.last_log and (other.last_log or 0) > (candidate.applied or 0):
         return False
@@ -86,10 +91,11 @@ def _has_all_data_of(candidate: Survivor, other: Survivor, kv_group: str) -> boo
 def choose_most_complete(
     survivors: t.Sequence[Survivor], manifest: Object | None, profile: Profile
 ) -> Survivor:
-    """Return the survivor that has all the data of every other survivor.
+    """Return the surviving member whose volume contains all the data of the other surviving members.
 
     :param manifest: the manifest of the newest usable backup; None if there is no such backup.
-    :raises Refused: no survivor has all the data, or the best one is incomplete or older than the backup.
+    :raises Refused: no member has all the data, or the best member's data is incomplete or older than the
+        backup.
     """
     kv_group = profile.kv_raft_group
     complete_survivors = [
@@ -119,12 +125,12 @@ def _describe_missing_data(survivor: Survivor, manifest: Object | None, profile:
             view, profile.raft_snapshots
         ):
             return (
-                f"its raft group {group_name} was filled from a raft snapshot, which carries no data on this"
-                " server version"
+                f"the member is missing data of raft group {group_name}, because it caught up from a raft"
+                " snapshot, and raft snapshots contain no data on this server version"
             )
         if manifest and (view.last_log or 0) < (backup_index := manifest["fence"].get(group_name, 0)):
             return (
-                f"its log of raft group {group_name} ends at entry {view.last_log}, but backup"
+                f"the member's log of raft group {group_name} ends at entry {view.last_log}, but backup"
                 f" {manifest['id']} reaches entry {backup_index}"
             )
 
@@ -137,7 +143,7 @@ def _describe_missing_data(survivor: Survivor, manifest: Object | None, profile:
         read_record_digest(manifest), survivor.record_digest, no_writes_since=False
     )
     return (
-        f"it is missing at least {missing_count} of the records in backup {manifest['id']}"
+        f"the member is missing at least {missing_count} of the records in backup {manifest['id']}"
         if missing_count > applied_gap
         else ""
     )
@@ -159,7 +165,11 @@ def describe_survivor(survivor: Survivor) -> str:
 
 
 def summarize_log_indexes(survivor: Survivor, manifest: Object | None) -> list[Object]:
-    """Return each raft group's last committed index, last log index, and commit index in the backup."""
+    """Return one dict of log indexes for each raft group of the surviving member.
+
+    ``committed`` and ``last`` are the member's last committed index and last log index. ``backup`` is the
+    commit index of the given backup, or None if there is no backup.
+    """
     return [
         {
             "group": group_name,
@@ -174,8 +184,8 @@ def summarize_log_indexes(survivor: Survivor, manifest: Object | None) -> list[O
 def format_plan_lines(survivor: Survivor, manifest: Object | None, profile: Profile) -> list[str]:
     """Return plan lines that say which raft entries are kept and lost by recovering from this survivor."""
     lines = [
-        f"the cluster is recovered from member {survivor.ordinal}"
-        + ("" if manifest else "; there is no usable backup to compare it with")
+        f"the cluster will be recovered from the volume of member {survivor.ordinal}"
+        + ("" if manifest else "; there is no usable backup to compare that volume with")
     ]
     if problem := _describe_missing_data(survivor, manifest, profile):
         lines.append(f"pc_survivor selects member {survivor.ordinal}, although {problem}")
@@ -187,16 +197,18 @@ def format_plan_lines(survivor: Survivor, manifest: Object | None, profile: Prof
         parts.append(f"any entries from {last + 1} onwards are lost")
         if manifest:
             parts.append(
-                f"the log has {last - indexes['backup']:+} entries compared with backup {manifest['id']}"
+                f"the log's length differs from that in backup {manifest['id']} by"
+                f" {last - indexes['backup']:+} entries"
             )
         lines.append(f"raft group {indexes['group']}: {'; '.join(parts)}")
     return lines
 
 
 def build_manifest_groups(survivor: Survivor) -> Object:
-    """Return the survivor's raft groups in the format of a backup manifest.
+    """Return the surviving member's raft groups in the format of a backup manifest.
 
-    The term comes from the log, because a server that runs alone on a copy keeps raising its current term.
+    Each group's term is that of its last applied log entry. The server's current term is useless here,
+    because a server that runs alone on a volume copy keeps starting elections, which raise that term.
     """
     return {
         group_name: {

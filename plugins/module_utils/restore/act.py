@@ -36,7 +36,7 @@ from .observe import RestoreObserver
 
 @dataclass
 class RestoreExecutor:
-    """Carries out the actions that ``decide`` returns."""
+    """Performs the Kubernetes API writes for each action of a restore or of its rollback."""
 
     kube: Kube
     observer: RestoreObserver
@@ -47,7 +47,10 @@ class RestoreExecutor:
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 
     def act(self, action: model.Action, state: RestoreState) -> bool:
-        """Carry out the action. Return False if it is not a write, or if the write hit a conflict."""
+        """Carry out one action, and return True if the action wrote to the Kubernetes API.
+
+        Return False if the action needs no write, or if the API server rejected the write with a conflict.
+        """
         handler = self._build_action_handlers().get(type(action))
         if handler is None:
             return False
@@ -135,7 +138,7 @@ class RestoreExecutor:
             if affinity:
                 affinities[ordinal] = affinity
 
-        def record_restored_volume(ordinal: int, volume_name: str) -> None:
+        def add_volume_to_journal(ordinal: int, volume_name: str) -> None:
             nonlocal journal
             label_patch = {"metadata": {"labels": journal.labels}}  # marks the volume as safe to delete
             self._patch_cluster_volume(state, volume_name, label_patch)
@@ -143,12 +146,13 @@ class RestoreExecutor:
                 journal = replace(journal, new={**journal.new, ordinal: volume_name})
                 self._save_journal(journal)
 
-        self.volume_restorer.restore_volumes(journal, action.ordinals, affinities, record_restored_volume)
+        self.volume_restorer.restore_volumes(journal, action.ordinals, affinities, add_volume_to_journal)
 
     def _build_spread_affinities(self, journal: Journal) -> dict[int, Object]:
-        """Return a node affinity for each ordinal, for members that have no original volume.
+        """Return a node affinity for each member ordinal, to spread the new volumes across nodes and zones.
 
-        Without these affinities, the scheduler could put all new volumes into one zone.
+        These affinities apply to members that have no original volume. Without them, the scheduler could put
+        all new volumes into one zone.
         """
         statefulset = manifest_objects.find_statefulset(self.manifest)
         return (
@@ -160,9 +164,10 @@ class RestoreExecutor:
         )
 
     def _build_affinity_from_volume(self, volume_name: str) -> Object:
-        """Return a pod affinity for the nodes that can mount the original volume; empty if all nodes can.
+        """Return a node affinity that selects the nodes which can mount the member's original volume.
 
-        The restored volume is then provisioned in the same place, so the members stay spread as before.
+        The affinity puts the restored volume in the same place, so the members stay spread as before. Return
+        an empty dict if every node can mount the original volume.
         """
         volume = self.observer.raw_objects.volumes.get(volume_name, {})
         node_selector = volume.get("spec", {}).get("nodeAffinity", {}).get("required")
@@ -307,7 +312,10 @@ class RestoreExecutor:
             self.kube.delete({**temporary_policy, "kind": "NetworkPolicy"})
 
     def describe_remaining_client_access(self) -> str:
-        """Return a warning about the clients that the restore cannot block; empty if it blocks all."""
+        """Return a warning that lists the clients which can still connect during the restore.
+
+        Return an empty string if the restore blocks all clients.
+        """
         journal = self.planned_journal
         exemptions = (
             [client_isolation.describe_allowed_cidrs(journal.policy, self.api_server_cidrs)]
@@ -322,7 +330,10 @@ class RestoreExecutor:
                 )
             )
         except Forbidden:
-            exemptions.append("any clients that other NetworkPolicies allow (this account may not list them)")
+            exemptions.append(
+                "any clients that other NetworkPolicies allow (this account is not allowed to list"
+                " NetworkPolicies)"
+            )
         clients = ", and ".join(filter(None, exemptions))
         return f"Clients are blocked during the restore, except for {clients}." if clients else ""
 
@@ -333,7 +344,10 @@ class RestoreExecutor:
 
 
 def _require_journal(state: RestoreState) -> Journal:
-    """Return the observed journal. It exists for every action except the first ``WriteJournal``."""
+    """Return the restore journal from the state.
+
+    The journal exists for every action except the first ``SaveOriginalState``.
+    """
     return t.cast(Journal, state.journal)
 
 
@@ -347,7 +361,10 @@ POLL_INTERVAL_SECONDS = 0.5
 
 @dataclass
 class RestoreOperation(Operation[RestoreState]):
-    """The restore as an operation of the reconcile loop. It runs until it finishes, rolls back or stops."""
+    """Connects a restore to the observe-decide-act loop.
+
+    The loop runs until the restore is finished, is rolled back, or cannot continue.
+    """
 
     observer: RestoreObserver
     executor: RestoreExecutor
@@ -358,7 +375,10 @@ class RestoreOperation(Operation[RestoreState]):
     poll_interval_seconds = POLL_INTERVAL_SECONDS
 
     def observe(self, previous: Iteration[RestoreState] | None) -> RestoreState:
-        """Observe the journal and the cluster, and carry over the history from the previous iteration."""
+        """Read the current state of the restore journal and the cluster.
+
+        The state includes the timers from the previous iteration of the loop.
+        """
         history = RestoreHistory()
         if previous is not None:
             history = update_history(
@@ -376,7 +396,10 @@ class RestoreOperation(Operation[RestoreState]):
         return [line] if line else []
 
     def act(self, action: Action, state: RestoreState) -> bool:
-        """Carry out one action and return whether it wrote. Restoring the volumes takes many API writes."""
+        """Carry out one action, and return whether it wrote to the Kubernetes API.
+
+        A single action can make many API writes, for example when it restores the volumes.
+        """
         return self.executor.act(action, state)
 
     def wait_for_next_iteration(self, iteration: Iteration[RestoreState]) -> Iteration[RestoreState]:
@@ -386,10 +409,14 @@ class RestoreOperation(Operation[RestoreState]):
         return iteration
 
     def start_rollback(self, state: RestoreState, failure: PcError) -> RestoreState | None:
-        """Switch to a rollback after a failure. Return the state to continue with, or None to stop instead.
+        """Decide whether a failed restore is rolled back, and if so switch to the rollback.
 
-        The restore is rolled back if the user chose ``on_failure: rollback``. It is always rolled back if the
-        backup is damaged or the quorum has returned, provided that no member has been stopped yet.
+        The restore is rolled back in two cases:
+
+        - The user set ``on_failure: rollback``.
+        - No member has been stopped yet, and the backup is damaged or the cluster has regained its quorum.
+
+        Return the state from which the rollback starts, or None if the restore stops without a rollback.
         """
         journal = state.journal
         if journal is None or journal.opened or journal.back or self.options.rollback:

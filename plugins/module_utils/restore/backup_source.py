@@ -48,7 +48,10 @@ FILE_SEPARATOR = "\n-- next file --\n"
 def find_backup(
     ctx: ModuleContext, backup_id: str, keys: SigningKeys | None, accept_unsigned: bool, progress: Progress
 ) -> tuple[StoredBackup, str]:
-    """Return the requested backup and the reason code of its problem, which is empty if it has none.
+    """Find the requested backup, and return it together with a problem code.
+
+    The problem code says what is wrong with the backup, for example ``signature_bad``. The code is an empty
+    string if nothing is wrong.
 
     :param backup_id: an exact ID, or ``latest`` for the newest usable backup.
     :raises Refused: there is no such backup.
@@ -100,7 +103,10 @@ def find_backup(
 def _mention_complete_backup(
     backups: t.Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
 ) -> None:
-    """Log the newest backup that restores every member's messages, as an alternative to the latest."""
+    """Log the ID of the newest backup that contains the broker messages of every member.
+
+    This is called when the latest backup lacks some of those messages, so that the user can choose.
+    """
     for backup in backups:
         if (
             not catalog.find_problem_code(backup, keys)
@@ -108,30 +114,36 @@ def _mention_complete_backup(
             and manifests.restores_every_member(backup.manifest)
         ):
             progress.log(
-                f"backup {backup.id} is older, but contains every member's messages; to use it, set"
-                f" pc_backup_id={backup.id}"
+                f"backup {backup.id} is older, but contains the broker messages of every member; to restore"
+                f" that backup instead, set pc_backup_id={backup.id}"
             )
             return
 
 
 def _has_untrusted_manifest(backup: StoredBackup, keys: SigningKeys | None) -> bool:
-    """Return whether the backup's manifest cannot be trusted. The repository may have an intact copy."""
+    """Return whether the backup's manifest cannot be trusted.
+
+    In that case the caller looks for an intact copy of the manifest in the backup repository.
+    """
     return get_rule(catalog.find_problem_code(backup, keys)).manifest_untrusted
 
 
 def _build_read_only_runner(
     ctx: ModuleContext, progress: Progress, manifest: Object | None = None
 ) -> JobRunner:
-    """Return a runner for Jobs that only read. The next backup deletes any Job that a killed run leaves."""
+    """Return a JobRunner for Kubernetes Jobs that only read backups.
+
+    If this run is killed and leaves such a Job behind, the next backup deletes the Job.
+    """
     mover = build_mover(ctx, manifests.build_backup_labels(ctx.name, "info"), manifest)
     return JobRunner(ctx.kube, mover, progress.log, Waiter(ctx.params["step_timeout"]))
 
 
 def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None) -> MoverConfig:
-    """Return the configuration for the restic and rclone Jobs.
+    """Return the configuration for the data mover (restic and rclone) Jobs.
 
-    If there is a manifest, the Jobs run as the user of its StatefulSet. They also use its repository, unless
-    the module options name another one.
+    If a backup manifest is given, the Jobs run as the same user as the pods of the backed-up StatefulSet. The
+    Jobs also use the repository from the manifest, unless the module options name another repository.
     """
     saved_statefulset = manifest_objects.find_statefulset(manifest) if manifest else None
     template = (saved_statefulset or {}).get("spec", {}).get("template", {})
@@ -149,10 +161,10 @@ def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Objec
 def read_restore_target(
     ctx: ModuleContext, manifest: Object, progress: Progress, is_resuming: bool
 ) -> RestoreTarget:
-    """Read everything that the precondition checks of a restore need.
+    """Read the state of the cluster to restore into, for the precondition checks.
 
-    :param is_resuming: a restore is in progress. Its PVCs may already exist, so the quotas and the backup's
-        data are not checked again.
+    :param is_resuming: this run continues an unfinished restore. The new PVCs may already exist, so the
+        quotas and the backup's data are not checked again.
     """
     kube = ctx.kube
     job_runner = _build_read_only_runner(ctx, progress, manifest)
@@ -196,7 +208,7 @@ def _explain_unusable_copy(job_runner: JobRunner, name: str, manifest: Object, i
     """Return why one of the backup's volumes cannot be read, or an empty string if all can."""
     backup_ref = manifests.BackupRef(job_runner.mover.namespace, name, manifest["id"])
 
-    def explain_volume(volume: Object) -> str:
+    def describe_volume_problem(volume: Object) -> str:
         method, location = methods.find_method_and_location(volume)
         problem = end_sentence(method.explain_unreadable_copy(job_runner, backup_ref, location, is_clone))
         if problem and manifests.has_all_volumes(manifest):
@@ -204,7 +216,7 @@ def _explain_unusable_copy(job_runner: JobRunner, name: str, manifest: Object, i
         return problem
 
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
-        return " ".join(filter(None, pool.map(explain_volume, manifests.list_volumes(manifest))))
+        return " ".join(filter(None, pool.map(describe_volume_problem, manifests.list_volumes(manifest))))
 
 
 @dataclass
@@ -326,10 +338,10 @@ class VolumeRestorer:
     def _verify_files_and_set_member_id(
         self, journal: Journal, ordinal: int, pvc_name: str, files: tuple[HashedFile, ...]
     ) -> None:
-        """Compare the restored files with the manifest, and rewrite the identity files if necessary.
+        """Compare the restored files with the backup manifest, and correct the member ID in them if needed.
 
-        Some server versions reject data that names another member. In that case the identity files are
-        rewritten for this member, and all files are compared again.
+        Some server versions reject data that contains another member's ID. In that case the files that
+        contain the ID (identity files) are rewritten for this member, and all files are compared again.
         """
         paths = verify.list_identity_file_paths(self.manifest, self.profile.identity_files)
         is_source_member = self.profile.member_id(ordinal) == self.manifest["source"]["id"]
@@ -389,11 +401,13 @@ class VolumeRestorer:
         paths: tuple[str, ...],
         files: tuple[HashedFile, ...],
     ) -> dict[str, str]:
-        """Rewrite the identity files for this member, store them in a ConfigMap, and return them by path.
+        """Put this member's ID into the identity files, and store the rewritten files in a ConfigMap.
 
-        The ConfigMap also stores the backup's original files, because they are about to be overwritten on the
-        volume. A later run trusts only those originals, which it checks against the manifest's hashes, and
-        rewrites them again.
+        Identity files are the data files that contain the member ID. Return the rewritten contents by path.
+
+        The ConfigMap also stores the original files, because the volume's copies are about to be overwritten.
+        A later run does not trust the stored rewritten files. That run checks the stored originals against
+        the hashes in the backup manifest, and rewrites the originals again.
         """
         config_map = self.kube.get("ConfigMap", config_map_name, journal.namespace)
         original_files = (
@@ -404,12 +418,13 @@ class VolumeRestorer:
         if original_files is None:
             if config_map and manifests.list_file_differences(self.manifest, files):
                 message = (
-                    f"Cannot verify PVC {pvc_name}: the files that contain the member ID were already"
-                    f" rewritten, and ConfigMap {config_map_name} does not contain the backup's originals."
+                    f"Cannot verify the restored files on PVC {pvc_name}: an earlier run changed the member"
+                    " ID in some files, and the unchanged copies of those files are missing from ConfigMap"
+                    f" {config_map_name}."
                 )
                 hint = (
                     "No member was stopped. Roll back the restore with ``pc_restore_rollback=true``, then"
-                    " start it again."
+                    " start the restore again."
                 )
                 raise Refused("identity_unknown", message, hint)
             self._check_files_match_manifest(self.manifest, files, pvc_name)
@@ -429,7 +444,7 @@ class VolumeRestorer:
     def _rewrite_identity_files(
         self, ordinal: int, pvc_name: str, original_files: t.Mapping[str, str]
     ) -> dict[str, str]:
-        """Return the backup's identity files by path, rewritten to name this member.
+        """Replace the member ID in the backed-up files with this member's ID. Return the contents by path.
 
         :raises Refused: a file does not contain the source member's raft ID, or the manifest does not list
             this member.
@@ -454,7 +469,10 @@ class VolumeRestorer:
     def _read_identity_files(
         self, journal: Journal, ordinal: int, pvc_name: str, paths: tuple[str, ...]
     ) -> dict[str, str]:
-        """Return the backup's identity files by path. They are read once and then cached."""
+        """Return the contents of the backed-up files that contain the member ID, by path.
+
+        The files are read from the PVC only once and then cached.
+        """
         with self._cache_lock:
             if self._identity_file_cache:
                 return dict(self._identity_file_cache)

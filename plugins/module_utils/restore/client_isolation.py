@@ -16,7 +16,10 @@ from .journal import Journal, build_restore_labels
 def build_temporary_network_policy(
     journal: Journal, member_labels: t.Mapping[str, str], api_server_cidrs: t.Iterable[str]
 ) -> Object:
-    """Return a NetworkPolicy that admits only the members and the API server, for a cluster that has none."""
+    """Return a NetworkPolicy that lets only the members and the API server connect to the members.
+
+    A restore uses this policy to block clients if the cluster has no NetworkPolicy of its own.
+    """
     sources = [
         {"podSelector": {"matchLabels": dict(member_labels)}},
         *build_api_server_peers(api_server_cidrs),
@@ -41,9 +44,10 @@ def build_temporary_network_policy(
 
 
 def describe_allowed_cidrs(policy: Object, api_server_cidrs: t.Container[str]) -> str:
-    """Describe the CIDRs that stay allowed while clients are blocked, other than the API server's known ones.
+    """Return a phrase that lists the CIDRs from which clients can still connect during a restore.
 
-    They stay allowed because they might be the API server's. Return an empty string if there are none.
+    The restore leaves a CIDR in the NetworkPolicy if the API server might connect from that CIDR. The phrase
+    omits the CIDRs that are known to be the API server's. Return an empty string if no CIDR is left.
     """
     cidrs = map(get_peer_cidr, find_api_server_peers(policy, api_server_cidrs))
     unknown_cidrs = [cidr for cidr in cidrs if cidr and cidr not in api_server_cidrs]
@@ -53,9 +57,10 @@ def describe_allowed_cidrs(policy: Object, api_server_cidrs: t.Container[str]) -
 def describe_other_ingress_policies(
     policies: t.Iterable[Object], cluster_name: str, member_labels: t.Mapping[str, str]
 ) -> str:
-    """Describe the other NetworkPolicies that admit clients to the members; empty if there are none.
+    """Return a phrase that lists the other NetworkPolicies which let clients connect to the members.
 
-    NetworkPolicies are additive, so the restore cannot block what another policy allows.
+    NetworkPolicies are additive, so the restore cannot block what another policy allows. Return an empty
+    string if there is no such policy.
     """
     policy_names = []
     for policy in policies:

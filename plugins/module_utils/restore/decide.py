@@ -12,7 +12,7 @@ A restore has these steps:
 5. Recreate each member's PVC, bound to its restored volume.
 6. Recreate missing objects, such as the StatefulSet, from the backup manifest.
 7. Start the restored members and verify them.
-8. Admit clients. Until this step, the restore can be rolled back.
+8. Unblock clients. Until this step, the restore can be rolled back.
 
 The original volumes are never written to, and they stay until an administrator deletes them.
 
@@ -26,8 +26,8 @@ that the original volumes have the Retain policy, that the journal lists all res
 is running, and that member 0 has its new PVC. Member 1 has no PVC, so the run reserves that member's restored
 volume and creates the PVC.
 
-A killed run loses only its ``RestoreHistory``, so the timeouts and the stable window start again. A rollback
-has its own list of steps (``decide_rollback``) and is resumed in the same way.
+A killed run loses only its ``RestoreProgressTracker``, so the timeouts and the stable window start again. A
+rollback has its own list of steps (``choose_next_rollback_action``) and is resumed in the same way.
 """
 
 from __future__ import annotations
@@ -72,7 +72,10 @@ from .model import (
 
 
 def decide(state: RestoreState, options: RestoreRunOptions) -> Action:
-    """Return the next action, or a Hold instead of a write if earlier writes have made no progress."""
+    """Return the next action of the restore or of its rollback.
+
+    If earlier API writes have made no progress, return a Hold, which stops the run, instead of another write.
+    """
     action = _choose_next_action(state, options)
     if isinstance(action, (Done, Hold, Wait)):
         return action
@@ -110,9 +113,12 @@ def _choose_next_action(state: RestoreState, options: RestoreRunOptions) -> Acti
 
 
 def _decide_finish_restore(state: RestoreState, journal: Journal) -> Action:
-    """Admit clients, remove the restore labels from the restored volumes, and end the journal.
+    """Return the next of the three final actions of a restore.
 
-    The labels mark a volume as safe to delete. That is no longer true once clients can write to it.
+    1. Unblock the clients.
+    2. Remove the restore's labels from the restored volumes. These labels mark a volume as safe to delete,
+       which is no longer true once clients can write to the volume.
+    3. Mark the restore as finished in the journal.
     """
     if state.network_policy_state == POLICY_RESTRICTED:
         return AdmitClients()
@@ -123,10 +129,10 @@ def _decide_finish_restore(state: RestoreState, journal: Journal) -> Action:
 def _decide_retain_old_volumes(
     state: RestoreState, journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    """Set the original volumes to Retain, so that they survive whatever happens later.
+    """Return the next action that sets an original volume's reclaim policy to Retain; None when done.
 
     Until the members are stopped, the original PVCs, replica count and NetworkPolicy can still change, for
-    example between two runs. The journal is then updated first.
+    example between two runs. After such a change, the action updates the restore journal first.
     """
     if not journal.stopped and not state.is_journal_current:
         return WriteJournal()
@@ -140,10 +146,12 @@ def _decide_retain_old_volumes(
 def _decide_restore_volumes(
     state: RestoreState, journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    """Restore the volumes that the journal does not list yet, then check that all exist and are retained.
+    """Return the next action that restores the backup to new volumes; None when done.
 
-    Jobs and ConfigMaps that a killed run left behind are deleted only after all volumes are restored,
-    because an interrupted copy continues with them.
+    The step is done when every member has a restored volume that exists and has the reclaim policy Retain.
+
+    Jobs and ConfigMaps that a killed run left behind are deleted only after all volumes are restored, because
+    an interrupted copy needs those objects to continue.
     """
     pending_ordinals = tuple(ordinal for ordinal in journal.ordinals if ordinal not in journal.new)
     if pending_ordinals:
@@ -167,16 +175,17 @@ def _decide_restore_volumes(
 def _decide_stop_old_members(
     state: RestoreState, journal: Journal, options: RestoreRunOptions
 ) -> Action | None:
-    """Block clients, record the last raft log indexes, and stop the original members.
+    """Return the next action that stops the original members; None when they are stopped.
 
-    Clients are blocked first, so that the recorded indexes include every write that the restore discards.
+    The restore blocks clients, saves the last raft log indexes in the journal, and then stops the members.
+    Clients are blocked first, so that the saved indexes include every write that the restore discards.
     """
     if are_pvcs_bound_to(state, journal, journal.new):  # any running member is already a restored one
         return None
     if options.is_quorum_recovery and state.old_members_accept_writes and not journal.stopped:
         message = (
-            "Cannot continue the recovery: the members accept writes again, and the backup does not contain"
-            " those writes."
+            "Cannot continue the recovery: the cluster has regained its quorum and accepts writes again."
+            " Restoring the backup would discard those writes."
         )
         return Hold.from_reasons(Reason("quorum_lives", message))
     if (
@@ -200,7 +209,10 @@ def _decide_stop_old_members(
 
 
 def _decide_swap_all_pvcs(state: RestoreState, journal: Journal, options: RestoreRunOptions) -> Action | None:
-    """Bind every member's PVC to its restored volume, then label the original volumes as retained."""
+    """Return the next action that switches the members' PVCs to the restored volumes; None when done.
+
+    After all PVCs are switched, the original volumes are labelled as retained.
+    """
     for ordinal, volume_name in journal.new.items():
         action = _decide_swap_member_pvc(state, journal, options, ordinal, volume_name)
         if action is not None:
@@ -215,9 +227,13 @@ def _decide_swap_all_pvcs(state: RestoreState, journal: Journal, options: Restor
 def _decide_swap_member_pvc(
     state: RestoreState, journal: Journal, options: RestoreRunOptions, ordinal: int, restored_volume: str
 ) -> Action | None:
-    """Delete the member's staging PVC, then its original PVC, then create a PVC for its restored volume.
+    """Return the next action that switches one member's PVC to the restored volume; None when done.
 
-    The original PVC and the new PVC have the same name. The UID in the journal tells them apart.
+    1. Delete the temporary (staging) PVC into which the data was restored.
+    2. Delete the member's original PVC.
+    3. Create a new PVC for the restored volume.
+
+    The original PVC and the new PVC have the same name. The UID in the restore journal tells them apart.
     """
     staging_pvc_name = journal.staging_pvc_name(ordinal)
     if staging_pvc_name in state.pvcs:
@@ -240,12 +256,15 @@ def _decide_recreate_missing_object(
 def _decide_start_and_verify_members(
     state: RestoreState, journal: Journal, options: RestoreRunOptions
 ) -> Action | None:
-    """Start the restored members with clients blocked, and wait until they pass verification.
+    """Return the next action that starts or verifies the restored members. Clients stay blocked meanwhile.
 
-    The step is done once the members have passed every check for ``stable_seconds`` without interruption.
+    Return None once the members have passed every check for ``stable_seconds`` without interruption.
     """
     if state.sts is None:
-        message = f"StatefulSet {journal.name} does not exist, and the backup manifest does not contain it."
+        message = (
+            f"StatefulSet {journal.name} does not exist and cannot be recreated, because it is not in the"
+            " backup manifest."
+        )
         return Hold.from_reasons(Reason("set_missing", message))
     if state.sts.replicas not in (0, len(options.start_first_ordinals), journal.replicas):
         message = (
@@ -276,7 +295,11 @@ def _decide_start_and_verify_members(
 def _decide_start_first_members(
     state: RestoreState, sts: StatefulSetView, options: RestoreRunOptions
 ) -> Action | None:
-    """Run only the members that must start first, until they have caught up. Then return None."""
+    """Return the next action that starts the members which must run before all others.
+
+    One of these members has the longest restored raft log. Return None once they have all caught up with that
+    log, or if the backup needs no start order.
+    """
     first_ordinals = options.start_first_ordinals
     if not first_ordinals:
         return None
@@ -285,14 +308,17 @@ def _decide_start_first_members(
     if state.first_members_caught_up:
         return None
     message = (
-        f"The remaining members cannot start until {format_member_list(first_ordinals)} have caught up with"
-        " the longest restored raft log."
+        f"The restore starts {format_member_list(first_ordinals)} first. The other members cannot start until"
+        " those members have caught up with the longest raft log in the backup."
     )
     return wait_with_timeout(state, options, Reason("not_caught_up", message))
 
 
 def decide_rollback(state: RestoreState, journal: Journal, options: RestoreRunOptions) -> Action:
-    """Return the action for the first rollback step that is not done, or end the journal if all are done."""
+    """Return the next action of the rollback.
+
+    When all rollback steps are done, the action marks the restore as rolled back in the journal.
+    """
     for decide_step in (
         _decide_delete_temporary_objects,
         _decide_delete_staging_pvcs,
@@ -316,7 +342,10 @@ def _decide_delete_temporary_objects(
 def _decide_delete_staging_pvcs(
     state: RestoreState, journal: Journal, options: RestoreRunOptions
 ) -> Action | None:
-    """Delete the staging PVCs with their volumes. No member mounts them, so no member has to stop."""
+    """Return the next action that deletes a temporary (staging) PVC and its volume; None if none is left.
+
+    No member mounts a staging PVC, so no member has to stop.
+    """
     for ordinal in journal.ordinals:
         if journal.staging_pvc_name(ordinal) in state.pvcs:
             return _decide_discard_restored_pvc(state, options, journal.staging_pvc_name(ordinal), ordinal)
@@ -326,7 +355,10 @@ def _decide_delete_staging_pvcs(
 def _decide_discard_restored_pvc(
     state: RestoreState, options: RestoreRunOptions, pvc_name: str, ordinal: int
 ) -> Action:
-    """Delete a PVC. Its volume is deleted too only if it is known to contain nothing but backup data."""
+    """Return the next action that deletes a PVC which the restore created.
+
+    The PVC's volume is deleted too, but only if the volume is known to contain nothing but backup data.
+    """
     volume_name = state.pvcs[pvc_name].volume
     volume = state.volumes.get(volume_name)
     desired_policy = "Delete" if volume_name in state.disposable_volumes else "Retain"
@@ -338,9 +370,9 @@ def _decide_discard_restored_pvc(
 def _decide_rebind_original_volumes(
     state: RestoreState, journal: Journal, options: RestoreRunOptions
 ) -> Action | None:
-    """Stop the members and bind their PVCs to the original volumes again.
+    """Return the next action that binds the members' PVCs to the original volumes again; None when done.
 
-    No member is stopped if all PVCs are still bound to their original volumes.
+    The members are stopped first. No member is stopped if all PVCs are still bound to their original volumes.
     """
     original_volumes = _find_original_volumes(state, journal)
     swapped_ordinals = []
@@ -381,7 +413,7 @@ def _find_original_volumes(state: RestoreState, journal: Journal) -> dict[int, s
 def _decide_discard_leftover_volumes(
     state: RestoreState, _journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    """Delete the restored volumes that no longer have a PVC."""
+    """Return the next action that deletes a restored volume whose PVC is gone; None if none is left."""
     for volume_name, volume in state.volumes.items():
         if volume_name in state.disposable_volumes and (
             volume.reclaim_policy != "Delete" or not volume.pvc_uid
@@ -402,7 +434,11 @@ def _decide_remove_retained_labels(
 def _decide_revert_statefulset(
     state: RestoreState, journal: Journal, _options: RestoreRunOptions
 ) -> Action | None:
-    """Delete the StatefulSet if the restore created it, or else scale it back up. Then admit clients."""
+    """Return the next action that puts the StatefulSet back as it was before the restore; None when done.
+
+    A StatefulSet that the restore created is deleted. Any other StatefulSet is scaled back up. Clients are
+    unblocked last.
+    """
     if journal.before is None and state.sts is not None:
         return DeleteSet()
 

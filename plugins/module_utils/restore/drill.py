@@ -69,7 +69,7 @@ class RestoreTester:
 
     @property
     def drill_labels(self) -> dict[str, str]:
-        """The labels for the objects that this drill creates."""
+        """The labels for the objects that this drill (restore test) creates."""
         return self.journal.labels
 
     def restore_and_verify(self, statefulset: Object) -> None:
@@ -117,8 +117,8 @@ class RestoreTester:
         )
         self._create_with_drill_labels(drill_statefulset)
         self.log(
-            f"starting {journal.replicas} test members in namespace {self.scratch_namespace}; their peer"
-            " hostnames resolve only to each other"
+            f"starting {journal.replicas} test members in namespace {self.scratch_namespace}; they are"
+            " isolated from the production members"
         )
         if not manifests.read_record_digest(self.manifest):
             self.log(verify.CONTENT_NOT_RECORDED_MESSAGE)
@@ -130,11 +130,14 @@ class RestoreTester:
         self._wait_for_verification()
 
     def _create_with_drill_labels(self, obj: Object) -> None:
-        """Create the object with the drill labels, so that the cleanup finds it in a shared namespace."""
+        """Create the object with the labels of the drill (restore test).
+
+        The cleanup needs these labels to find the object in a namespace that also contains other objects.
+        """
         self.kube.create(objects.add_drill_labels(obj, self.drill_labels))
 
     def _copy_pod_secrets(self, drill_statefulset: Object, already_created: t.Container[str]) -> None:
-        """Copy the pods' Secrets, including image pull secrets, to the drill's namespace."""
+        """Copy the Secrets that the test pods use, including image pull secrets, to the test namespace."""
         for name, is_required in objects.list_referenced_secrets(
             drill_statefulset["spec"]["template"]
         ).items():
@@ -146,8 +149,8 @@ class RestoreTester:
                 if is_required:
                     raise
                 self.log(
-                    f"this account may not read Secret {name}; the test members start without it, provided"
-                    " that their image is available"
+                    f"this account is not allowed to read the optional Secret {name}, so it is not copied;"
+                    " the test members can still start if their image is available without that Secret"
                 )
                 continue
             if secret is not None:
@@ -163,9 +166,10 @@ class RestoreTester:
         self.volumes_by_ordinal[ordinal] = volume_name
 
     def _move_volume_to_member_pvc(self, ordinal: int, volume_name: str, delay_binding: bool = False) -> None:
-        """Move a restored volume from its staging PVC to the PVC that the test member mounts.
+        """Move a restored volume from its temporary (staging) PVC to the PVC that the test member mounts.
 
-        :param delay_binding: only create the new PVC. Its pod stays Pending until the volume is reserved.
+        :param delay_binding: create the new PVC, but do not let it bind yet. The member's pod stays Pending
+            until the caller reserves the volume for the new PVC.
         """
         if not delay_binding:
             self._reserve_volume(ordinal, volume_name)
@@ -187,9 +191,10 @@ class RestoreTester:
         )
 
     def _delete_staging_pvc(self, ordinal: int) -> None:
-        """Delete the staging PVC.
+        """Delete the temporary (staging) PVC into which the member's data was restored.
 
-        Call this only after the test member's PVC exists: the cleanup finds volumes through their PVCs.
+        Call this only after the test member's own PVC exists, because the cleanup cannot find a volume that
+        has no PVC.
         """
         pvc = self.kube.get(
             "PersistentVolumeClaim", self.journal.staging_pvc_name(ordinal), self.journal.namespace
@@ -198,9 +203,9 @@ class RestoreTester:
             self.kube.delete({**pvc, "kind": "PersistentVolumeClaim"})
 
     def _wait_for_first_members(self) -> None:
-        """Wait until the members that start first have caught up with each other.
+        """Wait until the members that must start before all others have caught up with each other's raft log.
 
-        :raises Refused: they have not caught up when the timeout expires.
+        :raises Refused: these members have not caught up when the timeout expires.
         """
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
@@ -259,10 +264,13 @@ class RestoreTester:
         raise Refused("drill_failed", message)
 
     def _find_verification_failures(self, observer: Observer) -> tuple[Reason, ...]:
-        """Verify the test members. Return the failures of the first check that fails; empty if all pass.
+        """Compare the test members with the backup, and return the failures; empty if there are none.
 
-        The checks are, in order: the raft state, the marker that was written before the backup, and the
-        backup's records.
+        The checks run in this order and stop at the first check that fails:
+
+        1. The raft state matches the backup manifest.
+        2. Every member has the test key that was written just before the backup.
+        3. Every member has the records that the backup contains.
         """
         observation = observer.observe()
         pod_uids = frozenset(member.pod.uid for member in observation.members if member.pod)
@@ -299,7 +307,10 @@ class RestoreTester:
         return failures
 
     def _read_marker_values(self) -> dict[int, str | None]:
-        """Return each test member's value for the backup's marker key; None where the request failed."""
+        """Read the test key that was written just before the backup from each test member.
+
+        Return the values by member ordinal. A value is None if the request failed.
+        """
         kv_client = KeyValueClient(self.kube, self.scratch_namespace, self.profile)
         key = self.manifest["canary"]["key"]
         values: dict[int, str | None] = {}
@@ -314,24 +325,30 @@ class RestoreTester:
 
 
 def check_scratch_namespace(ctx: ModuleContext, scope: DrillScope) -> None:
-    """Raise BadInput if the namespace that the user provides is the cluster's own, or does not exist."""
+    """Check the namespace that the user chose for the restore test, if the user chose one.
+
+    :raises BadInput: the namespace does not exist, or the production cluster runs in it.
+    """
     if not scope.prepared_namespace:
         return
     if scope.prepared_namespace == ctx.namespace:
-        hint = "Set ``pc_drill_namespace`` to a namespace that is used only for drills."
+        hint = "Set ``pc_drill_namespace`` to a namespace that is used only for drills (restore tests)."
         raise BadInput(
             "scratch", scope.prepared_namespace, "it must not be the cluster's own namespace.", hint
         )
     if ctx.kube.get("Namespace", scope.prepared_namespace) is None:
         hint = (
-            "Create the namespace, or unset ``pc_drill_namespace`` so that each drill creates a"
-            " temporary one."
+            "Create the namespace, or unset ``pc_drill_namespace`` so that each drill (restore test) creates"
+            " a temporary namespace."
         )
         raise BadInput("scratch", scope.prepared_namespace, "the namespace does not exist.", hint)
 
 
 def check_snapshots_exist(ctx: ModuleContext, backup: StoredBackup) -> None:
-    """Raise Refused if a backup of all volumes has lost one of its VolumeSnapshots."""
+    """Raise Refused if one of the backup's VolumeSnapshots no longer exists.
+
+    Only a backup that contains every member's volume is checked.
+    """
     if backup.is_data_lost and manifests.has_all_volumes(backup.manifest):
         message = (
             f"Cannot test backup {backup.id} of cluster {ctx.namespace}/{ctx.name}: one of its"
@@ -341,7 +358,10 @@ def check_snapshots_exist(ctx: ModuleContext, backup: StoredBackup) -> None:
 
 
 def check_drill_pod_privileges(ctx: ModuleContext, backup: StoredBackup) -> list[Refused]:
-    """Return a failed precondition if the test pods would have privileges that the current members do not."""
+    """Return an error if the test pods would have more privileges than the production pods.
+
+    The list is empty if the test pods gain no privilege.
+    """
     saved_statefulset = manifest_objects.find_statefulset(backup.manifest)
     if saved_statefulset is None:
         return []
@@ -356,9 +376,10 @@ def check_drill_pod_privileges(ctx: ModuleContext, backup: StoredBackup) -> list
 def run_restore_test(
     run: RunContext, scope: DrillScope, profile: Profile, backup: StoredBackup
 ) -> tuple[str, list[str]]:
-    """Test the backup, and delete the test objects afterwards, also if the test fails.
+    """Restore the backup into a test cluster and verify it. Always delete the test objects afterwards.
 
-    Return the time at which the test passed, and kind/name of each object that earlier drills had left.
+    Return two values: the time at which the test passed, and the leftovers of earlier tests that were deleted
+    first. Each leftover is given as ``kind/name``.
     """
     ctx = run.ctx
     params, manifest = ctx.params, backup.manifest

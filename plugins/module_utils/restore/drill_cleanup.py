@@ -29,7 +29,7 @@ KINDS_IN_PREPARED_NAMESPACE = ("StatefulSet", "Service", "ConfigMap", "Secret", 
 
 
 class DrillScope(t.NamedTuple):
-    """Identifies the objects of all drills of one cluster."""
+    """The namespaces and the cluster name that identify the objects of a cluster's drills (restore tests)."""
 
     namespace: str
     cluster_name: str
@@ -38,14 +38,15 @@ class DrillScope(t.NamedTuple):
 
     @property
     def label_selector(self) -> str:
-        """The label selector that matches the objects of these drills."""
+        """The label selector that matches the objects of this cluster's drills (restore tests)."""
         return objects.build_drill_label_selector(self.namespace, self.cluster_name)
 
 
 def find_leftover_objects(kube: Kube, scope: DrillScope) -> list[Object]:
-    """Return the objects that this cluster's drills have left, with the PersistentVolumes last.
+    """Return the objects that this cluster's drills (restore tests) have left behind.
 
-    A namespace or volume that no drill could have created is ignored, even if it has the drill labels.
+    PersistentVolumes come last in the list. The drill labels alone are not trusted: a namespace or volume is
+    ignored if no drill could have created it.
 
     :raises Refused: a drill's namespace contains an unrelated StatefulSet.
     """
@@ -82,9 +83,10 @@ def _find_scratch_namespaces(kube: Kube, scope: DrillScope) -> t.Iterator[Object
 
 
 def _is_drill_volume(scope: DrillScope, volume: Object) -> bool:
-    """Return whether a drill created the PersistentVolume.
+    """Return whether a drill (restore test) created the PersistentVolume.
 
-    The volume's own claimRef and labels decide, because far more users can label a PVC than a volume.
+    The check uses the volume's own claimRef and labels. The PVC's labels are not trusted, because far more
+    users can label a PVC than a PersistentVolume.
     """
     claim_ref = get_claim_ref(volume)
     if claim_ref.namespace == scope.namespace:
@@ -96,7 +98,7 @@ def _is_drill_volume(scope: DrillScope, volume: Object) -> bool:
 
 
 def _can_be_drill_pvc(scope: DrillScope, claim_ref: ClaimRef) -> bool:
-    """Return whether a drill could have created a PVC with this namespace and name."""
+    """Return whether the PVC's namespace and name match those that a drill (restore test) uses."""
     if claim_ref.namespace == scope.namespace:
         return bool(manifests.parse_object_name_suffix(scope.cluster_name, claim_ref.name))
     if scope.prepared_namespace:
@@ -110,7 +112,8 @@ def _can_be_drill_pvc(scope: DrillScope, claim_ref: ClaimRef) -> bool:
 def _find_statefulset_names(kube: Kube, namespace: str) -> set[str]:
     """Return the names of the StatefulSets in the namespace.
 
-    The Role of an earlier release may not list StatefulSets. With it, only those that have a pod are found.
+    The RBAC Role from an earlier release of this collection may lack the permission to list StatefulSets. In
+    that case the names come from the pods' owner references, so a StatefulSet without pods is missed.
     """
     try:
         return {
@@ -124,19 +127,25 @@ def _find_statefulset_names(kube: Kube, namespace: str) -> set[str]:
 
 
 def _check_no_other_statefulsets(kube: Kube, namespace: str, cluster_name: str) -> None:
-    """Raise Refused if the drill's namespace contains a StatefulSet other than that of the test members."""
+    """Raise Refused if the test namespace contains any StatefulSet besides the test cluster's."""
     other_names = sorted(_find_statefulset_names(kube, namespace) - {cluster_name})
     if other_names:
         message = (
-            f"Cannot delete namespace {namespace}: it has the name and labels of a drill's namespace, but"
-            f" contains the unrelated StatefulSet {', '.join(other_names)}."
+            f"Cannot delete namespace {namespace}: its name and labels mark it as a temporary namespace of"
+            " a drill (restore test), but it contains the unrelated StatefulSet"
+            f" {', '.join(other_names)}."
         )
-        hint = "Remove the drill labels from that namespace, or move its workloads elsewhere. Then run again."
+        hint = (
+            "Remove the drill (restore test) labels from the namespace, or move its workloads to another"
+            " namespace. Then run the playbook again."
+        )
         raise Refused("namespace_in_use", message, hint)
 
 
 def delete_leftover_objects(kube: Kube, scope: DrillScope, timeout_seconds: float) -> list[str]:
-    """Delete the objects that drills have left, wait until they are gone, and return kind/name of each.
+    """Delete the objects that drills (restore tests) have left behind, and wait until they are gone.
+
+    Return the deleted objects as ``kind/name`` strings.
 
     :raises TimedOut: an object still exists when the timeout expires.
     """
@@ -151,12 +160,13 @@ def delete_leftover_objects(kube: Kube, scope: DrillScope, timeout_seconds: floa
 
         if time.monotonic() > deadline:
             message = (
-                f"Timed out deleting these objects of a drill: {', '.join(_format_object_names(remaining))}."
+                "Timed out deleting these objects that a drill (restore test) created:"
+                f" {', '.join(_format_object_names(remaining))}."
             )
             raise TimedOut(
                 message,
-                "Check what blocks their deletion, for example a finalizer."
-                " The next drill deletes what is left.",
+                "Check what blocks the deletion of the objects, for example a finalizer."
+                " The next drill (restore test) deletes any objects that are left.",
             )
         time.sleep(POLL_INTERVAL_SECONDS)
         remaining = find_leftover_objects(kube, scope)
@@ -165,7 +175,10 @@ def delete_leftover_objects(kube: Kube, scope: DrillScope, timeout_seconds: floa
 
 
 def _delete_objects_policy_last(kube: Kube, leftovers: t.Sequence[Object]) -> None:
-    """Delete the objects, but keep the NetworkPolicy until it is the last one, so the pods stay isolated."""
+    """Delete the objects. Delete a NetworkPolicy only if no other kind of object is left.
+
+    The NetworkPolicy must keep the test pods isolated for as long as they exist.
+    """
     non_policies = [obj for obj in leftovers if obj["kind"] != NETWORK_POLICY_KIND]
     for obj in non_policies or leftovers:
         if "deletionTimestamp" not in obj["metadata"]:

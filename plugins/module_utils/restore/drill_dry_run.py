@@ -23,8 +23,8 @@ from .objects import DrillJournal
 
 PLACEHOLDER_SERVICE_IP = "127.0.0.1"  # replaces the IPs of the Services, which do not exist yet
 NAMESPACE_IN_USE_HINT = (
-    "If a drill of another cluster is running in that namespace, wait until it ends. Otherwise set"
-    " ``pc_drill_namespace`` to a namespace that does not contain the conflicting object."
+    "If a drill (restore test) of another cluster is using the same namespace, wait until that drill ends."
+    " Otherwise set ``pc_drill_namespace`` to a namespace that does not contain the conflicting object."
 )
 
 
@@ -36,7 +36,7 @@ def dry_run_drill_objects(
     mover: MoverConfig,
     statefulset: Object,
 ) -> None:
-    """Create the drill's objects as a server-side dry run, which stores nothing.
+    """Check with a server-side dry run that the objects of the drill (restore test) can be created.
 
     :raises PcError: an object would be rejected. The error contains the API server's message.
     """
@@ -63,14 +63,13 @@ def dry_run_drill_objects(
         except Conflict:
             kind_and_name = f"{obj['kind']} {obj['metadata']['name']}"
             message = (
-                f"Cannot run the drill in namespace {journal.scratch_namespace}: {kind_and_name} already"
-                " exists there, and no drill of this cluster created it."
+                f"Cannot run the restore test in namespace {journal.scratch_namespace}: {kind_and_name}"
+                " already exists there, and does not belong to a restore test of this cluster."
             )
             raise Refused("namespace_in_use", message, NAMESPACE_IN_USE_HINT) from None
         except Forbidden:
-            if (
-                obj["kind"] != "Pod"
-            ):  # controllers create the real pods, so the account need not be allowed to
+            # Controllers create the real pods, so the account needs no permission to create pods.
+            if obj["kind"] != "Pod":
                 raise
 
 
@@ -79,8 +78,8 @@ def _check_secrets_readable(
 ) -> None:
     """Check that the Secrets which the test pods require can be copied from the cluster's namespace.
 
-    :param generated_names: the Secrets that the drill generates instead of copying them.
-    :raises Forbidden: the account may not read a required Secret.
+    :param generated_names: the Secrets that the restore test generates instead of copying them.
+    :raises Forbidden: the account is not allowed to read a required Secret.
     :raises Refused: a required Secret does not exist.
     """
     drill_statefulset = objects.build_drill_statefulset(
@@ -93,17 +92,20 @@ def _check_secrets_readable(
             and kube.get("Secret", name, journal.namespace) is None
         ):
             message = (
-                f"Cannot run the drill: the members' pod template references Secret {name},"
+                f"Cannot run the restore test: the members' pod template references Secret {name},"
                 " which does not exist."
             )
             raise Refused("named_missing", message)
 
 
 def adapt_for_dry_run(obj: Object, journal: DrillJournal) -> Object:
-    """Return the object with a namespace and a name under which it can be sent as a dry run.
+    """Return a copy of the object that can be sent to the API server as a dry run.
 
-    An object for a namespace that the user provides keeps both. Every other object goes to the cluster's own
-    namespace under an unused name, because the drill's namespace does not exist yet.
+    The temporary test namespace does not exist yet. The copy therefore uses the production cluster's
+    namespace and a name that is unused there.
+
+    If the object is meant for an existing test namespace that the user provided, the copy keeps its namespace
+    and name.
     """
     if journal.prepared_namespace and obj["metadata"].get("namespace") == journal.prepared_namespace:
         return objects.add_drill_labels(obj, journal.labels)
@@ -114,7 +116,10 @@ def adapt_for_dry_run(obj: Object, journal: DrillJournal) -> Object:
 def build_drill_objects(
     manifest: Object, profile: Profile, journal: DrillJournal, statefulset: Object
 ) -> list[Object]:
-    """Return samples of the objects that the drill creates directly, except for its namespace and Secrets."""
+    """Return samples of the objects that a drill (restore test) creates, for a server-side dry run.
+
+    The Namespace, the Secrets, the Jobs and the pods are not included.
+    """
     namespace = journal.scratch_namespace
     labels = journal.labels
     ordinal = journal.first
@@ -134,7 +139,7 @@ def build_drill_objects(
 def build_sample_job_and_pods(
     journal: DrillJournal, mover: MoverConfig, statefulset: Object
 ) -> t.Iterator[Object]:
-    """Yield a sample Job, and the pods that controllers would create for that Job and for a test member."""
+    """Yield three sample objects for a dry run: a Job, that Job's pod, and a test member's pod."""
     name = journal.backup_ref.object_name("try")
     hash_task = jobs.build_hash_task(name, journal.staging_pvc_name(journal.first))
     job = jobs.build_job(mover, hash_task)

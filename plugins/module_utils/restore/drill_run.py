@@ -20,7 +20,8 @@ from .drill_cleanup import DrillScope
 def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
     """Test a backup by restoring it into a separate namespace, and return the module's result.
 
-    After a successful test, the test cluster is deleted and a signed record of the test is stored.
+    After a successful test, the test cluster is deleted. A signed note that the test passed is then stored
+    with the backup.
     """
     scope = DrillScope(ctx.namespace, ctx.name, ctx.params["scratch"])
     drill.check_scratch_namespace(ctx, scope)

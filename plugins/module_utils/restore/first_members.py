@@ -13,7 +13,10 @@ from ..cluster.observe import Observer
 
 
 def have_first_members_caught_up(observer: Observer, manifest: Object) -> bool:
-    """Return whether the first members have the longest restored raft log, so that the others may start."""
+    """Return whether the members that a restore starts first have caught up with the longest raft log.
+
+    The other members must not start before then.
+    """
     log_ends = []
     for ordinal in manifests.read_layout(manifest).start_first:
         views, _failure = observer.read_raft_status(f"{observer.name}-{ordinal}")

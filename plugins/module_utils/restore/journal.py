@@ -9,7 +9,7 @@ member. It holds only what a later run could not find out from the cluster, and 
    (``policy``). The restore deletes or overwrites these, and a rollback needs them.
 2. After each volume is restored and verified: ``new``. A volume that is not listed there is restored again.
 3. Before the original members are stopped: ``stopped``, and their last raft log indexes (``newest``).
-4. Before clients are admitted: ``opened``. From then on, a rollback would lose their writes and is rejected.
+4. Before clients are unblocked: ``opened``. From then on, a rollback would lose their writes and is rejected.
 5. Before the first step of a rollback: ``back``. From then on, the restore can only be rolled back.
 6. At the end: ``ended``.
 
@@ -18,7 +18,7 @@ restore. ``decide.py`` then compares the journal with the cluster to find the fi
 
 More users can edit a ConfigMap than a PersistentVolume, so the journal is not trusted blindly. It is signed
 if there is a signing key, it must name this cluster, and a restore changes only volumes whose claimRef
-points to one of this cluster's PVCs (``is_cluster_volume``).
+points to one of this cluster's PVCs (``is_volume_owned_by_cluster``).
 """
 
 from __future__ import annotations
@@ -39,16 +39,17 @@ from ..untrusted import has_typed_keys, parse_json_object
 # Marks an original volume that a restore has retained. The value says since when, and which PVC used it.
 RETAINED_ANNOTATION = f"{KEY_PREFIX}kept"
 SIGNATURE_KEY = "journal.hmac"  # the ConfigMap key for the journal's signature
-DONE, ROLLED_BACK = "done", "rolled_back"  # the values of ``Journal.ended``
+DONE, ROLLED_BACK = "done", "rolled_back"  # the values of ``RestoreJournal.ended``
 FOREIGN_JOURNAL_HINT = (
     "Check who can write ConfigMaps in this namespace. If no restore of this cluster is in progress, delete"
-    " the ConfigMap that contains the restore journal."
+    " the ConfigMap that contains the restore journal (the saved progress of a restore)."
 )
 UNVERIFIED_JOURNAL_HINT = (
     "Set ``pc_backup_signing_key_file`` (module option ``signing_key_file``) to the key with which the"
-    " restore was started. If an earlier version of this collection started it, set"
-    " ``pc_accept_unsigned=true`` (module option ``accept_unsigned``) and read the plan first. Confirm the"
-    " restore only if every volume in the plan is correct."
+    " restore was started. If an earlier version of this collection started the restore, the restore"
+    " journal (its saved progress) has no signature. In that case set ``pc_accept_unsigned=true`` (module"
+    " option ``accept_unsigned``) and read the plan first."
+    " Confirm the restore only if every volume in the plan is correct."
 )
 
 
@@ -66,7 +67,10 @@ class OriginalPvc(t.NamedTuple):
 
 @dataclass(frozen=True)
 class Journal:
-    """The stored state of one restore. The field names are the JSON keys, so they cannot be renamed."""
+    """The saved progress of one restore, from which a later run can resume it or roll it back.
+
+    The field names are the keys of the stored JSON, so they cannot be renamed.
+    """
 
     backup: str  # the ID of the backup that is restored
     run: str  # a random ID that distinguishes two restores of one backup; a resumed restore keeps it
@@ -116,7 +120,8 @@ class Journal:
 def build_restore_labels(name: str, backup_id: str) -> dict[str, str]:
     """Return the labels for the objects that a restore creates.
 
-    They do not include the backup label, because the cleanup of backups deletes objects by that label.
+    The label that marks a backup's objects is left out. Otherwise the cleanup of backups would delete the
+    restore's objects too.
     """
     return {manifests.STATEFULSET_LABEL: name, RESTORE_LABEL: backup_id}
 
@@ -124,18 +129,21 @@ def build_restore_labels(name: str, backup_id: str) -> dict[str, str]:
 def is_cluster_volume(journal: Journal, volume: Object) -> bool:
     """Return whether the PersistentVolume belongs to this cluster, so that the restore may change it.
 
-    The volume's claimRef decides. A user who can only edit ConfigMaps can put any volume into the journal,
-    but cannot change a claimRef.
+    The check uses the volume's claimRef, and not the list of volumes in the restore journal. Any user who can
+    edit ConfigMaps can add a volume to the journal, but that permission is not enough to change a claimRef.
     """
     claim_ref = volume["spec"].get("claimRef") or {}
     return is_member_or_staging_pvc(journal, claim_ref.get("namespace", ""), claim_ref.get("name", ""))
 
 
 def is_disposable_volume(journal: Journal, volume: Object) -> bool:
-    """Return whether the PersistentVolume contains only data from the backup, so that it may be deleted.
+    """Return whether the PersistentVolume is safe to delete, because it contains only data from the backup.
 
-    Such a volume belongs to a staging PVC, or has the restore's labels and is not a retained original. The
-    labels are removed when clients are admitted.
+    That is true in two cases:
+
+    - The volume belongs to one of the restore's temporary (staging) PVCs.
+    - The volume has the restore's labels and is not a member's original volume. The restore removes these
+      labels once clients can write to the volume.
     """
     if not is_cluster_volume(journal, volume):
         return False
@@ -148,14 +156,17 @@ def is_disposable_volume(journal: Journal, volume: Object) -> bool:
 
 
 def is_member_or_staging_pvc(journal: Journal, namespace: str, name: str) -> bool:
-    """Return whether the PVC is a member's PVC or one of this restore's staging PVCs."""
+    """Return whether the PVC is a member's PVC or one of this restore's temporary (staging) PVCs."""
     member_pvcs = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
     staging_pvcs = {journal.staging_pvc_name(ordinal) for ordinal in journal.ordinals}
     return namespace == journal.namespace and name in member_pvcs | staging_pvcs
 
 
 def is_marked_retained(volume: Object) -> bool:
-    """Return whether the PersistentVolume is annotated as an original volume that a restore has retained."""
+    """Return whether the PersistentVolume has the annotation that marks it as retained.
+
+    A restore puts that annotation on each original volume that it replaces.
+    """
     return RETAINED_ANNOTATION in (volume["metadata"].get("annotations") or {})
 
 
@@ -177,9 +188,9 @@ class JournalSigner:
         return config_map
 
     def build_signed_data(self, journal: Journal) -> dict[str, str | None]:
-        """Return the journal and its signature as ConfigMap data for a merge patch.
+        """Return ConfigMap data that contains the journal and its signature, for use in a merge patch.
 
-        Without a key the signature is None, so the patch removes an old signature.
+        If there is no signing key, the signature's value is None, so the patch removes any old signature.
         """
         data: dict[str, str | None] = {**serialize_journal(journal)}
         signatures = self._compute_signatures(str(data[JOURNAL_KEY]))
@@ -187,9 +198,9 @@ class JournalSigner:
         return data
 
     def read_and_verify(self, config_map: Object) -> Journal:
-        """Return the journal that the ConfigMap stores.
+        """Parse the restore journal in the ConfigMap, verify its signature, and return the journal.
 
-        The signature of an ended journal is not checked, because such a journal causes no action.
+        The signature is not checked if the restore has already ended, because nothing acts on such a journal.
 
         :raises Refused: the journal is damaged, belongs to another cluster, or has no valid signature.
         """
@@ -283,7 +294,7 @@ def parse_journal(config_map: Object) -> Journal:
         original_pvcs = {}
         for ordinal, (pvc, volume) in fields.pop("old").items():
             if not has_typed_keys(pvc, _ORIGINAL_PVC_FIELD_TYPES):
-                raise ValueError(f"the key 'old' does not contain a valid PVC for member {ordinal}")
+                raise ValueError(f"the original PVC of member {ordinal} (journal field 'old') is not valid")
             original_pvcs[int(ordinal)] = OriginalPvc(pvc, str(volume))
         restored_volumes = {int(ordinal): str(volume) for ordinal, volume in fields.pop("new").items()}
         return Journal(**fields, old=original_pvcs, new=restored_volumes)
@@ -307,6 +318,6 @@ def _validate_journal_fields(fields: Object) -> None:
     if not all(isinstance(number, int) and 0 <= number <= manifests.MAX_MEMBERS for number in numbers):
         raise ValueError(f"the first ordinal or a replica count is not between 0 and {manifests.MAX_MEMBERS}")
     if not all(isinstance(index, int) for index in fields["newest"].values()):
-        raise ValueError("the key 'newest' contains a raft log index that is not an integer")
+        raise ValueError("a raft log index in the journal's field 'newest' is not an integer")
     if not has_typed_keys(fields["like"], _PVC_SETTINGS_FIELD_TYPES):
-        raise ValueError("the key 'like' does not contain valid PVC settings")
+        raise ValueError("the PVC settings in the journal's field 'like' are not valid")

@@ -35,7 +35,10 @@ TAMPERED_MANIFEST_HINT = "Do not restore this backup: its manifest was tampered 
 
 
 def check_for_foreign_objects(manifest: t.Mapping[str, t.Any], cluster_name: str) -> list[Refused]:
-    """Return a failed precondition for each object that a backup of this cluster cannot contain."""
+    """Return an error for each object in the backup manifest that does not belong to this cluster.
+
+    A genuine backup never contains such an object. The list is empty if all objects are as expected.
+    """
     if not all(map(_is_well_formed_object, manifest["objects"])):
         return [
             Refused(
@@ -52,15 +55,15 @@ def check_for_foreign_objects(manifest: t.Mapping[str, t.Any], cluster_name: str
         name = str(obj["metadata"].get("name"))
         if obj.get("apiVersion") != API_VERSIONS.get(kind) or name not in allowed_names.get(kind, ()):
             message = (
-                f"Cannot use the backup: its manifest would create {kind} {name}, which a backup of cluster"
-                f" {cluster_name} never contains."
+                f"Cannot use the backup: its manifest would create {kind} {name}, but a genuine backup of"
+                f" cluster {cluster_name} never contains that object."
             )
             refusals.append(Refused("object_foreign", message, TAMPERED_MANIFEST_HINT))
     return refusals
 
 
 def _is_well_formed_object(obj: t.Any) -> bool:
-    """Return whether the object has all the fields that this module reads."""
+    """Return whether a Kubernetes object from a backup manifest has all the fields that the checks read."""
     try:
         if obj["kind"] == "StatefulSet":
             list_pod_privileges(obj["spec"]["template"])
@@ -94,15 +97,15 @@ def _list_allowed_names_by_kind(manifest: t.Mapping[str, t.Any], cluster_name: s
 
 
 def find_statefulset(manifest: t.Mapping[str, t.Any]) -> Object | None:
-    """Return the StatefulSet that the manifest contains, or None if it contains none."""
+    """Return the StatefulSet that is saved in the backup manifest, or None if there is none."""
     return next((obj for obj in manifest["objects"] if obj["kind"] == "StatefulSet"), None)
 
 
 def add_missing_services(manifest: Object, cluster_spec: ClusterSpec) -> Object:
-    """Return the manifest with the cluster's standard Services added where they are missing.
+    """Add any of the cluster's standard Services that the backup manifest lacks, and return the result.
 
-    Otherwise a Service that was deleted before the backup would never be recreated. Nothing is added for a
-    StatefulSet that this collection did not deploy, because its owner manages the Services.
+    Without this, a Service that was deleted before the backup would never be recreated. Nothing is added if
+    another tool deployed the StatefulSet, because that tool manages the Services.
     """
     statefulset = find_statefulset(manifest)
     if statefulset is None or names.PROFILE_ANNOTATION not in (
@@ -121,7 +124,10 @@ def add_missing_services(manifest: Object, cluster_spec: ClusterSpec) -> Object:
 
 
 def list_pod_privileges(template: Object) -> frozenset[str]:
-    """Return a description of each privilege that lets the template's pods reach beyond their containers."""
+    """Return the elevated privileges that the pod template requests, each as a short description.
+
+    Examples are hostNetwork, a hostPath volume, an added capability and a non-default service account.
+    """
     spec = template["spec"]
     privileges = {name for name in ("hostNetwork", "hostPID", "hostIPC") if spec.get(name)}
     service_account = spec.get("serviceAccountName") or spec.get("serviceAccount") or "default"
@@ -148,9 +154,10 @@ def _list_container_privileges(container: Object) -> t.Iterator[str]:
 
 
 def check_for_added_privileges(obj: Object, current_statefulset: Object | None = None) -> list[Refused]:
-    """Return a failed precondition if the object is a StatefulSet whose pods would gain privileges.
+    """Return an error if the object is a StatefulSet whose pods would get new privileges; else an empty list.
 
-    :param current_statefulset: its pods' privileges are allowed. If None, no privilege is allowed.
+    :param current_statefulset: the existing StatefulSet. A privilege that its pods already have is not new.
+        If None, every privilege is new.
     """
     if obj["kind"] != "StatefulSet":
         return []
@@ -166,14 +173,14 @@ def check_for_added_privileges(obj: Object, current_statefulset: Object | None =
         f" privileges: {', '.join(sorted(added_privileges))}."
     )
     hint = (
-        "If these privileges are intended, create the StatefulSet yourself with 0 replicas and run again. An"
-        " existing StatefulSet is accepted as it is."
+        "If these privileges are intended, create the StatefulSet yourself with 0 replicas and run the"
+        " playbook again. The privileges of an existing StatefulSet are accepted."
     )
     return [Refused("pod_privileged", message, hint)]
 
 
 def index_by_kind_and_name(manifest: t.Mapping[str, t.Any]) -> dict[str, Object]:
-    """Return the manifest's objects by kind/name, in the order in which they are created."""
+    """Return the backup manifest's objects, keyed by ``kind/name``, in the order in which to create them."""
     index = {}
     for obj in sorted(manifest["objects"], key=lambda obj: CREATION_ORDER.index(obj["kind"])):
         name = obj["metadata"]["name"]
@@ -182,9 +189,9 @@ def index_by_kind_and_name(manifest: t.Mapping[str, t.Any]) -> dict[str, Object]
 
 
 def list_required_objects(manifest: t.Mapping[str, t.Any], current_statefulset: Object | None) -> list[str]:
-    """Return kind/name of the manifest's objects that must exist after the restore.
+    """Return the objects from the backup manifest that must exist after the restore, as ``kind/name``.
 
-    If the StatefulSet still exists, the ConfigMaps that it does not reference are left out.
+    If the StatefulSet still exists, a ConfigMap is required only if that StatefulSet references it.
     """
     saved_objects = index_by_kind_and_name(manifest)
     if current_statefulset is None:
@@ -207,9 +214,10 @@ def list_container_images(statefulset: Object) -> list[str]:
 def prepare_for_recreation(
     saved_object: Object, journal: Journal, api_server_cidrs: t.Sequence[str] = ()
 ) -> Object:
-    """Return a copy of a manifest's object that is ready to be created in the cluster's namespace.
+    """Return a copy of an object from the backup manifest, ready to be created in the cluster's namespace.
 
-    A StatefulSet gets 0 replicas and relaxed spread constraints. A NetworkPolicy starts out blocking clients.
+    A StatefulSet gets 0 replicas and relaxed topology spread constraints. A NetworkPolicy is changed to block
+    clients until the restore is finished.
     """
     obj = copy.deepcopy(saved_object)
     obj["metadata"]["namespace"] = journal.namespace

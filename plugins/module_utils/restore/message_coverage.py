@@ -14,10 +14,10 @@ from . import verify
 
 
 def list_warnings(manifest: Object, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
-    """Return a warning for each part of the message data that the backup does not restore.
+    """Return warnings about the broker messages that this backup cannot restore.
 
-    :param current_shards: the shards that the cluster lists now; None if they are unknown. Only a backup of
-        one volume needs them, because its manifest lists no shards.
+    :param current_shards: the message shards that the cluster has now; None if they are unknown. They are
+        used only for a backup of a single volume, because the manifest of such a backup lists no shards.
     """
     warnings = gaps.list_warnings(manifest)
     if manifests.has_all_volumes(manifest) or not warnings:
@@ -31,13 +31,18 @@ def list_warnings(manifest: Object, current_shards: t.Sequence[Shard] | None) ->
 
 
 def format_plan_lines(manifest: Object, warnings: t.Iterable[Reason]) -> list[str]:
-    """Return the lines of the restore plan about messages and the start order."""
+    """Return restore plan lines that say which broker messages are restored and which members start first."""
     lines = []
     if manifests.has_all_volumes(manifest):
         shard_count = sum(row["shards"] for row in (manifest["shards"] or {}).get("covered", ()))
         shards = f"{shard_count} shards" if manifest["shards"] else "the shards"
-        lines.append(f"messages: {shards} return to their state at the backup; later messages are lost")
-        lines.append("afterwards, restart every broker: brokers load topics and offsets only when they start")
+        lines.append(
+            f"broker messages: {shards} will be reset to the time of the backup, so messages that were"
+            " published after the backup will be lost"
+        )
+        lines.append(
+            "after the restore, restart every broker, because brokers load topics and offsets only at startup"
+        )
     if first_ordinals := manifests.read_layout(manifest).start_first:
         lines.append(
             f"{gaps.format_member_list(first_ordinals)} start first, because one of them has the"

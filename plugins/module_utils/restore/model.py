@@ -23,9 +23,9 @@ MAX_STALL_SECONDS_PER_POLL = 30.0
 
 @dataclass(frozen=True)
 class RestoreRunOptions(Timing):
-    """The settings that the decisions of one restore run depend on."""
+    """The timeouts and other settings that control one run of a restore."""
 
-    run_id: str  # equals ``Journal.run``
+    run_id: str  # equals ``RestoreJournal.run``
     rollback: bool = False
     can_isolate_clients: bool = True  # clients can be blocked with a NetworkPolicy
     is_quorum_recovery: bool = False  # the restore is valid only while the original members have no quorum
@@ -34,7 +34,10 @@ class RestoreRunOptions(Timing):
 
 @dataclass(frozen=True)
 class RestoreHistory:
-    """What this run remembers from its earlier observations. It is not stored, so a new run starts empty."""
+    """The timers and flags that a restore carries from one observation of the cluster to the next.
+
+    They are kept only in memory, so each new run starts with the defaults.
+    """
 
     observed_at: float | None = None
     stall: model.StallTracker = field(default_factory=model.StallTracker)
@@ -78,9 +81,9 @@ def has_pods_or_replicas(state: RestoreState) -> bool:
 
 
 def are_pvcs_bound_to(state: RestoreState, journal: Journal, volumes: t.Mapping[int, str]) -> bool:
-    """Return whether each given member's PVC is bound to the given volume and is not being deleted.
+    """Return whether the members' PVCs are bound to the expected volumes, and no PVC is being deleted.
 
-    :param volumes: member ordinal -> volume name.
+    :param volumes: member ordinal -> name of the expected volume. Only these members are checked.
     """
     for ordinal, volume_name in volumes.items():
         pvc = state.pvcs.get(journal.member_pvc_name(ordinal))
@@ -92,17 +95,17 @@ def are_pvcs_bound_to(state: RestoreState, journal: Journal, volumes: t.Mapping[
 def restored_cluster_exists(state: RestoreState, journal: Journal) -> bool:
     """Return whether the StatefulSet and the PVCs of a finished restore still exist.
 
-    The journal alone does not show this, because it remains when the cluster is deleted.
+    The restore journal alone does not show this, because the journal outlives a deleted cluster.
     """
     pvc_names = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
     return state.sts is not None and not state.sts.terminating and pvc_names <= state.pvcs.keys()
 
 
 def build_pvc_record_annotation(state: RestoreState, journal: Journal) -> dict[str, str]:
-    """Return the StatefulSet annotation that records the current PVCs as the members' own.
+    """Return the StatefulSet annotation that lists the current PVCs as the ones with the members' data.
 
-    It is written when the members start. At that point each volume is either verified file by file or is
-    the member's original volume.
+    The restore writes this annotation when it starts the members. By then, each volume is either a restored
+    volume whose files were all verified, or the member's original volume.
     """
     pvc_names = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
     member_pvcs = [pvc for name, pvc in state.pvcs.items() if name in pvc_names]
@@ -113,9 +116,10 @@ def build_pvc_record_annotation(state: RestoreState, journal: Journal) -> dict[s
 
 
 def check_for_foreign_volumes(state: RestoreState, is_rollback: bool) -> Reason | None:
-    """Return a Reason if the journal would move a volume that does not belong to this cluster, else None.
+    """Check that the volumes which the restore journal lists belong to this cluster.
 
-    The original volumes are checked only for a rollback, because a restore does not need them.
+    Return a Reason that names the volumes which do not, or None if all do. The original volumes are checked
+    only for a rollback, because a restore does not need them.
     """
     journal = state.journal
     if journal is None or journal.ended or journal.opened:
@@ -128,19 +132,22 @@ def check_for_foreign_volumes(state: RestoreState, is_rollback: bool) -> Reason 
         return None
     cluster = f"{journal.namespace}/{journal.name}"
     message = (
-        "Cannot use the restore journal: it lists PersistentVolumes that do not belong to any PVC of cluster"
-        f" {cluster}: {', '.join(foreign_volumes)}."
+        "Cannot use the restore journal (the saved progress of the restore): it lists PersistentVolumes that"
+        f" do not belong to any PVC of cluster {cluster}: {', '.join(foreign_volumes)}."
     )
     return Reason("volume_foreign", message)
 
 
 def wait_with_timeout(state: RestoreState, options: RestoreRunOptions, *reasons: Reason) -> Wait | Hold:
-    """Return a Wait for these reasons, or a Hold if there was no progress for the step timeout."""
+    """Return an action that waits (Wait), or one that stops the restore (Hold) if the step has timed out.
+
+    A step times out when it makes no progress for ``step_timeout`` seconds.
+    """
     return model.wait_or_time_out(state.history.stall, options.step_timeout, reasons)
 
 
 def decide_stop_members(state: RestoreState, options: RestoreRunOptions) -> Action | None:
-    """Return the next action to stop all members, which must happen before their PVCs are swapped.
+    """Return the next action that stops all members, so that their PVCs can be switched to other volumes.
 
     Return None once no member pod exists and no volume is mounted or attached.
     """
@@ -180,17 +187,18 @@ def decide_delete_pvc(state: RestoreState, options: RestoreRunOptions, pvc_name:
 def decide_bind_volume(
     state: RestoreState, options: RestoreRunOptions, ordinal: int, pvc_name: str, volume_name: str
 ) -> Action | None:
-    """Return the next action to bind a released volume to a member: reserve it, then create the PVC.
+    """Return the next action that binds an existing volume to a member's PVC.
 
-    Return None once the PVC is bound to the volume.
+    The first action reserves the volume by setting its claimRef, and the second creates the PVC. Return None
+    once the PVC is bound to the volume.
     """
     pvc = state.pvcs.get(pvc_name)
     if pvc is not None:
         if pvc.volume != volume_name:
             binding = f"PersistentVolume {pvc.volume}" if pvc.volume else "no volume"
             message = (
-                f"PVC {pvc_name} is bound to {binding}. The restore expects either the member's original"
-                " volume or its restored volume."
+                f"PVC {pvc_name} is bound to {binding}, but the restore expects it to be bound to either the"
+                " member's original volume or the member's restored volume."
             )
             return Hold.from_reasons(Reason("claim_unexpected", message, ordinal))
         if pvc.phase != "Bound":
@@ -213,7 +221,7 @@ def decide_bind_volume(
 def update_history(
     previous: RestoreHistory, state: RestoreState, action: Action, did_write: bool = False
 ) -> RestoreHistory:
-    """Return the history, updated with one observation and the action that followed it."""
+    """Return the restore's timers and flags, updated for the latest observation and action."""
     elapsed_seconds = 0.0 if previous.observed_at is None else state.at - previous.observed_at
     verified_seconds = 0.0
     if state.verification_failures == () and not did_write:
@@ -232,10 +240,10 @@ def update_history(
 
 
 def _list_progress_facts(state: RestoreState) -> t.Iterator[model.ProgressFact]:
-    """Yield facts that describe how far the restore or its rollback is. A new fact counts as progress.
+    """Yield tuples (facts) that describe how far the restore or its rollback has got.
 
-    A fact must not contain a generated name or a growing number. A restore that is stuck in a loop would
-    otherwise never time out.
+    The restore has made progress whenever a fact appears for the first time. A fact must therefore not
+    contain a generated name or a growing number, or a restore that is stuck in a loop would never time out.
     """
     journal = state.journal
     if journal is None:
@@ -281,7 +289,11 @@ def _list_progress_facts(state: RestoreState) -> t.Iterator[model.ProgressFact]:
 def _summarize_pvc(
     pvc: Pvc | None, restored_volumes: set[str], original_volumes: set[str]
 ) -> tuple[str, bool, bool]:
-    """Return which kind of volume the PVC names, whether it is bound, and whether it is being deleted."""
+    """Return three facts about the PVC: its kind of volume, whether it is bound, and whether it is deleted.
+
+    The kind is ``restored``, ``original`` or ``other``, or ``missing`` if the PVC does not exist. The third
+    fact is True while the PVC is terminating.
+    """
     if pvc is None:
         return "missing", False, False
     volume_kind = "other"
@@ -293,7 +305,10 @@ def _summarize_pvc(
 
 
 class WriteJournal(t.NamedTuple):
-    """Record the cluster's original state in the journal, or update it before members are stopped."""
+    """Save the cluster's original PVCs, replica count and NetworkPolicy in the restore journal.
+
+    The action is repeated if any of these change before the members are stopped.
+    """
 
 
 class RetainVolume(t.NamedTuple):
@@ -313,7 +328,10 @@ class IsolateClients(t.NamedTuple):
 
 
 class RecordStopping(t.NamedTuple):
-    """Record in the journal that the original members are being stopped, with their last raft log indexes."""
+    """Save in the restore journal that the original members are being stopped.
+
+    The members' last raft log indexes are saved too, to report which log entries are lost.
+    """
 
 
 class Scale(t.NamedTuple):
@@ -324,9 +342,9 @@ class Scale(t.NamedTuple):
 
 
 class StopPod(t.NamedTuple):
-    """Delete a member's pod.
+    """Delete a member's pod directly, because a scale-down can get stuck.
 
-    The StatefulSet controller does not delete an unready pod while one with a lower ordinal is also unready.
+    The StatefulSet controller does not delete an unready pod while a pod with a lower ordinal is unready too.
     """
 
     pod: Pod
@@ -373,7 +391,7 @@ class RemoveLeftover(t.NamedTuple):
 
 
 class UnmarkCopy(t.NamedTuple):
-    """Remove the labels that mark a restored volume as safe to delete, because it now holds live data."""
+    """Remove the labels that mark a restored volume as safe to delete, because clients now write to it."""
 
     volume: str
 
@@ -383,7 +401,7 @@ class RecordRollback(t.NamedTuple):
 
 
 class Discard(t.NamedTuple):
-    """Have Kubernetes delete a restored volume together with its PVC, or at once if it has no PVC."""
+    """Have Kubernetes delete a restored volume when its PVC is deleted, or at once if it has no PVC."""
 
     volume: str
 
@@ -393,7 +411,10 @@ class DeleteSet(t.NamedTuple):
 
 
 class RecordAdmission(t.NamedTuple):
-    """Record in the journal that clients are about to be admitted. After this, no rollback is possible."""
+    """Save in the restore journal that clients are about to be unblocked.
+
+    After this action, the restore can no longer be rolled back.
+    """
 
 
 class AdmitClients(t.NamedTuple):

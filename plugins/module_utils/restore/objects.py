@@ -30,9 +30,10 @@ from .journal import RETAINED_ANNOTATION, Journal, build_restore_labels
 
 
 def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, template_name: str) -> Object:
-    """Return the size, StorageClass, access mode and labels for the new PVCs.
+    """Return the size, StorageClass, access mode and labels for the PVCs that a restore creates.
 
-    They come from the volumeClaimTemplate. The size is raised if the backup needs more space.
+    The settings come from the StatefulSet's volumeClaimTemplate. The size is larger than the template's if
+    the backup needs more space.
     """
     source = manifest["source"]
     template_spec: Object = {}
@@ -66,9 +67,10 @@ def build_staging_pvc(journal: Journal, ordinal: int, snapshot_name: str) -> Obj
 
 
 def build_member_pvc(journal: Journal, ordinal: int, volume_name: str) -> Object:
-    """Return a member's PVC for an existing volume.
+    """Return a member's PVC that binds to an existing volume.
 
-    For the member's original volume, the PVC gets the original spec, labels and data annotation back.
+    If that volume is the member's original one, as in a rollback, the PVC is rebuilt as it was. It gets its
+    original spec and labels, and the annotation that describes the data on the volume.
     """
     pvc_name = journal.member_pvc_name(ordinal)
     pvc = build_pvc(journal.namespace, pvc_name, journal.like["labels"], journal.like)
@@ -120,7 +122,10 @@ POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 
 @dataclass(frozen=True)
 class DrillJournal(Journal):
-    """An in-memory journal that lets a drill reuse the restore code, with its own PVC names and labels."""
+    """A restore journal for a drill (restore test), which lets the drill reuse the restore code.
+
+    This journal is kept only in memory. It uses different PVC names and labels than a real restore.
+    """
 
     prepared_namespace: str = ""  # a namespace that the user provides; if empty, the drill creates one
 
@@ -131,7 +136,7 @@ class DrillJournal(Journal):
 
     @property
     def labels(self) -> dict[str, str]:
-        """The labels for the objects that this drill creates."""
+        """The labels for the objects that this drill (restore test) creates."""
         return build_drill_labels(self.namespace, self.name)
 
     def staging_pvc_name(self, ordinal: int) -> str:
@@ -140,33 +145,38 @@ class DrillJournal(Journal):
 
 
 def build_drill_labels(namespace: str, name: str) -> dict[str, str]:
-    """Return the labels for the objects that a drill creates. They include no backup or restore label."""
+    """Return the labels for the objects that a drill (restore test) creates.
+
+    The labels that mark the objects of a backup or of a real restore are not included.
+    """
     return {manifests.STATEFULSET_LABEL: name, DRILL_LABEL: namespace}
 
 
 def build_drill_label_selector(namespace: str, name: str) -> str:
-    """Return the label selector that matches the objects of all drills of this cluster."""
+    """Return the label selector that matches the objects of all drills (restore tests) of this cluster."""
     return ",".join(f"{key}={value}" for key, value in build_drill_labels(namespace, name).items())
 
 
 def build_scratch_namespace_name(name: str, backup_id: str) -> str:
-    """Return the name of the temporary namespace that a drill creates."""
+    """Return the name of the temporary namespace that a drill (restore test) creates."""
     return manifests.build_object_name(name, backup_id, SCRATCH_NAMESPACE_SUFFIX)
 
 
 def read_member_hostnames(manifest: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:
-    """Return each member's hostname in the backup's raft membership, by ordinal.
+    """Return each member's hostname from the backup's raft membership, by ordinal.
 
-    :raises Refused: a member's address has no hostname or an unexpected port, so a hosts file cannot
-        redirect it.
+    A restore test uses the pods' hosts file to redirect these hostnames to the test members.
+
+    :raises Refused: an address cannot be redirected, because it has no hostname or has an unexpected port.
     """
     hostnames = {}
     for raft_id, identity in verify.read_member_identities(manifest).items():
         host, _colon, port = identity.address.rpartition(":")
         if not host or port != str(profile.grpc_port) or isolation.parse_ip_address(host):
             message = (
-                f"Cannot test the backup: raft node {raft_id} has the address {identity.address}. Only a"
-                f" hostname with port {profile.grpc_port} can be redirected to a test member."
+                f"Cannot test the backup: raft node {raft_id} has the address {identity.address}. The test"
+                " must redirect each address to a test member, which works only for a hostname with port"
+                f" {profile.grpc_port}."
             )
             raise Refused("drill_impossible", message)
         hostnames[raft_id + profile.first_ordinal - 1] = host
@@ -182,10 +192,12 @@ OPENSHIFT_SCC_ANNOTATION_PREFIX = "openshift.io/sa.scc."
 def build_scratch_namespace(
     name: str, drill_labels: t.Mapping[str, str], cluster_namespace: Object | None = None
 ) -> Object:
-    """Return the Namespace for the test members, with the pod security settings of the cluster's namespace.
+    """Return the Namespace object for a restore test.
 
-    A forged backup manifest therefore cannot start a pod that the cluster's namespace would reject, and the
-    test members run as the same user as the production members.
+    The Namespace copies the pod security settings of the production cluster's namespace, for two reasons:
+
+    - A forged backup manifest cannot start a pod that the production namespace would reject.
+    - The test members run as the same user as the production members.
     """
     cluster_metadata = (cluster_namespace or {}).get("metadata") or {}
     security_labels = {
@@ -207,7 +219,10 @@ def build_scratch_namespace(
 
 
 def add_drill_labels(obj: Object, drill_labels: t.Mapping[str, str]) -> Object:
-    """Return a copy of the object with the drill labels. A StatefulSet's pod template gets them too."""
+    """Return a copy of the object with the labels of the drill (restore test) added.
+
+    For a StatefulSet, the labels are also added to the pod template.
+    """
     metadata = obj["metadata"]
     labels = {**metadata.get("labels", {}), **drill_labels}
     labelled = {**obj, "metadata": {**metadata, "labels": labels}}
@@ -222,10 +237,10 @@ def add_drill_labels(obj: Object, drill_labels: t.Mapping[str, str]) -> Object:
 def build_drill_network_policy(
     namespace: str, drill_labels: t.Mapping[str, str], api_server_peers: t.Sequence[Object] = ()
 ) -> Object:
-    """Return the NetworkPolicy that isolates the test members.
+    """Return the NetworkPolicy that isolates the members of a test cluster.
 
-    They can connect only to each other, and only the API server can reach them from outside. Other pods in a
-    namespace that the user provides are not affected.
+    The test members can connect only to each other, and only the API server can reach them from outside. The
+    policy does not affect other pods in the same namespace.
     """
     test_members = {"podSelector": {"matchLabels": dict(drill_labels)}}
     return {
@@ -260,7 +275,7 @@ def build_drill_member_service(
 
 
 def list_referenced_secrets(template: Object) -> dict[str, bool]:
-    """Return the name of each Secret that the pod template references, mapped to whether it is required."""
+    """Return the Secrets that the pod template references, as a dict: name -> whether it is required."""
     pull_secrets = template["spec"].get("imagePullSecrets") or ()
     config_secrets = {
         name: is_required
@@ -271,14 +286,17 @@ def list_referenced_secrets(template: Object) -> dict[str, bool]:
 
 
 def build_drill_secret(secret: Object, namespace: str, drill_labels: t.Mapping[str, str]) -> Object:
-    """Return a copy of one of the members' Secrets for the drill's namespace."""
+    """Return a copy of one of the members' Secrets for the namespace of a drill (restore test)."""
     metadata = {"name": secret["metadata"]["name"], "namespace": namespace, "labels": dict(drill_labels)}
     content: Object = {key: secret[key] for key in ("type", "data") if key in secret}
     return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, **content}
 
 
 def build_drill_config_maps(manifest: t.Mapping[str, t.Any], namespace: str) -> list[Object]:
-    """Return the backup's ConfigMaps for the drill's namespace. They keep the production hostnames."""
+    """Return copies of the backup's ConfigMaps for the namespace of a drill (restore test).
+
+    The production hostnames in the ConfigMaps are not changed.
+    """
     config_maps = [copy.deepcopy(obj) for obj in manifest["objects"] if obj["kind"] == "ConfigMap"]
     for config_map in config_maps:
         config_map["metadata"]["namespace"] = namespace

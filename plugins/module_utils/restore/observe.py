@@ -43,7 +43,10 @@ LISTED_KINDS = ("PersistentVolumeClaim", "PersistentVolume", "VolumeAttachment",
 
 @dataclass
 class RawApiObjects:
-    """The API objects of the last observation. Writes use their UIDs and versions as preconditions."""
+    """The unparsed Kubernetes objects from the latest observation.
+
+    API writes use the UIDs and resourceVersions of these objects as preconditions.
+    """
 
     journal_config_map: Object | None = None
     statefulset: Object | None = None
@@ -140,14 +143,19 @@ class RestoreObserver:
             and cluster_names.find_data_pvc_template(statefulset) != journal.template
         ):
             message = (
-                f"Cannot use the restore journal: it names the volumeClaimTemplate {journal.template}, which"
-                f" StatefulSet {journal.name} does not use for its data."
+                "Cannot use the restore journal (the saved progress of the restore): it was written for"
+                f" volumeClaimTemplate {journal.template}, but StatefulSet {journal.name} does not store its"
+                " data in that template's PVCs."
             )
             raise Refused("journal_foreign", message, restore_journal.FOREIGN_JOURNAL_HINT)
         return journal
 
     def build_initial_journal(self, journal: Journal) -> Journal:
-        """Return the journal with the current PVCs, replica count and NetworkPolicy as the originals."""
+        """Return a copy of the restore journal that also describes the cluster as it is now.
+
+        The copy contains the current PVCs, replica count and NetworkPolicy, which a rollback would bring
+        back.
+        """
         original_pvcs = {}
         for ordinal in journal.ordinals:
             pvc = self.raw_objects.pvcs.get(journal.member_pvc_name(ordinal))
@@ -163,7 +171,7 @@ class RestoreObserver:
         )
 
     def list_missing_objects(self) -> tuple[str, ...]:
-        """Return kind/name of each object that must be recreated from the backup manifest."""
+        """Return the missing objects that must be recreated from the backup manifest, as ``kind/name``."""
         missing = []
         for kind_and_name in manifest_objects.list_required_objects(
             self.manifest, self.raw_objects.statefulset
@@ -188,7 +196,10 @@ class RestoreObserver:
         return volume_name if owner == (self.cluster_observer.namespace, metadata["name"]) else ""
 
     def _find_original_network_policy(self, journal: Journal) -> Object:
-        """Return the NetworkPolicy as it is outside a restore, or an empty dict if the cluster has none."""
+        """Return the cluster's NetworkPolicy as it was before the restore blocked clients.
+
+        Return an empty dict if the cluster has no NetworkPolicy.
+        """
         policy = self.raw_objects.network_policies.get(journal.name)
         if policy is not None and not client_access.is_blocking_clients(policy):
             return {"spec": policy["spec"]}
@@ -216,7 +227,10 @@ class RestoreObserver:
         objects_by_kind: t.Mapping[str, list[Object]],
         labelled_objects: list[Object],
     ) -> RestoreState:
-        """Return the state with this restore's PVCs, volumes, temporary objects and members added."""
+        """Return a copy of the state that includes the restore's PVCs, volumes and temporary objects.
+
+        The members' status is added too.
+        """
         ordinals_by_pvc = {}
         for ordinal in journal.ordinals:
             ordinals_by_pvc[journal.member_pvc_name(ordinal)] = ordinal
@@ -268,7 +282,10 @@ class RestoreObserver:
         return self._add_member_state(state, journal)
 
     def _add_member_state(self, state: RestoreState, journal: Journal) -> RestoreState:
-        """Return the state with what the members report, if the current step needs that."""
+        """Query the members, and return a copy of the state that includes their status.
+
+        The members are queried only if the current step of the restore needs their status.
+        """
         are_volumes_restored = len(journal.new) == journal.replicas
         are_pvcs_swapped = (
             bool(journal.new) and are_volumes_restored and are_pvcs_bound_to(state, journal, journal.new)
@@ -303,10 +320,14 @@ class RestoreObserver:
         return state
 
     def _find_verification_failures(self, journal: Journal) -> tuple[Reason, ...]:
-        """Verify the restored members. Return the failures of the first check that fails; empty if all pass.
+        """Compare the restored members with the backup, and return the failures; empty if there are none.
 
-        The checks are, in order: the raft state, the marker that was written before the backup, the backup's
-        records, and a new test write.
+        The checks run in this order and stop at the first check that fails:
+
+        1. The raft state matches the backup manifest.
+        2. Every member has the test key that was written just before the backup.
+        3. Every member has the records that the backup contains.
+        4. A new test write reaches every member.
         """
         observation = self.cluster_observer.observe()
         health = evaluation.evaluate_health(observation, self.health_limits)
@@ -340,10 +361,10 @@ class RestoreObserver:
         )
 
     def _check_for_missing_records(self, pod_names: t.Mapping[int, str]) -> tuple[Reason, ...]:
-        """Return a failure for each member that is missing records of the backup.
+        """Return a failure for each member that lacks some of the records in the backup.
 
-        Additional records are not a failure. An earlier run may have made its test write, and clients can
-        write if the Kubernetes cluster does not enforce NetworkPolicies.
+        Extra records are not a failure, because they have two harmless causes. An earlier run may have
+        written a test key, and clients can write if the Kubernetes cluster does not enforce NetworkPolicies.
         """
         backup_digest = manifests.read_record_digest(self.manifest)
         if not backup_digest:
@@ -368,7 +389,10 @@ class RestoreObserver:
 
 
 def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: Journal) -> tuple[str, ...]:
-    """Return kind/name of the Jobs and ConfigMaps that this restore created, except for its journal."""
+    """Return the Jobs and ConfigMaps that this restore created, as ``kind/name`` strings.
+
+    The ConfigMap that stores the restore journal is not included.
+    """
     journal_config_map = f"ConfigMap/{cluster_names.restore_config_map_name(journal.name)}"
     temporary_objects = []
     for obj in labelled_objects:

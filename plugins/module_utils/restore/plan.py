@@ -35,7 +35,7 @@ from .model import RestoreState
 # Reason code -> a clause that follows "Cannot use backup ID: ".
 MANIFEST_PROBLEM_MESSAGES = {
     "manifest_damaged": "the backup manifest is damaged or was modified",
-    "manifest_unknown_schema": "the backup manifest has a schema that this collection version does not know",
+    "manifest_unknown_schema": "the backup manifest has a format that this collection version cannot read",
     "signature_unknown": "there is no signing key to verify the backup manifest",
     "signature_bad": "the backup manifest was signed with a different key, or modified after it was signed",
     "backup_unfinished": "the backup never finished",
@@ -45,7 +45,7 @@ MANIFEST_PROBLEM_MESSAGES = {
 
 @dataclass(frozen=True)
 class RestoreTarget:
-    """The current state of the cluster to restore into, as the precondition checks need it."""
+    """The facts about the cluster to restore into that the precondition checks need."""
 
     namespace: str
     name: str
@@ -70,10 +70,10 @@ class RestoreOptions:
 
 
 def resolve_profile(manifest: t.Mapping[str, t.Any], requested_name: str) -> Profile:
-    """Return the server profile that the user requested, or the backup's profile for ``auto``.
+    """Return the server profile (the settings for one server version) to use for the restore.
 
-    For a profile that this release does not know, return the default profile. ``check_backup_profile`` then
-    rejects the backup because the names differ.
+    If ``requested_name`` is ``auto``, return the profile with which the backup was made. If the profile's
+    name is unknown, return the default profile; a later check then rejects the backup.
     """
     cluster = manifest.get("cluster")
     backup_profile_name = str(cluster["profile"]) if has_typed_keys(cluster, {"profile": str}) else ""
@@ -87,23 +87,27 @@ def resolve_profile(manifest: t.Mapping[str, t.Any], requested_name: str) -> Pro
 
 
 def check_backup_profile(manifest: t.Mapping[str, t.Any], profile: Profile) -> list[Refused]:
-    """Return a failed precondition if the backup was made with a different server profile."""
+    """Return an error if the backup was made with a different server profile; else an empty list.
+
+    A server profile holds the settings for one server version.
+    """
     backup_profile_name = manifest["cluster"]["profile"]
     if backup_profile_name == profile.name:
         return []
     message = (
         f"Cannot use the backup: it was made with server profile {backup_profile_name}, but this run uses"
-        f" profile {profile.name}."
+        f" profile {profile.name}. Each profile describes a different server version."
     )
     return [Refused("other_profile", message)]
 
 
 def check_manifest_usable(backup_id: str, problem_code: str, options: RestoreOptions) -> list[Refused]:
-    """Return a failed precondition if the backup has a problem that the options do not accept.
+    """Return an error if the backup is unusable, for example damaged or unsigned; else an empty list.
 
-    Call this before any other check, because the manifest of such a backup cannot be trusted.
+    A signature that cannot be verified for lack of a key is accepted if ``options.accept_unsigned`` is set.
+    Call this function before any other check, because an unusable backup's manifest cannot be trusted.
 
-    :param problem_code: the reason code of the backup's problem; empty if it has none.
+    :param problem_code: the reason code that says what is wrong with the backup; empty if nothing is.
     """
     if not problem_code or (problem_code == "signature_unknown" and options.accept_unsigned):
         return []
@@ -126,23 +130,23 @@ def check_preconditions(
 def _check_cluster_identity(
     manifest: t.Mapping[str, t.Any], target: RestoreTarget, options: RestoreOptions
 ) -> t.Iterator[Refused]:
-    """Yield a failed precondition for each way in which the backup does not belong to this cluster.
+    """Yield an error for each mismatch between the backup and the target cluster, such as its name.
 
-    The raft membership contains the members' DNS names. Members that are restored under another name or
-    namespace would try to contact the original members.
+    The name and namespace must match, because the raft membership in the backup contains the members' DNS
+    names. Members that are restored under another name would try to contact the original members.
     """
     cluster = manifest["cluster"]
     if target.is_namespace_terminating:
         yield Refused(
             "namespace_terminating",
             f"Cannot restore into namespace {target.namespace}: it is being deleted.",
-            "Wait until the namespace is deleted, then run again.",
+            "Wait until the namespace is deleted, then run the playbook again.",
         )
     if (cluster["namespace"], cluster["name"]) != (target.namespace, target.name):
         message = (
             f"Cannot restore a backup of cluster {cluster['namespace']}/{cluster['name']} as"
-            f" {target.namespace}/{target.name}: the raft membership in the backup contains the original"
-            " DNS names."
+            f" {target.namespace}/{target.name}: the name and namespace must stay the same, because the raft"
+            " membership in the backup contains the members' original DNS names."
         )
         yield Refused("other_names", message)
     if cluster["uid"] != target.cluster_uid and not options.allow_other_cluster:
@@ -154,8 +158,8 @@ def _check_cluster_identity(
     if options.is_quorum_recovery and manifests.SURVIVOR_KEY not in manifest:
         yield Refused(
             "survivor_foreign",
-            f"Cannot use backup {manifest['id']} for a quorum recovery: it was not made from a surviving"
-            " member's volume.",
+            f"Cannot use backup {manifest['id']} to recover from a lost quorum: that recovery needs a copy of"
+            " a surviving member's volume, and this backup is an ordinary backup.",
         )
     yield from check_backup_profile(manifest, options.profile)
 
@@ -168,8 +172,8 @@ def _check_statefulset(
     if statefulset is None:
         if manifest_objects.find_statefulset(manifest) is None:
             message = (
-                f"Cannot restore the backup: StatefulSet {target.name} does not exist, and the backup"
-                " manifest does not contain it."
+                f"Cannot restore the backup: StatefulSet {target.name} does not exist and cannot be"
+                " recreated, because it is not in the backup manifest."
             )
             yield Refused("set_missing", message)
         for saved_object in manifest["objects"]:
@@ -185,8 +189,8 @@ def _check_statefulset(
     if get_annotation(statefulset, "fenced"):
         yield Refused(
             "member_fenced",
-            f"Cannot restore StatefulSet {target.name}: a member is fenced, and the pod that fences it has"
-            " the member's PVC mounted.",
+            f"Cannot restore StatefulSet {target.name}: a member is fenced (stopped so that its volume can be"
+            " inspected), and the pod that keeps the member stopped has the member's PVC mounted.",
         )
 
     spec = statefulset["spec"]
@@ -202,8 +206,8 @@ def _check_statefulset(
         yield Refused("replicas_differ", message)
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenScaled") == "Delete":
         message = (
-            f"Cannot restore StatefulSet {target.name}: it deletes its PVCs when it is scaled down, and a"
-            " restore scales it to zero."
+            f"Cannot restore StatefulSet {target.name}: a restore scales the StatefulSet to zero, and its PVC"
+            " retention policy would then delete the members' PVCs."
         )
         hint = "Set the StatefulSet's persistentVolumeClaimRetentionPolicy.whenScaled to Retain first."
         yield Refused("retention_delete", message, hint)
@@ -220,8 +224,8 @@ def _check_statefulset(
     status = statefulset.get("status", {})
     if status.get("currentRevision") != status.get("updateRevision"):
         message = (
-            f"Cannot restore StatefulSet {target.name}: a rolling update is in progress, so the members"
-            " could start with either revision."
+            f"Cannot restore StatefulSet {target.name}: a rolling update is in progress, so the restored"
+            " members could start with either the old or the new pod template."
         )
         yield Refused("revisions_differ", message)
 
@@ -236,7 +240,10 @@ def _check_storage_class_and_quota(
     pvc_settings = objects.build_pvc_settings(manifest, statefulset, find_data_pvc_template(statefulset))
     class_name = pvc_settings["class"]
     if class_name and target.storage_class is None:
-        hint = "Create the StorageClass with the storage role, or recreate it with its original settings."
+        hint = (
+            "Create the StorageClass with this collection's Ansible role named storage, or recreate the"
+            " StorageClass yourself with its original settings."
+        )
         yield Refused(
             "class_missing", f"Cannot restore the backup: StorageClass {class_name} does not exist.", hint
         )
@@ -279,9 +286,10 @@ def _check_backup_readable(target: RestoreTarget) -> t.Iterator[Refused]:
 def list_lost_log_entries(
     manifest: t.Mapping[str, t.Any], last_log_indexes: t.Mapping[str, int]
 ) -> list[Object]:
-    """Return, for each raft group, the range of log entries that the cluster has and the backup does not.
+    """Return the raft log entries that the restore would discard, as one dict for each raft group.
 
-    ``last`` and ``entries`` are None for a group that is missing from ``last_log_indexes``.
+    These are the entries that the cluster has and the backup does not. Each dict has the keys ``group``,
+    ``first``, ``last`` and ``entries`` (the count). The last two are None if no member reported an index.
 
     :param last_log_indexes: raft group -> the highest log index that a member of the cluster reported.
     """
@@ -311,12 +319,12 @@ def format_lost_log_entries(row: t.Mapping[str, t.Any]) -> str:
     """Return a description of the log entries that one raft group loses in the restore."""
     if row["entries"] is None:
         return (
-            f"raft group {row['group']} loses all log entries from index {row['first']} on; their number is"
-            " unknown, because no member reports its last index"
+            f"raft group {row['group']} loses all log entries from index {row['first']} onwards; the"
+            " number of lost entries is unknown, because no member reports its last log index"
         )
     if not row["entries"]:
         return (
-            f"raft group {row['group']} loses nothing; no member reports a log entry after index"
+            f"raft group {row['group']} loses nothing, because no member reports a log entry after index"
             f" {row['first'] - 1}"
         )
     return (
@@ -342,9 +350,9 @@ def format_restore_plan(
 ) -> list[str]:
     """Return the lines of the restore plan that the user reviews before confirming.
 
-    :param objects_to_recreate: kind/name of each missing object.
+    :param objects_to_recreate: the missing objects, as ``kind/name`` strings.
     :param resumed_stage: how far an earlier run got; empty for a new restore.
-    :param message_data_lines: the lines from ``message_coverage.format_plan_lines``.
+    :param message_data_lines: the plan lines about broker messages and the members' start order.
     """
     source_members = format_member_list(
         [volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)]
@@ -352,8 +360,8 @@ def format_restore_plan(
     cluster = f"{journal.namespace}/{journal.name}"
     verification = VERIFICATION_LEVEL_DESCRIPTIONS.get(manifest["level"], "not verified")
     heading = (
-        f"restore cluster {cluster} from backup {manifest['id']} (method {manifest['method']}, grade"
-        f" {manifest['grade']}, created {manifest['created']} from {source_members}, {verification})"
+        f"restore cluster {cluster} from backup {manifest['id']} (method {manifest['method']}, consistency"
+        f" grade {manifest['grade']}, created {manifest['created']} from {source_members}, {verification})"
     )
 
     lines = [heading]
@@ -390,8 +398,8 @@ def format_restore_plan(
         lines.append(line)
 
     lines.append(
-        f"  the restore can be rolled back until clients are admitted; after that, cluster {cluster}"
-        " continues from the backup's data"
+        f"  the restore can be rolled back until clients are allowed to connect again; after that, cluster"
+        f" {cluster} continues from the backup's data"
     )
     return lines
 
@@ -436,7 +444,7 @@ def describe_restore_stage(journal: Journal) -> str:
     if journal.ended:
         return journal.ended
     if journal.opened:
-        return "clients are being admitted"
+        return "clients are being allowed to connect again"
     if journal.back:
         return "the restore is being rolled back"
     if journal.stopped:
@@ -447,9 +455,10 @@ def describe_restore_stage(journal: Journal) -> str:
 
 
 def format_progress_update(previous_key: str, state: RestoreState, action: model.Action) -> tuple[str, str]:
-    """Return the progress line for an action, and a key that identifies the action.
+    """Return the progress line to log for an action, and a key that is used to suppress repeated lines.
 
-    The line is empty if there is nothing to log. A wait is logged again only when its reason code changes.
+    The line is empty if there is nothing to log. While the restore waits, a new line is logged only when the
+    reason for waiting changes.
 
     :param previous_key: the key that the previous call returned.
     """
@@ -483,9 +492,11 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
         ),
         model.Copy: lambda action: (
             f"restoring the backup to new volumes for {format_member_list(action.ordinals)}; no member is"
-            " stopped for this"
+            " stopped during this step"
         ),
-        model.IsolateClients: lambda _action: "blocking clients; the members can still reach each other",
+        model.IsolateClients: lambda _action: (
+            "blocking client connections; the members can still reach each other"
+        ),
         model.Scale: lambda action: (
             f"scaling StatefulSet {name} to {action.replicas} replicas"
             if action.replicas
@@ -505,7 +516,8 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
             "rolling back the restore: every PVC gets its original volume back"
         ),
         model.RecordAdmission: lambda _action: (
-            "admitting clients: every member matches the backup manifest and has applied a test write"
+            "allowing clients to connect again, because every member matches the backup manifest and has"
+            " applied a test write"
         ),
     }
     formatter = formatters.get(type(action))
@@ -514,7 +526,10 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
 
 
 def list_retained_volumes(journal: Journal, existing_volumes: t.Container[str]) -> list[Object]:
-    """Return the original volumes that still exist, each with the command that deletes it and its data."""
+    """Return one dict for each original volume that still exists after the restore.
+
+    Each dict includes the kubectl command that deletes the volume and its data.
+    """
     rows = []
     for ordinal, original in sorted(journal.old.items()):
         if original.volume in existing_volumes:

@@ -48,7 +48,7 @@ class RestorePlan:
 
 
 def validate_options(ctx: ModuleContext) -> None:
-    """Raise BadInput if the confirmed name is wrong, or if a restore has no backup ID."""
+    """Raise BadInput if ``confirm_name`` is not the cluster's name, or if a restore has no ``backup_id``."""
     params = ctx.params
     if params["confirm_name"] and params["confirm_name"] != ctx.name:
         raise BadInput(
@@ -63,7 +63,7 @@ def validate_options(ctx: ModuleContext) -> None:
             "backup_id",
             "",
             "it must name the backup to restore.",
-            "Set ``pc_backup_id`` to latest, or to an exact ID that the pc_backup_info module lists.",
+            "Set ``pc_backup_id`` to 'latest', or to a backup ID that the pc_backup_info module lists.",
         )
 
 
@@ -87,7 +87,9 @@ def _is_confirmed(ctx: ModuleContext, backup_id: str) -> bool:
 def _read_journal_and_signer(
     ctx: ModuleContext, keys: SigningKeys | None
 ) -> tuple[Journal | None, JournalSigner]:
-    """Return the stored journal, or None if there is none, and the signer for this cluster's journal.
+    """Read the restore journal from its ConfigMap, and return it with a JournalSigner for this cluster.
+
+    The journal is None if the ConfigMap does not exist.
 
     :raises Refused: the stored journal cannot be trusted.
     """
@@ -169,7 +171,9 @@ def _build_plan_from_cluster_state(
     stored_journal: Journal | None,
     signer: JournalSigner,
 ) -> RestorePlan:
-    """Observe the cluster and return the plan: what is lost, what is retained and what is recreated.
+    """Observe the cluster and return the restore plan.
+
+    The plan says which data is lost, which volumes are retained and which objects are recreated.
 
     :param manifest: the backup's manifest, plus the Services and Secrets that the backup does not contain.
     :param journal: the journal of the restore to plan, either new or unfinished.
@@ -243,7 +247,11 @@ def _build_plan_from_cluster_state(
 def _read_current_shards(
     observer: Observer, observation: Observation | None, manifest: Object
 ) -> list[Shard] | None:
-    """Return the shards of the running cluster if the manifest lists none. None if they are unknown."""
+    """Ask the running members for the cluster's message shards, and return the shards.
+
+    Return None if no member reports any. Also return None for a backup of all volumes, because the manifest
+    of such a backup already lists the shards.
+    """
     if observation is None or manifests.has_all_volumes(manifest):
         return None
     pod_names = [member.pod.name for member in observation.members if member.pod and member.raft]
@@ -269,7 +277,7 @@ def _observe_and_check_volumes(observer: RestoreObserver, is_rollback: bool) -> 
 def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
     """Build and log the plan for rolling back the unfinished restore.
 
-    :raises Refused: no restore is in progress, or the restore has already admitted clients.
+    :raises Refused: no restore is in progress, or clients can already write to the restored cluster.
     """
     journal, signer = _read_journal_and_signer(ctx, keys)
     cluster = f"{ctx.namespace}/{ctx.name}"
@@ -279,8 +287,9 @@ def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: 
         )
     if journal.opened:
         message = (
-            f"Cannot roll back the restore from backup {journal.backup}: clients have already been admitted,"
-            " and everything they have written since would be lost."
+            f"Cannot roll back the restore from backup {journal.backup}: clients are already allowed to"
+            " use the restored cluster, so a rollback would lose everything they have written since the"
+            " restore."
         )
         raise Refused("restore_opened", message)
 
@@ -293,7 +302,10 @@ def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: 
 
 
 def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object) -> Journal:
-    """Return the journal for a new restore. The cluster's original state is added once it is observed."""
+    """Return the journal (saved progress) for a new restore.
+
+    The cluster's original PVCs, replica count and NetworkPolicy are added later, after they are observed.
+    """
     template_name = names.find_data_pvc_template(statefulset)
     return Journal(
         backup=manifest["id"],
@@ -310,7 +322,10 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
 
 
 def find_profile(ctx: ModuleContext, manifest: Object) -> Profile:
-    """Return the backup's server profile, or the StatefulSet's for a rollback, which has no manifest."""
+    """Return the server profile (the settings for one server version) for this run.
+
+    A restore uses the backup's profile. A rollback has no backup manifest, so it uses the StatefulSet's.
+    """
     return restore_plan.resolve_profile(manifest, ctx.params["profile"]) if manifest else ctx.profile
 
 

@@ -39,7 +39,9 @@ from .planning import (
 
 
 def restore_cluster(ctx: ModuleContext) -> Object:
-    """Plan the restore, carry it out if the user gave both confirmations, and return the module's result.
+    """Plan the restore, carry it out if it is confirmed, and return the module's result.
+
+    The user must confirm both the cluster name and the backup ID.
 
     :raises Refused: the restore cannot start, has stopped, or was rolled back after a failure.
     """
@@ -62,7 +64,10 @@ class _RestoreProcedure(Procedure[RestoreState]):
         self._journal = plan.journal
 
     def plan(self) -> Plan:
-        """Return the plan. Without both confirmations, the run ends with the plan and changes nothing."""
+        """Return the plan of the restore.
+
+        The plan is carried out only if the user confirmed both the cluster name and the backup ID.
+        """
         plan = self._plan
         lines = list(plan.lines)
         if not plan.is_already_restored:
@@ -86,8 +91,9 @@ class _RestoreProcedure(Procedure[RestoreState]):
         """Return the restore operation, and add a warning if clients cannot be blocked while it runs."""
         operation = _build_restore_operation(self.run, self._plan)
         message = (
-            "Clients are not blocked during the restore: the cluster has no NetworkPolicy to restrict, and"
-            " this account may not read the API server's addresses, which a temporary NetworkPolicy needs."
+            "Clients are not blocked during the restore, because the cluster has no NetworkPolicy. A"
+            " temporary NetworkPolicy cannot be created either: it must list the API server's addresses, and"
+            " this account is not allowed to read those addresses."
         )
         if operation.options.can_isolate_clients:
             message = operation.executor.describe_remaining_client_access()
@@ -100,12 +106,15 @@ class _RestoreProcedure(Procedure[RestoreState]):
         return operation
 
     def update_result(self, ended: LoopResult[RestoreState]) -> None:
-        """Report which raft log entries were lost and which original volumes are retained."""
+        """Add the lost raft log entries and the retained original volumes to the module's result."""
         self._journal = ended.state.journal or self._journal
         self.result = _build_result(self._plan, self._journal, ended.state.volumes)
 
     def describe_end(self, ended: LoopResult[RestoreState]) -> Ending:
-        """Return the outcome. A rollback is a success if the user asked for it, and otherwise a failure."""
+        """Return the outcome of the restore.
+
+        A rollback counts as a success if the user requested it, and as a failure if an error caused it.
+        """
         backup_id, cause = self._journal.backup, ended.rollback_cause
         if ended.action.state == DONE:
             return Ending(DONE, f"The cluster was restored from backup {backup_id}.")
@@ -122,7 +131,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
         return Ending(ROLLED_BACK, f"{summary} {cause_message}", cause.reason, error)
 
     def needs_receipt(self, ending: Ending) -> bool:
-        """Return True: every restore that reached the reconcile loop leaves a receipt."""
+        """Return True, because every restore that has started writes a receipt (operation record)."""
         return True
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
@@ -130,7 +139,10 @@ class _RestoreProcedure(Procedure[RestoreState]):
         self.result["concerns"] += _format_warnings(concerns)
 
     def follow_up(self, ended: LoopResult[RestoreState]) -> None:
-        """Store the backup manifest in the namespace if it is missing there, and annotate the new PVCs."""
+        """After a successful restore, annotate the new PVCs and store the backup manifest in the namespace.
+
+        The manifest is stored only if the namespace does not have it yet.
+        """
         if ended.action.state == DONE:
             ctx = self._ctx
             self.add_concerns(_store_manifest_in_namespace(ctx, self._plan))
@@ -191,7 +203,10 @@ def _format_warnings(reasons: t.Iterable[Reason]) -> list[Object]:
 
 
 def _store_manifest_in_namespace(ctx: ModuleContext, plan: RestorePlan) -> tuple[Reason, ...]:
-    """Store the manifest in the namespace if only the repository has it. Return a warning on failure."""
+    """Copy the backup manifest into the cluster's namespace if it was found only in the backup repository.
+
+    Return a warning if the copy fails, and otherwise an empty tuple.
+    """
     backup = plan.stored_backup
     if backup is None or backup.found_in == "cluster":
         return ()

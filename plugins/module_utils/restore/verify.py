@@ -42,13 +42,16 @@ class MemberIdentity(t.NamedTuple):
 def list_identity_file_paths(
     manifest: t.Mapping[str, t.Any], candidate_paths: t.Sequence[str]
 ) -> tuple[str, ...]:
-    """Return those of the profile's identity file paths that exist in the backup."""
+    """Return the paths of the backed-up files that contain the member ID (identity files).
+
+    :param candidate_paths: the paths at which this server version can store such files.
+    """
     backup_paths = {row["path"] for row in manifest["files"]}
     return tuple(path for path in candidate_paths if path in backup_paths)
 
 
 def read_member_identities(manifest: t.Mapping[str, t.Any]) -> dict[int, MemberIdentity]:
-    """Return the identity of every member in the manifest's raft groups, by raft ID."""
+    """Return the raft ID and address of every member that the backup manifest lists, keyed by raft ID."""
     identities: dict[int, MemberIdentity] = {}
     for group in manifest["groups"].values():
         for raft_id, address in group["nodes"].items():
@@ -57,9 +60,10 @@ def read_member_identities(manifest: t.Mapping[str, t.Any]) -> dict[int, MemberI
 
 
 def rewrite_identity_file(text: str, source: MemberIdentity, target: MemberIdentity) -> str | None:
-    """Return the identity file with the source member replaced by the target member.
+    """Return the file's text with the source member's identity replaced by the target member's.
 
-    Return None if the file does not contain the source's raft ID, because it is then unclear what to change.
+    Return None if the text does not contain the source member's raft ID, because it is then unclear what to
+    change.
     """
     try:
         document = parse_json(text)
@@ -98,7 +102,10 @@ def split_log_into_files(
 
 
 def build_expected_file_list(manifest: t.Mapping[str, t.Any], rewritten_files: t.Mapping[str, str]) -> Object:
-    """Return the manifest's file list, with the sizes and hashes of the rewritten files updated."""
+    """Return the files that a volume should contain after some of them were rewritten.
+
+    The result is the backup manifest's file list, with new sizes and hashes for the rewritten files.
+    """
     rows = []
     for row in manifest["files"]:
         text = rewritten_files.get(row["path"])
@@ -111,7 +118,7 @@ def build_expected_file_list(manifest: t.Mapping[str, t.Any], rewritten_files: t
 def build_identity_config_map_data(
     rewritten_files: t.Mapping[str, str], original_files: t.Mapping[str, str]
 ) -> dict[str, str]:
-    """Return ConfigMap data that contains the rewritten identity files and their originals."""
+    """Return ConfigMap data with the files that contain the member ID, both rewritten and as backed up."""
     rewritten_data = {to_configmap_key(path): text for path, text in rewritten_files.items()}
     original_data = {
         f"{ORIGINAL_FILE_KEY_PREFIX}{to_configmap_key(path)}": text for path, text in original_files.items()
@@ -122,9 +129,10 @@ def build_identity_config_map_data(
 def read_original_identity_files(
     config_map_data: t.Mapping[str, str], manifest: t.Mapping[str, t.Any], paths: t.Sequence[str]
 ) -> dict[str, str] | None:
-    """Return the original identity files that the ConfigMap stores, by path.
+    """Read the backed-up versions of the files that contain the member ID from ConfigMap data.
 
-    Return None if one of them is missing or does not match its hash in the manifest.
+    Return the contents by path. Return None if a file is missing or does not match its hash in the backup
+    manifest.
     """
     hashes_by_path = {row["path"]: row["sha256"] for row in manifest["files"]}
     original_files = {}
@@ -150,9 +158,9 @@ def check_raft_state(
     health: Health,
     target_indexes: t.Mapping[str, int],
 ) -> tuple[Reason, ...]:
-    """Return the ways in which the restored cluster is unhealthy or its raft state differs from the manifest.
+    """Check that the restored cluster is healthy and that its raft state matches the backup manifest.
 
-    An empty result means that the raft state is correct. The marker and the records are checked separately.
+    Return one Reason for each problem; empty if there is none. The stored data is checked separately.
 
     :param target_indexes: raft group -> the log index that every member must have applied.
     """
@@ -221,9 +229,10 @@ def _check_members_caught_up(
 
 
 def check_marker_values(marker: t.Mapping[str, str], values: MarkerValuesByOrdinal) -> tuple[Reason, ...]:
-    """Return a failure for each member that does not return the marker's value.
+    """Return a failure for each member that did not return the expected value for a test key.
 
-    :param marker: the ``key`` and the ``value`` of a test write.
+    :param marker: the test ``key`` and its expected ``value``.
+    :param values: member ordinal -> the value that the member returned; None if it did not respond.
     """
     expected_value = marker["value"]
     failures = []
@@ -241,8 +250,8 @@ def check_marker_values(marker: t.Mapping[str, str], values: MarkerValuesByOrdin
 
 CONTENT_LOST_CODE = "content_lost"
 CONTENT_NOT_RECORDED_MESSAGE = (
-    "content not recorded: the backup manifest has no record counts, so the members are verified only by"
-    " their files and raft state"
+    "content not recorded: the backup manifest does not say how many records the backup contains, so the"
+    " members are not checked for missing records; only their files and raft state are verified"
 )
 
 
@@ -251,13 +260,15 @@ def check_for_missing_records(
     records_by_ordinal: t.Mapping[int, RecordLists | str],
     no_writes_since: bool,
 ) -> tuple[Reason, ...]:
-    """Return a failure for each member that is missing records which the backup's verification found.
+    """Return a failure for each member that lacks some of the records in the backup.
 
-    The backup's raft log can contain entries that were not applied yet. Each of them may have changed one
-    record since, so that many missing records are tolerated.
+    The backup's records were listed when the backup was verified. At that time, some entries of its raft log
+    may not have been applied yet. Each such entry can have changed one record since, so one missing record is
+    tolerated for each entry.
 
     :param records_by_ordinal: each member's records, or the error message if they could not be read.
-    :param no_writes_since: no client can have written since the restore, so a changed checksum also counts.
+    :param no_writes_since: True if no client can have written since the restore. A changed checksum is then a
+        failure too.
     """
     group = manifest["content"]["group"]
     unapplied_count = manifest["content"]["unapplied"]
@@ -287,7 +298,7 @@ def check_for_missing_records(
             backup_digest, digests[ordinal], list(digests.values()), unapplied_count
         ):
             counts = ", ".join(f"{count} {kind.replace('_', ' ')}" for kind, count in lost_by_kind.items())
-            message = f"Member {ordinal} is missing records of the backup: at least {counts}."
+            message = f"Member {ordinal} is missing records that the backup contains: at least {counts}."
             failures.append(Reason("content_lost", message, ordinal))
     return tuple(failures)
 
