@@ -18,7 +18,7 @@ PAGE = ROOT / "docs" / "docsite" / "rst" / "reason_codes.rst"
 REASONS_FILE = ROOT / "plugins" / "module_utils" / "reasons.py"
 # Matches a code's entry through its "What to do" line. Later lines of that paragraph are left unchanged.
 ENTRY = re.compile(
-    r"^(?P<before>``(?P<code>[a-z_]+)``\n(?:(?!``).*\n)*?    \*What to do:\* )(?P<step>.*)$", re.MULTILINE
+    r"^(?P<before>``(?P<code>[a-z_]+)``\n(?:(?!``).*\n)*?    \*What to do:\*) ?(?P<step>.*)$", re.MULTILINE
 )
 
 
@@ -44,4 +44,4 @@ def replace_next_steps(page: str, steps: Mapping[str, str]) -> str:
     entries = {entry["code"] for entry in ENTRY.finditer(page)}
     if missing := sorted(steps.keys() - entries):
         raise ToolError(f"{PAGE.name} has no *What to do:* line for {', '.join(missing)}.")
-    return ENTRY.sub(lambda entry: entry["before"] + steps.get(entry["code"], entry["step"]), page)
+    return ENTRY.sub(lambda entry: f"{entry['before']} {steps.get(entry['code'], entry['step'])}", page)

@@ -105,6 +105,7 @@ statefulset_adopt: "{{ pc_adopt | default('') | robustmq.placement_center.given(
 statefulset_force: "{{ pc_shared_force }}"
 statefulset_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(10) }}"
 statefulset_wait_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"
+statefulset_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 statefulset_min_free_percent: "{{ pc_min_free_percent | default('') | robustmq.placement_center.given(0) }}"
 statefulset_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 statefulset_receipt_dest: "{{ pc_shared_receipt_dest }}"

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 from dataclasses import replace
 
@@ -11,6 +12,7 @@ from ..cluster import evaluation, report, shard_loss
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.findings import tolerate_missing_volume_stats
 from ..cluster.model import Health, Observation, Reason
+from ..cluster.names import get_unfinished_restore_backup, restore_config_map_name
 from ..cluster.observe import Observer
 from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
 from ..cluster.raft import HealthLimits
@@ -18,7 +20,7 @@ from ..cluster.shard_survey import survey_shards
 from ..context import ModuleContext
 from ..deploy import node_address
 from ..deploy.active_config import read_broker_access, read_template_config
-from ..errors import BadInput, Refused
+from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
 from ..wait import Clock, StuckDetector, WaitResult, wait_until_stable
@@ -84,6 +86,8 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         ),
     )
     observation, health = wait_result.last_observation
+    if not health.healthy:
+        health = replace(health, reasons=(*_check_unfinished_restore(ctx), *health.reasons))
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) if observation.sts else None
     observer = replace(observer, profile=ctx.profile_for_statefulset(statefulset))
     single_copies, warnings = (
@@ -99,6 +103,18 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     return _build_result_or_fail(wait_result, health, single_copies, broker, params)
 
 
+def _check_unfinished_restore(ctx: ModuleContext) -> list[Reason]:
+    """Return a reason if a restore is unfinished. It explains the other findings, and changes the advice.
+
+    An account that is not allowed to read the journal gets only the other findings.
+    """
+    name = restore_config_map_name(ctx.name)
+    with contextlib.suppress(PcError):
+        if backup_id := get_unfinished_restore_backup(ctx.kube.get("ConfigMap", name, ctx.namespace)):
+            return [Reason("restore_unfinished", f"A restore from backup {backup_id} has not finished.")]
+    return []
+
+
 def _find_single_copies(
     observer: Observer, observation: Observation
 ) -> tuple[list[dict[str, t.Any]] | None, list[Reason]]:
@@ -112,9 +128,8 @@ def _find_single_copies(
     )
     if placement is None:
         text = "Cannot tell which topics have only one copy, because no member could list the message shards."
-        has_raft_status = any(
-            member.raft for member in observation.members
-        )  # otherwise the reasons already explain it
+        # If no member answers, the health reasons already explain why.
+        has_raft_status = any(member.raft for member in observation.members)
         return None, [Reason("single_copy_topics", text)] if has_raft_status else []
 
     losses = shard_loss.find_single_copies(placement, observation)

@@ -153,6 +153,9 @@ argument_specs:
       statefulset_wait_patience:
         description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
+      statefulset_max_lag:
+        description: Maximum number of raft log entries by which a member may lag its leader in the final health check.
+        type: int
       statefulset_min_free_percent:
         description: >-
           Minimum free space on every volume at the end, in percent. 0 turns the check off, which suits new volumes. They are empty, and the kubelet

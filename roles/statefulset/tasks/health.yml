@@ -9,6 +9,7 @@
     stable_seconds: "{{ statefulset_stable_seconds }}"
     wait_timeout: "{{ statefulset_wait_timeout }}"
     wait_patience: "{{ statefulset_wait_patience | default(omit) }}"
+    max_lag: "{{ statefulset_max_lag | default(omit) }}"
     min_free_percent: "{{ statefulset_min_free_percent }}"
     must_pass: true
   register: statefulset_health

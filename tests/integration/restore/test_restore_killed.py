@@ -76,6 +76,15 @@ def test_killed_at_the_places_that_matter_it_goes_on(cluster: Cluster) -> None:
         run = start_restore(cluster, backup)
         run.wait_until(lambda place=place: place(cluster), place.__name__, 240)
         run.kill()
+        if place is exchanged:
+            status = cluster.play("status")
+            assert status.last_result("pc_health")["reasons"][0]["code"] == "restore_unfinished", (
+                status.output
+            )
+            assert (
+                "placement_center.restore " in status.output
+                and "placement_center.deploy" not in status.output
+            )
     ends_right(cluster, writer, backup, began)
 
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What Kubernetes tells against health: each fact its code, and what is not known is never healthy."""
+"""Health findings outside raft: each fact has its reason code, and an unknown fact is never healthy."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation as cluster_verdict,
+    evaluation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     DisruptionBudget,
@@ -34,13 +34,13 @@ Change = t.Callable[[Observation], Observation]
 REFUSED = ProbeResult(False, "port_closed", "connection refused")
 
 
-def seen(**fields: t.Any) -> Change:
+def with_observation(**fields: t.Any) -> Change:
     """Replaces fields of the observation."""
     return lambda o: dataclasses.replace(o, **fields)
 
 
-def member(**fields: t.Any) -> Change:
-    """Replaces fields of the second member."""
+def with_member(**fields: t.Any) -> Change:
+    """Replaces fields of member 2. The ordinals in these tests start at 1."""
     return lambda o: dataclasses.replace(
         o, members=tuple(dataclasses.replace(m, **fields) if m.ordinal == 2 else m for m in o.members)
     )
@@ -49,37 +49,37 @@ def member(**fields: t.Any) -> Change:
 def _inner(part: str, fields: dict[str, t.Any]) -> Change:
     def change(o: Observation) -> Observation:
         found = getattr(o.members[1], part) if o.members else None
-        return o if found is None else member(**{part: dataclasses.replace(found, **fields)})(o)
+        return o if found is None else with_member(**{part: dataclasses.replace(found, **fields)})(o)
 
     return change
 
 
-def pod(**fields: t.Any) -> Change:
-    """Replaces fields of the second member's pod."""
+def with_pod(**fields: t.Any) -> Change:
+    """Replaces fields of the pod of member 2."""
     return _inner("pod", fields)
 
 
-def claim(**fields: t.Any) -> Change:
-    """Replaces fields of the second member's claim."""
+def with_pvc(**fields: t.Any) -> Change:
+    """Replaces fields of the PVC of member 2."""
     return _inner("pvc", fields)
 
 
-def raft(**fields: t.Any) -> Change:
-    """Replaces fields of what the second member says of its group."""
+def with_raft_status(**fields: t.Any) -> Change:
+    """Replaces fields of the raft status of member 2."""
 
     def change(o: Observation) -> Observation:
         said = o.members[1].raft if o.members else None
-        return o if said is None else member(raft={"g": dataclasses.replace(said["g"], **fields)})(o)
+        return o if said is None else with_member(raft={"g": dataclasses.replace(said["g"], **fields)})(o)
 
     return change
 
 
-def owner(**fields: t.Any) -> Change:
+def with_statefulset(**fields: t.Any) -> Change:
     """Replaces fields of the set."""
     return lambda o: dataclasses.replace(o, sts=o.sts and dataclasses.replace(o.sts, **fields))
 
 
-def also(*changes: Change) -> Change:
+def combine(*changes: Change) -> Change:
     """All of them, one after the other."""
 
     def change(o: Observation) -> Observation:
@@ -105,7 +105,7 @@ def selected(o: Observation, also_the_second: bool) -> Observation:
 
 
 def test_a_service_for_some_members_alone_speaks_against_no_other() -> None:
-    assert cluster_verdict.evaluate_health(selected(three(), False), LIMITS).healthy
+    assert evaluation.evaluate_health(selected(three(), False), LIMITS).healthy
 
 
 def served_by(name: str) -> Change:
@@ -134,131 +134,165 @@ def misled(service: str) -> Change:
 
 
 OURS = {PROFILE_ANNOTATION: "contract"}
-NAMED = raft(nodes={2: "pc-2.hl.n.svc.cluster.local:1228"})
+NAMED = with_raft_status(nodes={2: "pc-2.hl.n.svc.cluster.local:1228"})
 NOT_ALLOWED = (Reason("forbidden", "could not get Node"),)
 UNHEALTHY: list[tuple[str, Change, set[str]]] = [
-    ("scaled to zero", seen(members=()), {"no_members"}),
-    ("members have no names", owner(service_name="pc-headless", annotations=OURS), {"service_missing"}),
-    ("raft knows members by them", also(owner(service_name="hl"), NAMED), {"service_missing"}),
-    ("clients have no service", also(owner(annotations=OURS), served_by("web")), {"service_missing"}),
+    ("scaled to zero", with_observation(members=()), {"no_members"}),
+    (
+        "members have no names",
+        with_statefulset(service_name="pc-headless", annotations=OURS),
+        {"service_missing"},
+    ),
+    ("raft knows members by them", combine(with_statefulset(service_name="hl"), NAMED), {"service_missing"}),
+    (
+        "clients have no service",
+        combine(with_statefulset(annotations=OURS), served_by("web")),
+        {"service_missing"},
+    ),
     ("clients are led elsewhere", misled("pc"), {"not_in_service"}),
     (
         "names lead elsewhere",
-        also(owner(service_name="hl", annotations=OURS), misled("hl")),
+        combine(with_statefulset(service_name="hl", annotations=OURS), misled("hl")),
         {"not_in_service"},
     ),
-    ("a pod of the set beyond its ordinals", seen(foreign_pods=("pc-7",)), {"foreign_pod"}),
-    ("another pod on a member's volume", seen(foreign_pvc_writers=(("copy", 2),)), {"claim_shared"}),
-    ("a right is missing", seen(read_errors=NOT_ALLOWED), {"forbidden"}),
-    ("services unknown without a reason", seen(ready_endpoints=None), {"unknown_fact"}),
-    ("budgets unknown without a reason", seen(pdbs=None), {"unknown_fact"}),
-    ("nodes unknown without a reason", seen(nodes={}), {"unknown_fact"}),
-    ("nodes unknown for a reason", seen(nodes={}, read_errors=NOT_ALLOWED), {"forbidden"}),
-    ("node gone", seen(nodes={"node": Node("node", False)}), {"node_not_ready"}),
-    ("node's disk fills", seen(nodes={"node": Node("node", True, ("DiskPressure",))}), {"node_pressure"}),
-    ("no pod", member(pod=None), {"pod_missing"}),
-    ("pod goes", pod(terminating=True), {"pod_terminating"}),
-    ("pod not Ready", pod(ready=False), {"pod_not_ready"}),
-    ("Ready, but no traffic", pod(uid="new"), {"not_in_service"}),
-    ("no service at all", seen(ready_endpoints={}), {"not_in_service"}),
+    ("a pod of the set beyond its ordinals", with_observation(foreign_pods=("pc-7",)), {"foreign_pod"}),
+    (
+        "another pod on a member's volume",
+        with_observation(foreign_pvc_writers=(("copy", 2),)),
+        {"claim_shared"},
+    ),
+    ("a right is missing", with_observation(read_errors=NOT_ALLOWED), {"forbidden"}),
+    ("services unknown without a reason", with_observation(ready_endpoints=None), {"unknown_fact"}),
+    ("budgets unknown without a reason", with_observation(pdbs=None), {"unknown_fact"}),
+    ("nodes unknown without a reason", with_observation(nodes={}), {"unknown_fact"}),
+    ("nodes unknown for a reason", with_observation(nodes={}, read_errors=NOT_ALLOWED), {"forbidden"}),
+    ("node gone", with_observation(nodes={"node": Node("node", False)}), {"node_not_ready"}),
+    (
+        "node's disk fills",
+        with_observation(nodes={"node": Node("node", True, ("DiskPressure",))}),
+        {"node_pressure"},
+    ),
+    ("no pod", with_member(pod=None), {"pod_missing"}),
+    ("pod goes", with_pod(terminating=True), {"pod_terminating"}),
+    ("pod not Ready", with_pod(ready=False), {"pod_not_ready"}),
+    ("Ready, but no traffic", with_pod(uid="new"), {"not_in_service"}),
+    ("no service at all", with_observation(ready_endpoints={}), {"not_in_service"}),
     ("selected by a service that sends it nothing", lambda o: selected(o, True), {"not_in_service"}),
-    ("the set is being deleted", owner(terminating=True), {"set_missing"}),
-    ("no claim", member(pvc=None), {"claim_missing"}),
-    ("no claim template", also(owner(has_pvc_template=False), member(pvc=None)), {"no_claim_template"}),
+    ("the set is being deleted", with_statefulset(terminating=True), {"set_missing"}),
+    ("no claim", with_member(pvc=None), {"claim_missing"}),
+    (
+        "no claim template",
+        combine(with_statefulset(has_pvc_template=False), with_member(pvc=None)),
+        {"no_claim_template"},
+    ),
     (
         "claims unknown without a reason",
-        also(member(pvc=None), seen(pvcs_readable=False)),
+        combine(with_member(pvc=None), with_observation(pvcs_readable=False)),
         {"unknown_fact"},
     ),
-    ("claim waits", claim(phase="Pending"), {"claim_pending"}),
-    ("claim grows", claim(resize_status="NodeResizePending"), {"claim_resizing"}),
-    ("claim lost", claim(phase="Lost"), {"claim_lost"}),
-    ("claim goes", claim(terminating=True), {"claim_terminating"}),
-    ("claim lost, and goes", claim(phase="Lost", terminating=True), {"claim_lost", "claim_terminating"}),
-    ("space unknown", claim(usage=None), {"free_space_unknown"}),
-    ("few bytes", claim(usage=usage(free=50)), {"volume_full"}),
-    ("few inodes", claim(usage=usage(inodes_free=50)), {"volume_full"}),
-    ("ready says no", member(ready=ProbeResult(False, "storage_error", "x")), {"storage_error"}),
+    ("claim waits", with_pvc(phase="Pending"), {"claim_pending"}),
+    ("claim grows", with_pvc(resize_status="NodeResizePending"), {"claim_resizing"}),
+    ("claim lost", with_pvc(phase="Lost"), {"claim_lost"}),
+    ("claim goes", with_pvc(terminating=True), {"claim_terminating"}),
+    ("claim lost, and goes", with_pvc(phase="Lost", terminating=True), {"claim_lost", "claim_terminating"}),
+    ("space unknown", with_pvc(usage=None), {"free_space_unknown"}),
+    ("few bytes", with_pvc(usage=usage(free=50)), {"volume_full"}),
+    ("few inodes", with_pvc(usage=usage(inodes_free=50)), {"volume_full"}),
+    ("ready says no", with_member(ready=ProbeResult(False, "storage_error", "x")), {"storage_error"}),
     (
         "alive says no",
-        member(alive=ProbeResult(False, "process_unresponsive", "x")),
+        with_member(alive=ProbeResult(False, "process_unresponsive", "x")),
         {"process_unresponsive"},
     ),
-    ("Ready, and nobody was asked", also(member(raft=None), pod(container_running=False)), {"no_answer"}),
+    (
+        "Ready, and nobody was asked",
+        combine(with_member(raft=None), with_pod(container_running=False)),
+        {"no_answer"},
+    ),
     (
         "port closed for long",
-        also(
-            member(raft=None, raft_error=REFUSED),
-            pod(started_at="1969-12-31T00:00:00Z", startup_grace_seconds=60),
+        combine(
+            with_member(raft=None, raft_error=REFUSED),
+            with_pod(started_at="1969-12-31T00:00:00Z", startup_grace_seconds=60),
         ),
         {"port_closed"},
     ),
     (
         "port closed while Ready",
-        also(
-            member(raft=None, raft_error=REFUSED),
-            pod(started_at="1970-01-01T00:00:00Z", startup_grace_seconds=60),
+        combine(
+            with_member(raft=None, raft_error=REFUSED),
+            with_pod(started_at="1970-01-01T00:00:00Z", startup_grace_seconds=60),
         ),
         {"port_closed"},
     ),
     (
         "port not open yet",
-        also(
-            member(raft=None, raft_error=REFUSED),
-            pod(started_at="1970-01-01T00:00:00Z", startup_grace_seconds=60, ready=False),
+        combine(
+            with_member(raft=None, raft_error=REFUSED),
+            with_pod(started_at="1970-01-01T00:00:00Z", startup_grace_seconds=60, ready=False),
         ),
         {"starting", "pod_not_ready"},
     ),
-    ("raft unread without a reason", member(raft=None), {"no_answer"}),
+    ("raft unread without a reason", with_member(raft=None), {"no_answer"}),
 ]
 
 
 @pytest.mark.parametrize("change, wanted", [c[1:] for c in UNHEALTHY], ids=[c[0] for c in UNHEALTHY])
 def test_each_fact_has_its_own_code(change: Change, wanted: set[str]) -> None:
-    verdict = cluster_verdict.evaluate_health(change(three()), LIMITS)
+    verdict = evaluation.evaluate_health(change(three()), LIMITS)
     assert codes(verdict) == wanted and not verdict.healthy
 
 
 WARNED: list[tuple[str, Change, str]] = [
-    ("claims go with the set", owner(pvc_deletion_triggers=("deleted",)), "retention_delete"),
-    ("what members mount is gone", seen(missing_config_maps=("pc-config",)), "named_missing"),
-    ("no budget", seen(pdbs=()), "budget_missing"),
-    ("a budget that grants nothing", seen(pdbs=(DisruptionBudget("pc", 0),)), "budget_exhausted"),
-    ("a budget that an operation has closed", seen(pdbs=(DisruptionBudget("pc", 0, True),)), "budget_closed"),
-    ("two budgets", seen(pdbs=(DisruptionBudget("pc", 1), DisruptionBudget("all", 1))), "budget_exhausted"),
-    ("two revisions", pod(revision="next"), "revisions_differ"),
+    ("claims go with the set", with_statefulset(pvc_deletion_triggers=("deleted",)), "retention_delete"),
+    ("what members mount is gone", with_observation(missing_config_maps=("pc-config",)), "named_missing"),
+    ("no budget", with_observation(pdbs=()), "budget_missing"),
+    ("a budget that grants nothing", with_observation(pdbs=(DisruptionBudget("pc", 0),)), "budget_exhausted"),
+    (
+        "a budget that an operation has closed",
+        with_observation(pdbs=(DisruptionBudget("pc", 0, True),)),
+        "budget_closed",
+    ),
+    (
+        "two budgets",
+        with_observation(pdbs=(DisruptionBudget("pc", 1), DisruptionBudget("all", 1))),
+        "budget_exhausted",
+    ),
+    ("two revisions", with_pod(revision="next"), "revisions_differ"),
     ("a service that leads to others too", shared_service, "not_in_service"),
-    ("a template that nobody runs yet", owner(update_revision="next"), "revisions_differ"),
+    ("a template that nobody runs yet", with_statefulset(update_revision="next"), "revisions_differ"),
     (
         "an image that was changed in the pod alone",
-        also(owner(update_revision="rev"), pod(image="img:2")),
+        combine(with_statefulset(update_revision="rev"), with_pod(image="img:2")),
         "revisions_differ",
     ),
     (
         "restarted just now",
-        also(pod(restart_count=1, started_at="1970-01-01T00:00:00Z"), seen(timestamp=30.0)),
+        combine(
+            with_pod(restart_count=1, started_at="1970-01-01T00:00:00Z"), with_observation(timestamp=30.0)
+        ),
         "restarted",
     ),
 ]
 
 
 def test_a_tag_that_an_admission_resolves_is_no_other_image() -> None:
-    change = also(owner(update_revision="rev"), pod(image="img@sha256:0123456789abcdef"))
-    assert cluster_verdict.evaluate_health(change(three()), LIMITS).concerns == ()
+    change = combine(with_statefulset(update_revision="rev"), with_pod(image="img@sha256:0123456789abcdef"))
+    assert evaluation.evaluate_health(change(three()), LIMITS).concerns == ()
 
 
 @pytest.mark.parametrize("change, code", [c[1:] for c in WARNED], ids=[c[0] for c in WARNED])
 def test_a_concern_does_not_speak_against_health(change: Change, code: str) -> None:
-    verdict = cluster_verdict.evaluate_health(change(three()), LIMITS)
+    verdict = evaluation.evaluate_health(change(three()), LIMITS)
     assert [w.code for w in verdict.concerns] == [code] and verdict.healthy
 
 
 def test_a_service_that_nobody_needs_is_not_missed() -> None:
     """A set that somebody has made by hand may name one that never was."""
-    by_address = raft(nodes={2: "10.0.0.2:1228"})
-    for change in (by_address, also(misled("hl"), by_address)):
-        assert cluster_verdict.evaluate_health(
-            also(owner(service_name="hl"), change)(three()), LIMITS
+    by_address = with_raft_status(nodes={2: "10.0.0.2:1228"})
+    for change in (by_address, combine(misled("hl"), by_address)):
+        assert evaluation.evaluate_health(
+            combine(with_statefulset(service_name="hl"), change)(three()), LIMITS
         ).healthy
 
 
@@ -273,10 +307,10 @@ def test_a_service_that_nobody_needs_is_not_missed() -> None:
 )
 def test_what_keeps_a_pod_from_its_volumes_is_told(about: str, reason: str, at: str, told: bool) -> None:
     event = Event(about, reason, 'configmap "pc-config" not found', 1, at)
-    waits = pod(
+    waits = with_pod(
         ready=False, container_running=False, message="ContainerCreating", created_at="2026-01-01T00:00:00Z"
     )
-    verdict = cluster_verdict.evaluate_health(also(waits, seen(events=(event,)))(three()), LIMITS)
+    verdict = evaluation.evaluate_health(combine(waits, with_observation(events=(event,)))(three()), LIMITS)
     assert any('"pc-config" not found' in r.message for r in verdict.reasons) is told
 
 
@@ -297,26 +331,29 @@ def test_a_volume_that_cannot_be_made_is_told_before_the_pod_that_waits_for_it(
     said: str, at: str, stuck: bool
 ) -> None:
     event = Event("PersistentVolumeClaim/data-pc-2", "ProvisioningFailed", said, 1, at)
-    waits = also(
-        pod(
+    waits = combine(
+        with_pod(
             ready=False,
             container_running=False,
             problem_code="pod_unschedulable",
             created_at="2026-01-01T00:00:00Z",
         ),
-        claim(phase="Pending", volume=""),
-        seen(events=(event,) if said else ()),
+        with_pvc(phase="Pending", volume=""),
+        with_observation(events=(event,) if said else ()),
     )
-    verdict = cluster_verdict.evaluate_health(waits(three()), LIMITS)
-    assert (cluster_verdict.find_stuck_reason_code(verdict) == "claim_pending") is stuck
+    verdict = evaluation.evaluate_health(waits(three()), LIMITS)
+    assert (evaluation.find_stuck_reason_code(verdict) == "claim_pending") is stuck
     told = bool(said) and any(said in r.message for r in verdict.reasons if r.code == "claim_pending")
     assert told is (at > "2026")
 
 
 def test_a_restart_long_ago_is_no_news() -> None:
     assert (
-        cluster_verdict.evaluate_health(
-            also(pod(restart_count=9, started_at="1970-01-01T00:00:00Z"), seen(timestamp=9000.0))(three()),
+        evaluation.evaluate_health(
+            combine(
+                with_pod(restart_count=9, started_at="1970-01-01T00:00:00Z"),
+                with_observation(timestamp=9000.0),
+            )(three()),
             LIMITS,
         ).concerns
         == ()
@@ -324,27 +361,27 @@ def test_a_restart_long_ago_is_no_news() -> None:
 
 
 def test_the_gate_on_free_space_can_be_switched_off_in_so_many_words() -> None:
-    blind = claim(usage=NOT_ALLOWED[0])(three())
-    (reason,) = cluster_verdict.evaluate_health(blind, LIMITS).reasons
+    blind = with_pvc(usage=NOT_ALLOWED[0])(three())
+    (reason,) = evaluation.evaluate_health(blind, LIMITS).reasons
     assert reason.code == "free_space_unknown" and mentions(reason.message, "data-pc-2", "could not get Node")
-    assert cluster_verdict.evaluate_health(blind, HealthLimits(min_free_percent=0)).healthy
+    assert evaluation.evaluate_health(blind, HealthLimits(min_free_percent=0)).healthy
 
 
 WORSE = (
     [change for name, change, codes in UNHEALTHY]
-    + [raft(**fault) for fault in FAULTS]
-    + [member(raft=None, raft_error=SILENT)]
+    + [with_raft_status(**fault) for fault in FAULTS]
+    + [with_member(raft=None, raft_error=SILENT)]
 )
 
 
 @given(st.lists(st.sampled_from(WORSE), min_size=1, max_size=6))
 def test_whatever_is_added_or_forgotten_unhealthy_stays_unhealthy(changes: list[Change]) -> None:
     o = three()
-    assert cluster_verdict.evaluate_health(o, LIMITS).healthy
+    assert evaluation.evaluate_health(o, LIMITS).healthy
     free = {1, 2, 3}
     for change in changes:
         o = change(o)
-        verdict = cluster_verdict.evaluate_health(o, LIMITS)
+        verdict = evaluation.evaluate_health(o, LIMITS)
         assert not verdict.healthy
         now = {r.ordinal for r in verdict.restart_safety if r.is_safe}
         assert now - {2} <= free, "what ails the second member never frees another for a restart"
