@@ -7,7 +7,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation of ``LAG_SPEC``."""
+    """Documentation of ``MAX_LAG_SPEC``."""
 
     DOCUMENTATION = r"""
 options:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation of ``PARTS_SPEC``, which ``pc_apply`` uses."""
+    """Documentation of ``COMPONENTS_SPEC``, which ``pc_apply`` uses."""
 
     DOCUMENTATION = r"""
 options:
