@@ -90,7 +90,10 @@ class VolumeExpansion(Operation[ExpandState]):
         return iteration
 
     def act(self, action: Action, state: ExpandState) -> bool:
-        """Resize one PVC or recreate the StatefulSet, provided that it is unchanged since it was observed."""
+        """Resize one PVC or recreate the StatefulSet.
+
+        The write fails with a conflict if the object has changed since it was observed.
+        """
         if isinstance(action, RequestResize):
             patch = {
                 "metadata": {"resourceVersion": action.pvc.resource_version},
@@ -144,7 +147,7 @@ def dry_run_recreation(kube: Kube, statefulset: Object, template_name: str, size
 def recreate_statefulset(
     kube: Kube, statefulset: Object, template_name: str, size: str, log: Log, waiter: Waiter
 ) -> None:
-    """Delete this exact version of the StatefulSet, keeping its pods, and recreate it with the new PVC size.
+    """Delete the StatefulSet without deleting its pods, and recreate it with the new PVC size.
 
     :raises Conflict: the StatefulSet has changed since it was read. Nothing was done.
     """
@@ -163,15 +166,20 @@ def recreate_statefulset(
 
 
 def find_recreation_configmap(kube: Kube, namespace: str, name: str) -> Object | None:
-    """Return the ConfigMap that stores a StatefulSet during its recreation, or None if there is none."""
+    """Return the ConfigMap that stores the StatefulSet's definition while the StatefulSet is recreated.
+
+    Return None if that ConfigMap does not exist.
+    """
     return kube.get("ConfigMap", names.recreate_config_map_name(name), namespace)
 
 
 def finish_recreation(kube: Kube, namespace: str, name: str, log: Log, waiter: Waiter) -> bool:
-    """Finish a recreation from its ConfigMap, and return whether the StatefulSet was missing.
+    """Finish recreating the StatefulSet from the definition that was saved in a ConfigMap.
 
-    :param waiter: aborts the wait if another operation takes over the cluster. Deleting the old StatefulSet
-        can take minutes.
+    Return True if the StatefulSet was missing and had to be created.
+
+    :param waiter: used to wait for the deletion of the old StatefulSet, which can take minutes. It aborts the
+        wait if another operation takes over the cluster.
     """
     configmap = find_recreation_configmap(kube, namespace, name)
     if configmap is None:
@@ -204,7 +212,10 @@ def finish_recreation(kube: Kube, namespace: str, name: str, log: Log, waiter: W
 
 
 def _check_saved_statefulset(kube: Kube, desired: Object) -> str:
-    """Return how the saved StatefulSet differs from the one the members ran under; empty if it matches."""
+    """Compare a StatefulSet definition with the cluster's newest ControllerRevision and its pods.
+
+    Return a description of the first mismatch, or an empty string if the definition matches.
+    """
     namespace = desired["metadata"]["namespace"]
     revisions = kube.list_objects("ControllerRevision", namespace).items
     return plan.describe_statefulset_mismatch(desired, revisions, kube.list_objects("Pod", namespace).items)
@@ -238,7 +249,7 @@ def _wait_for_statefulset_deletion(
 
 
 def _restore_field_managers(kube: Kube, namespace: str, name: str, managers: list[Object]) -> None:
-    def write() -> None:
+    def patch_managed_fields() -> None:
         statefulset = kube.get("StatefulSet", name, namespace)
         if statefulset is not None:
             kube.merge_patch(
@@ -246,4 +257,5 @@ def _restore_field_managers(kube: Kube, namespace: str, name: str, managers: lis
             )
 
     with contextlib.suppress(Conflict):
-        retry_on_conflict(write, 10)  # the controller updates a new StatefulSet's status several times
+        # The controller updates a new StatefulSet's status several times.
+        retry_on_conflict(patch_managed_fields, 10)

@@ -95,7 +95,10 @@ Action: t.TypeAlias = RequestResize | RecreateStatefulSet | Wait | Hold | Done
 
 
 def decide(state: ExpandState, options: ExpandOptions) -> Action:
-    """Return the next action, or a Hold instead of a write if earlier writes have made no progress."""
+    """Return the next action of the volume expansion.
+
+    If that action is a write and earlier writes made no progress, return a Hold (stop action) instead.
+    """
     action = _choose_next_action(state, options)
     if isinstance(action, (RequestResize, RecreateStatefulSet)):
         return (
@@ -136,7 +139,10 @@ def _choose_next_action(state: ExpandState, options: ExpandOptions) -> Action:
 
 
 def find_data_pvc_template(storage: StorageObservation) -> PvcTemplate | None:
-    """Return the volumeClaimTemplate for the members' data, or None if it or the StatefulSet is missing."""
+    """Return the volumeClaimTemplate for the members' data.
+
+    Return None if the StatefulSet does not exist or has no such template.
+    """
     if storage.sts is None:
         return None
     data_template_name = storage.sts.data_template_name
@@ -208,9 +214,10 @@ def get_resize_status(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> s
 
 
 def _has_recent_resize_warning(pvc: Pvc, now: float) -> bool:
-    """Return whether a recent Event reports a failed resize.
+    """Return whether a recent Event reports that the PVC's resize failed.
 
-    A CSI driver that reports a retryable error sets no PVC condition. It only causes a warning per attempt.
+    Events are checked because a retryable CSI driver error sets no condition on the PVC. Such an error only
+    causes a Warning Event for each attempt.
     """
     if pvc.resize_status.startswith("Node") or "FileSystemResizePending" in pvc.conditions:
         return False  # the volume has been resized since; a failure on the node sets a condition
@@ -219,9 +226,10 @@ def _has_recent_resize_warning(pvc: Pvc, now: float) -> bool:
 
 
 def _has_filesystem_grown(pvc: Pvc, state: ExpandState) -> bool:
-    """Return whether the file system itself has the new size.
+    """Return whether the file system on the PVC has grown to the requested size.
 
-    A file system reserves part of the volume. As far as is known, a resize does not change that share.
+    A file system is always somewhat smaller than its volume, so 85% of the requested size is enough. This
+    assumes that a resize does not change the share of the volume that the file system reserves.
     """
     usage = pvc.usage
     original_bytes = state.history.original_filesystem_bytes.get(pvc.name)
@@ -249,7 +257,10 @@ def _decide_during_resize(pvc: Pvc, status: str, state: ExpandState, options: Ex
 
 
 def _wait_for_online_resize(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> Wait | Hold:
-    """Wait for the kubelet to resize the mounted file system, or stop if it takes too long."""
+    """Return a Wait action while the kubelet resizes the mounted file system.
+
+    Return a Hold (stop action) instead if the resize takes too long.
+    """
     has_started = pvc.resize_status == "NodeResizeInProgress"
     if state.history.stall.stalled_seconds < max(
         options.stuck_timeout, 0 if has_started else KUBELET_RESIZE_WAIT_SECONDS
@@ -260,9 +271,9 @@ def _wait_for_online_resize(pvc: Pvc, state: ExpandState, options: ExpandOptions
 
 
 def _build_unverified_size_reason(pvc: Pvc) -> Reason:
-    """Return the reason for a resized PVC whose file system is not yet known to have grown."""
+    """Return a Reason which says that the PVC was resized, but its file system size is not confirmed yet."""
     usage = pvc.usage
-    code, filesystem_size = "resize_pending", "it has not been measured yet"
+    code, filesystem_size = "resize_pending", "the file system has not been measured yet"
     if isinstance(usage, VolumeUsage):
         filesystem_size = f"the kubelet reports {usage.capacity_bytes} bytes"
     elif usage is not None:
@@ -320,9 +331,11 @@ def update_history(
 def _list_progress_facts(
     state: ExpandState, options: ExpandOptions, status_by_pvc: t.Mapping[str, str], is_stable: bool | None
 ) -> t.Iterator[model.ProgressFact]:
-    """Yield the facts that describe how far the expansion is. A new fact counts as progress.
+    """Yield values that describe the expansion's current state, for detecting a stall.
 
-    :param is_stable: whether the cluster has been healthy for long enough; None if it is unhealthy.
+    A value that is new in this run counts as progress.
+
+    :param is_stable: whether the cluster has been healthy for long enough; None if the cluster is unhealthy.
     """
     template = find_data_pvc_template(state.storage)
     completion = (

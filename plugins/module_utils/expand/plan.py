@@ -92,9 +92,10 @@ def build_resize_plan(state: ExpandState, options: ExpandOptions) -> list[Object
 
 
 def _check_no_shrinking(storage: StorageObservation, options: ExpandOptions) -> t.Iterator[Refused]:
-    """Yield a refusal for each PVC or template that would shrink.
+    """Yield a Refused error for each PVC or volumeClaimTemplate that is larger than the requested size.
 
-    A failed resize request may be lowered, but only to a size above the PVC's actual capacity.
+    There is one exception. If a PVC's resize has failed, its request may be lowered to any size that is above
+    the PVC's actual capacity.
     """
     hint = (
         "PVCs cannot shrink. Request more than their current size, or restore a backup into a new cluster"
@@ -105,7 +106,8 @@ def _check_no_shrinking(storage: StorageObservation, options: ExpandOptions) -> 
     if template is not None and parse_quantity(template.size) > target_bytes:
         yield Refused(
             "claim_shrink",
-            f"Cannot resize to {options.size}: the volumeClaimTemplate already requests {template.size}.",
+            f"Cannot resize the PVCs to {options.size}: the volumeClaimTemplate already requests a larger"
+            f" size, {template.size}.",
             hint,
         )
 
@@ -117,7 +119,7 @@ def _check_no_shrinking(storage: StorageObservation, options: ExpandOptions) -> 
         if parse_quantity(current_size) > target_bytes or equals_capacity:
             yield Refused(
                 "claim_shrink",
-                f"Cannot expand PVC {pvc.name} to {options.size}: it already has {current_size}.",
+                f"Cannot expand PVC {pvc.name} to {options.size}: its size is already {current_size}.",
                 hint,
             )
 
@@ -190,7 +192,10 @@ def _check_pvc_retention_policy(storage: StorageObservation) -> t.Iterator[Refus
 
 
 def _check_no_rolling_update(state: ExpandState) -> t.Iterator[Refused]:
-    """Yield a refusal during a rolling update, because recreating the StatefulSet loses its old revision."""
+    """Yield a Refused error if a rolling update is in progress.
+
+    The expansion recreates the StatefulSet, which would lose the revision that the outdated pods still run.
+    """
     sts = state.observation.sts
     if sts is None:
         return
@@ -233,9 +238,10 @@ def build_progress_lines(
     action: Action,
     requested_at: t.Mapping[str, float],
 ) -> tuple[dict[str, str], list[str]]:
-    """Return the current phase of each PVC, and a progress line for each phase that has changed.
+    """Return the current resize phase of each PVC, and a progress line for each phase that has changed.
 
-    :param logged_phases: the phases from the previous call. The key "" stores the last wait or stop line.
+    :param logged_phases: the phases that the previous call returned, by PVC name. The empty key stores the
+        last "waiting" or "stopped" line.
     :param requested_at: the Unix time at which each PVC's resize was requested.
     """
     phases = dict(logged_phases)
@@ -269,7 +275,10 @@ def _format_size_change(pvc: Pvc, options: ExpandOptions) -> str:
 
 
 def _describe_resize_phase(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> tuple[str, str]:
-    """Return a stable key for the PVC's resize phase, and its description for the progress line."""
+    """Return the PVC's resize phase as a pair of a key and a description.
+
+    The key stays the same until the phase changes. The description is for a progress line.
+    """
     status = get_resize_status(pvc, state, options)
     if status == RESIZE_NEEDED:
         return status, "waiting to be resized"
@@ -294,7 +303,10 @@ def _describe_resize_phase(pvc: Pvc, state: ExpandState, options: ExpandOptions)
 
 
 def _format_wait_or_stop_line(action: Action) -> str:
-    """Return why the expansion waits or has stopped; empty if it does neither or a PVC's line shows why."""
+    """Return the progress line that says why the expansion is waiting or has stopped.
+
+    Return an empty string for any other action, or if a PVC's own progress line already shows the reason.
+    """
     if not isinstance(action, (Hold, Wait)):
         return ""
     reason = action.reasons[0]
@@ -305,8 +317,8 @@ def _format_wait_or_stop_line(action: Action) -> str:
 
 
 INVALID_CONFIGMAP_HINT = (
-    "Check who can write ConfigMaps in this namespace. Restore the ConfigMap's original content or delete it;"
-    " the deploy and expand playbooks can then continue."
+    "Check who can write ConfigMaps in this namespace. Restore the ConfigMap's original content or delete"
+    " the ConfigMap. The deploy and expand playbooks can then continue."
 )
 EMPTY_VALUES: tuple[t.Any, ...] = (None, {}, [])  # in a pod template, these equal an omitted field
 PRESERVED_METADATA_KEYS = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences")
@@ -338,7 +350,10 @@ def build_resized_statefulset(statefulset: Object, template_name: str, size: str
 
 
 def build_dry_run_statefulset(desired: Object) -> Object:
-    """Return the StatefulSet under an unused name, for a dry run while the original still exists."""
+    """Return a copy of the StatefulSet with a different name, for a dry run of its creation.
+
+    The original name cannot be used, because the original StatefulSet still exists.
+    """
     return {
         **desired,
         "metadata": {**desired["metadata"], "name": recreate_config_map_name(desired["metadata"]["name"])},
@@ -346,7 +361,10 @@ def build_dry_run_statefulset(desired: Object) -> Object:
 
 
 def build_recreation_configmap(statefulset: Object, desired: Object) -> Object:
-    """Return the ConfigMap that stores the old UID, the new StatefulSet and the old field managers."""
+    """Return the ConfigMap from which a later run can recreate the StatefulSet, if this run is killed.
+
+    The ConfigMap stores the new StatefulSet's definition, and the old StatefulSet's UID and managedFields.
+    """
     metadata = statefulset["metadata"]
     return {
         "apiVersion": "v1",
@@ -373,10 +391,10 @@ _STATEFULSET_SPEC_TYPES = {key: type(value) for key, value in _STATEFULSET_SPEC_
 
 
 def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Object]]:
-    """Return the old StatefulSet's UID, the StatefulSet to create, and the old field managers.
+    """Return the old StatefulSet's UID, the StatefulSet to create, and the old managedFields entries.
 
-    :raises Refused: the ConfigMap is malformed or describes another object. This keeps a user who can edit
-        the ConfigMap from creating other objects through it.
+    :raises Refused: the ConfigMap is malformed or describes another object. Without this check, a user who
+        can edit the ConfigMap could use it to create arbitrary objects.
     """
     metadata = configmap["metadata"]
     try:
@@ -415,10 +433,11 @@ def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Obj
 def describe_statefulset_mismatch(
     desired: Object, revisions: t.Iterable[Object], pods: t.Iterable[Object]
 ) -> str:
-    """Return how a saved StatefulSet differs from the deleted one, as a clause; empty if it matches.
+    """Compare the StatefulSet definition saved in the ConfigMap with the StatefulSet that was deleted.
 
-    The newest ControllerRevision and the running pods show what the deleted StatefulSet was. This check keeps
-    a user who can edit the ConfigMap from starting pods or deleting PVCs through it.
+    Return a description of the first mismatch, or an empty string if the two match. The deleted StatefulSet
+    is inferred from the newest ControllerRevision and the running pods. Without this check, a user who can
+    edit the ConfigMap could use it to start pods or delete PVCs.
     """
     name = desired["metadata"]["name"]
     spec = desired["spec"]
@@ -430,10 +449,10 @@ def describe_statefulset_mismatch(
     if newest is None or drop_fields_with_values(spec["template"], EMPTY_VALUES) != drop_fields_with_values(
         get_revision_template(newest), EMPTY_VALUES
     ):
-        return "its pod template differs from the members' newest revision"
+        return "the StatefulSet's pod template differs from the members' newest ControllerRevision"
 
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenDeleted") == "Delete":
-        return "its retention policy would delete the PVCs, which is not allowed for a recreated StatefulSet"
+        return "a recreated StatefulSet is not allowed to have a retention policy that would delete the PVCs"
 
     for pod in pods:
         metadata = pod["metadata"]
@@ -441,25 +460,34 @@ def describe_statefulset_mismatch(
         if name_match is None or "deletionTimestamp" in metadata:
             continue
         if int(name_match[1]) not in get_desired_ordinals(desired):
-            return f"its ordinals do not include the existing pod {metadata['name']}"
+            return f"the StatefulSet's ordinals do not include the existing pod {metadata['name']}"
     return ""
 
 
 def _list_field_managers(statefulset: Object) -> list[Object]:
-    """Return the managedFields entries, except those for the status, which the controller sets again."""
+    """Return the StatefulSet's managedFields entries.
+
+    Entries for the status subresource are left out, because the controller writes them again.
+    """
     return [
         entry for entry in statefulset["metadata"].get("managedFields", []) if not entry.get("subresource")
     ]
 
 
 def is_newly_recreated(statefulset: Object) -> bool:
-    """Return whether this collection just created the StatefulSet, so its field managers need restoring."""
+    """Return whether the StatefulSet was just recreated and still lacks its original managedFields.
+
+    That is the case if its only managedFields entry comes from this collection's create request.
+    """
     writers = {(entry.get("manager"), entry.get("operation")) for entry in _list_field_managers(statefulset)}
     return writers <= {(FIELD_MANAGER, "Update")}
 
 
 def build_managed_fields_patch(statefulset: Object, managers: list[Object]) -> Object:
-    """Return the patch that restores managedFields, so that a later deploy removes only its own fields."""
+    """Return the patch that restores the StatefulSet's original managedFields.
+
+    With the original field owners restored, a later deployment removes only the fields that it set itself.
+    """
     return {
         "metadata": {"resourceVersion": statefulset["metadata"]["resourceVersion"], "managedFields": managers}
     }

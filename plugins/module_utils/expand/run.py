@@ -46,9 +46,10 @@ POD_ADOPTION_TIMEOUT_SECONDS = 60.0  # a recreated StatefulSet normally adopts i
 
 
 def expand_volumes(ctx: ModuleContext) -> Object:
-    """Grow the PVCs and return the result of ``pc_pvc_grow``.
+    """Expand the PVCs and return the result of the ``pc_pvc_grow`` module.
 
-    A member whose file system does not grow while it is mounted is restarted, and the expansion continues.
+    Some file systems do not grow while they are mounted. If the ``restart`` option is set, the affected
+    member is restarted and the expansion continues.
     """
     params = ctx.params
     options = ExpandOptions(
@@ -70,7 +71,7 @@ def expand_volumes(ctx: ModuleContext) -> Object:
 
 
 class _ExpandProcedure(Procedure[ExpandState]):
-    """One run of the expansion loop."""
+    """The steps of one volume expansion run: planning, precondition checks and reporting the result."""
 
     title = "the volume expansion"
     receipt_keys = ("plan", "claims", "template")
@@ -85,14 +86,20 @@ class _ExpandProcedure(Procedure[ExpandState]):
 
     @cached_property
     def _expansion(self) -> VolumeExpansion:
-        """The operation. It is built after any recreation, because the profile comes from the StatefulSet."""
+        """The VolumeExpansion operation, which is created on first use.
+
+        It reads the server profile from the StatefulSet, so a deleted StatefulSet must be recreated first.
+        """
         ctx, run = self._ctx, self.run
         storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name)
         observer, limits = ctx.new_observer(), ctx.health_limits()
         return VolumeExpansion(ctx.kube, storage, observer, limits, self._options, run.log, run.waiter)
 
     def plan(self) -> Plan:
-        """Recreate a StatefulSet that a killed run had deleted, then compare the PVCs with the size."""
+        """Return the plan, based on comparing the PVCs with the requested size.
+
+        If a killed run left the StatefulSet deleted, recreate the StatefulSet first.
+        """
         options = self._options
         repaired = self._finish_interrupted_recreation()
         for _attempt in poll_until_timeout(POD_ADOPTION_TIMEOUT_SECONDS if self.changed else 0.0, 1.0):
@@ -117,7 +124,10 @@ class _ExpandProcedure(Procedure[ExpandState]):
         return Plan(self._needs_expansion or repaired, {"summary": summary})
 
     def _finish_interrupted_recreation(self) -> bool:
-        """Return whether the StatefulSet was recreated, or in check mode may have to be."""
+        """Recreate the StatefulSet if a killed run left it deleted, and return whether that was necessary.
+
+        In check mode, change nothing and return True if a killed run left its saved StatefulSet definition.
+        """
         ctx, run = self._ctx, self.run
         if act.find_recreation_configmap(ctx.kube, ctx.namespace, ctx.name) is None:
             return False
@@ -147,7 +157,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
         return Ending("done", f"Every PVC has a size of {self._options.size}.")
 
     def follow_up(self, loop_result: LoopResult[ExpandState]) -> None:
-        """Record which PVCs the members use. A failure to do so is only a warning."""
+        """Record on the StatefulSet which PVC each member uses. If that fails, only add a warning."""
         if loop_result.write_count:
             observer = self._ctx.new_observer(content=COMPARE_IF_LOG_PURGED)
             recorded = call_or_describe_error(Reason, pvc_record_act.record_member_pvcs, observer, False)
@@ -162,7 +172,10 @@ class _ExpandProcedure(Procedure[ExpandState]):
 def _check_recreation_by_dry_run(
     ctx: ModuleContext, template_name: str, options: ExpandOptions
 ) -> list[Refused]:
-    """Return a refusal if the API server would reject deleting or recreating the StatefulSet."""
+    """Dry-run the deletion and the recreation of the StatefulSet.
+
+    Return a list with one Refused error if the API server rejects either request, or else an empty list.
+    """
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     if statefulset is None:
         return []

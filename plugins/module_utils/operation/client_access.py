@@ -19,9 +19,10 @@ ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"
 def build_block_clients_patch(
     policy: Object, backup_id: str, api_server_cidrs: t.Sequence[str] = ()
 ) -> Object:
-    """Return a NetworkPolicy patch that admits only the members themselves and the API server's proxy.
+    """Return a NetworkPolicy patch that blocks all clients of the cluster.
 
-    The patch saves the original ingress rules in an annotation.
+    The patched policy admits only the members themselves and the API server's proxy. The patch saves the
+    original ingress rules in an annotation.
 
     :param backup_id: the value of the annotation that marks the policy as blocking clients.
     :param api_server_cidrs: the addresses that the proxy connects from, if they are known.
@@ -52,13 +53,14 @@ def build_block_clients_patch(
 
 
 def build_unblock_clients_patch(policy: Object, original_policy: Object) -> Object:
-    """Return a patch that restores the ingress rules saved in the NetworkPolicy's own annotation.
+    """Return a NetworkPolicy patch that lets clients connect again.
 
-    The annotation takes priority over the restore journal, so that permission to write the journal is not
-    enough to open the policy to other clients.
+    The patch restores the ingress rules from the policy's own annotation. A restore also saves the policy in
+    its journal (a ConfigMap), but the annotation takes priority. Otherwise a user who can only edit the
+    journal could open the policy to other clients.
 
-    :param original_policy: the journal's copy of the policy. It is used only if the annotation is missing,
-        because an earlier release blocked the clients, or if the annotation was overwritten.
+    :param original_policy: the journal's copy of the policy. It is used only if the annotation was
+        overwritten or is missing. Earlier releases did not write the annotation.
     """
     try:
         ingress = parse_json(policy["metadata"]["annotations"].get(ORIGINAL_INGRESS_ANNOTATION))

@@ -92,7 +92,7 @@ def _parse_saved_limit(annotation: str) -> Object:
 
 
 def _patch_pdb(kube: Kube, pdb: Object, annotation: str | None, limit: Object) -> None:
-    """Set the PDB's limit and its annotation. None removes the annotation.
+    """Set the PDB's limit and its annotation. If ``annotation`` is None, remove the annotation.
 
     The patch has no resourceVersion precondition, because the PDB's status changes with every pod change.
     """

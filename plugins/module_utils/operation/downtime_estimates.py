@@ -34,7 +34,10 @@ WRITABLE_DOWNTIME_FRACTION = 0.75
 
 
 class DowntimeLimits(t.NamedTuple):
-    """Downtime figures for a member that must not be down for too long. 0 means that no limit applies."""
+    """How long a member may be down during a restart, and how long writes continue meanwhile.
+
+    A value of 0 means that no limit applies.
+    """
 
     max_seconds: float = 0.0
     writable_seconds: float = 0.0  # how long writes continue if a second member restarts at the same time
@@ -76,19 +79,21 @@ def estimate_restart_downtime_ms(profile_downtime_ms: int, pods: t.Iterable[Pod 
 def estimate_downtime_ms_from_receipts(
     receipts: t.Sequence[t.Mapping[str, t.Any]], group: str, initial_estimate_ms: int
 ) -> int:
-    """Return the median of the downtimes in the newest receipts and the initial estimate, in milliseconds.
+    """Estimate a member's restart downtime in milliseconds from receipts (records of earlier operations).
 
-    The initial estimate always remains one of the samples, because two updates can differ by 50%.
+    The result is the median of the most recent downtimes and ``initial_estimate_ms``. The initial estimate
+    always counts as one sample, because the downtimes of two rolling updates can differ by 50%.
     """
     downtimes_ms = [downtime_ms for receipt in receipts if (downtime_ms := _read_downtime_ms(receipt, group))]
     return round(statistics.median([*downtimes_ms[:RECENT_RECEIPT_COUNT], initial_estimate_ms]))
 
 
 def _read_downtime_ms(receipt: t.Mapping[str, t.Any], group: str) -> int:
-    """Return the longest member downtime in one receipt, or 0 if the receipt has none.
+    """Return the longest member downtime in one receipt (operation record), or 0 if it contains none.
 
-    The best measurement is the write probe's gap when the leader restarted without an election. The fallback
-    is the observed downtime, which is only as precise as the polling interval.
+    The most precise value is how long test writes failed while the leader restarted without an election. If
+    the receipt has no such value, use the downtime that was observed by polling. That value is only as
+    precise as the polling interval.
     """
     write_gaps_ms, downtimes_ms = [0], [0]
     for step in _list_receipt_steps(receipt):
@@ -108,8 +113,8 @@ def compute_downtime_limits(
     """Return how long a member may be down, for an operation that must limit downtime.
 
     :param initial_estimate_ms: the expected downtime before any measurement.
-    :param receipts: earlier receipts, newest first. Delayed steps are ignored, because their downtime
-        includes the delay.
+    :param receipts: the records of earlier operations, newest first. A restart that was delayed is ignored,
+        because its downtime includes the delay.
     """
     downtimes_ms = []
     for receipt in receipts[:RECENT_RECEIPT_COUNT]:
@@ -123,7 +128,10 @@ def compute_downtime_limits(
 
 
 def _list_receipt_steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t.Any]]:
-    """Return the steps of a stored receipt. Malformed entries are skipped, as receipts can be edited."""
+    """Return the steps (member restarts) in a stored receipt (operation record).
+
+    Malformed steps are skipped, because users can edit a receipt.
+    """
     steps = receipt.get("steps")
     return [step for step in steps if isinstance(step, dict)] if isinstance(steps, list) else []
 
@@ -146,9 +154,10 @@ class RestartCosts:
     reconnect_seconds: int = 0  # how long a restarted member can stay cut off from the leader
 
     def estimate_first_vote_ms(self, follower_count: int) -> int:
-        """Return the average time until the first follower starts an election.
+        """Return the average time from the loss of the leader until a follower starts an election.
 
-        That is the leader's lease plus the shortest of the followers' random election timeouts.
+        The followers first wait for the raft leader's lease to expire. Each follower then waits for a random
+        election timeout, and the follower with the shortest timeout starts the election.
         """
         shortest, longest = self.election_timeout_range_ms
         return longest + shortest + (longest - shortest) // (follower_count + 1)

@@ -33,12 +33,13 @@ from .lease_rules import (
 
 
 def check_for_unfinished_restore(kube: Kube, namespace: str, name: str) -> list[Refused]:
-    """Return a refusal if a restore is unfinished, and an empty list otherwise.
+    """Return a list with one Refused error if a restore is unfinished, and an empty list otherwise.
 
-    An unfinished restore depends on the cluster staying as it is, but holds no Lease between its runs.
+    No other operation may change the cluster until the restore has finished. The Lease cannot ensure that,
+    because an interrupted restore does not hold it.
 
-    The check is skipped for an account that may not read ConfigMaps, as with an earlier release's Role for
-    ``replace_member``.
+    The check is skipped if the account is not allowed to read ConfigMaps. For example, the ``replace_member``
+    Role of an earlier release does not have that permission.
     """
     try:
         backup_id = names.get_unfinished_restore_backup(
@@ -63,7 +64,10 @@ class LeaseHolder(t.Protocol):
 
     @property
     def lease_lost_to(self) -> str:
-        """A description of the new holder, or of how the Lease was lost; empty if it was not lost."""
+        """Text that says who took the Lease from this run, or how else the run lost it.
+
+        The text is empty if the run has not lost the Lease.
+        """
 
     def take_lease(self) -> None:
         """Take the Lease, unless this run already has it."""
@@ -81,8 +85,9 @@ RENEW_DEADLINE_SECONDS = LEASE_DURATION_SECONDS - 5.0
 STALE_LEASE_WAIT_SECONDS = MAX_LEASE_DURATION_SECONDS + 5.0
 LEASE_POLL_SECONDS = 1.0  # interval for polling another run's Lease and for retrying a renewal
 OPERATION_RUNNING_HINT = (
-    "Wait until the other operation has ended. To stop a rolling update between two members, run the"
-    " ``pause`` playbook. If the other operation's process has died, its Lease expires within 15 seconds."
+    "Wait until the other operation has ended. If it is a rolling update, you can run the ``pause``"
+    " playbook to stop it before it restarts the next member. If the other operation's process has died, its"
+    " Lease expires within 15 seconds."
 )
 
 
@@ -208,8 +213,8 @@ class Lease:
                 )
             if not has_logged_wait:
                 self._log(
-                    f"waiting up to {round(decision.wait_seconds)} s for Lease {self.name} to expire or be"
-                    f" renewed by its holder: {holder}"
+                    f"waiting up to {round(decision.wait_seconds)} s to see whether Lease {self.name} expires"
+                    f" or is renewed; the Lease is held by {holder}"
                 )
                 has_logged_wait = True
             self._stop_event.wait(min(LEASE_POLL_SECONDS, decision.wait_seconds))
@@ -252,9 +257,10 @@ class Lease:
             return self._recheck_holder()
 
     def _recheck_holder(self) -> float:
-        """Read the Lease after a rejected renewal, and set ``lost_to`` if this run no longer holds it.
+        """Check whether this run still holds the Lease, after the API server has rejected a renewal.
 
-        Return the seconds until the next renewal attempt.
+        If the run has lost the Lease, describe the loss in ``lost_to``. Return the seconds until the next
+        renewal attempt.
         """
         try:
             lease = self._kube.get("Lease", self.name, self._namespace)
@@ -280,7 +286,10 @@ class Lease:
 
 
 def _get_holder_and_renew_time(lease: Object | None) -> tuple[str, ...]:
-    """Return (holder, renewTime), which changes with every renewal; empty if the Lease does not exist."""
+    """Return the Lease's holderIdentity and renewTime, or an empty tuple if the Lease does not exist.
+
+    The result changes with every renewal.
+    """
     if not lease:
         return ()
     return get_holder_identity(lease), str(lease.get("spec", {}).get("renewTime"))

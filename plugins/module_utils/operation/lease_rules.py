@@ -64,12 +64,19 @@ def get_holder_identity(lease: Object) -> str:
 
 
 def get_seconds_since_renewal(lease: Object, now: float) -> float | None:
-    """Return the seconds from ``renewTime`` (the holder's clock) to ``now``; None without a valid time."""
+    """Return how many seconds ago the Lease was renewed, or None if it has no valid ``renewTime``.
+
+    ``renewTime`` comes from the holder's clock, which can differ from the local clock.
+    """
     return _get_timestamp_age_seconds(lease, "renewTime", now)
 
 
 def describe_holder(lease: Object, now: float) -> str:
-    """Return text that names the operation and process holding the Lease, and its start and last renewal."""
+    """Return a description of the Lease's holder, for use in messages.
+
+    The text names the operation and its process. It also says how long ago the Lease was acquired and last
+    renewed.
+    """
     process, _space, operation = get_holder_identity(lease).partition(" ")
     holder = f"{operation or 'an operation'} run by {process}"
 
@@ -108,11 +115,15 @@ def _get_timestamp_age_seconds(lease: Object, field: str, now: float) -> float |
 
 
 def find_reason_to_abort(is_lease_intact: bool, is_abandoned: bool) -> Reason | None:
-    """Return why this run must stop (it lost the Lease, or the playbook ended), or None if it may go on."""
+    """Return the reason why this run must stop, or None if it may continue.
+
+    A run must stop if it has lost the Lease, or if its ansible-playbook process has ended.
+    """
     if not is_lease_intact:
         return Reason(
             "lease_lost",
-            "This run lost its Lease: another operation took the Lease, or it could not be renewed.",
+            "This run lost its Lease (the lock on the cluster): another operation took the Lease, or this run"
+            " could not renew the Lease.",
         )
     if is_abandoned:
         return Reason("abandoned", "The ansible-playbook process that started this run has ended.")

@@ -18,7 +18,10 @@ MEMBER_DOWN_STATES = {"gone", "stopping", "starting", "silent", *STUCK_REASON_CO
 def describe_member_state(
     member: Member, sts: StatefulSetView, health: Health, stability: Stability, observation: Observation
 ) -> tuple[str, str]:
-    """Return the member's state as a fixed key for code to compare, and as text for a progress line."""
+    """Return the member's state as a pair of a key and a description.
+
+    The key is a fixed string that code can compare. The description is for a progress line.
+    """
     pod = member.pod
     if pod is None:
         return "gone", "pod is deleted and not yet recreated"
@@ -41,7 +44,10 @@ def describe_member_state(
 def _describe_raft_phase(
     member: Member, health: Health, stability: Stability, observation: Observation
 ) -> tuple[str, str]:
-    """Return the state key and progress text for a member whose server is answering."""
+    """Return the raft state of a member whose server is answering, as a pair of a key and a description.
+
+    The key is a fixed string that code can compare. The description is for a progress line.
+    """
     groups = health.groups
     if not groups or any(group.leader is None for group in groups):
         return "leaderless", "member is waiting for a raft leader"

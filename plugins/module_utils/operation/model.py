@@ -31,7 +31,10 @@ ProgressFact: t.TypeAlias = t.Hashable
 
 
 class StallTracker(t.NamedTuple):
-    """The time and the number of writes since the operation last made progress (observed a new fact)."""
+    """The time and the number of API writes since the operation last made progress.
+
+    Progress means that the operation observed something new in this run, such as a pod that became Ready.
+    """
 
     known_facts: frozenset[ProgressFact] = frozenset()  # every fact observed during this run
     stalled_seconds: float = 0.0
@@ -41,8 +44,9 @@ class StallTracker(t.NamedTuple):
 def update_stall_tracker(
     previous: StallTracker, facts: t.Iterable[ProgressFact], elapsed_seconds: float, did_write: bool
 ) -> StallTracker:
-    """Return the tracker after an observation. A new fact resets its counters.
+    """Return the StallTracker updated with a new observation. Progress resets its time and write counters.
 
+    :param facts: values that describe the observed state. A value that is new in this run counts as progress.
     :param elapsed_seconds: the time since the previous observation.
     :param did_write: whether the operation wrote something after the previous observation.
     """
@@ -55,10 +59,16 @@ def update_stall_tracker(
 
 
 def check_for_stall(stall: StallTracker, timeout_seconds: float) -> Hold | None:
-    """Return a Hold if the operation keeps writing without progress, or None if it may write again."""
+    """Return a Hold (stop action) if the operation keeps writing without making progress.
+
+    Return None if the operation may write again.
+    """
     if stall.stalled_writes < MAX_STALLED_WRITES and stall.stalled_seconds < timeout_seconds:
         return None
-    message = f"No progress after {stall.stalled_writes} API writes in {stall.stalled_seconds:.0f} s."
+    message = (
+        f"No progress for {stall.stalled_seconds:.0f} s, although the operation made {stall.stalled_writes}"
+        " API writes in that time."
+    )
     return Hold.from_reasons(Reason("no_progress", message))
 
 
@@ -80,7 +90,10 @@ def compute_effective_step_timeout(
 
 
 def wait_or_time_out(stall: StallTracker, timeout_seconds: float, reasons: tuple[Reason, ...]) -> Wait | Hold:
-    """Return a Wait for these reasons, or a Hold if there has been no progress for ``timeout_seconds``."""
+    """Return a Wait action, or a Hold (stop action) after ``timeout_seconds`` without progress.
+
+    :param reasons: what the operation is waiting for.
+    """
     return (
         build_timeout_hold(stall.stalled_seconds, reasons)
         if stall.stalled_seconds >= timeout_seconds
@@ -95,14 +108,14 @@ def wait_for_stable_window(
     stable_seconds: float,
     condition: str = "healthy",
 ) -> Wait | Hold:
-    """Return a Wait for the rest of the stable window, or a Hold if the window never completes.
+    """Return a Wait action, because the members have not yet been healthy for ``stable_seconds``.
 
-    The stable window is the time for which the members must stay healthy without interruption. Waiting for
-    it does not count as progress.
+    Return a Hold (stop action) instead once the timeout has expired. The members must stay healthy without
+    interruption, and waiting for that does not count as progress.
 
-    :param healthy_seconds: how much of the window has passed.
-    :param stable_seconds: the length of the window.
-    :param condition: the adjective that the message uses for what the members must remain.
+    :param healthy_seconds: how long the members have been healthy so far.
+    :param stable_seconds: how long the members must stay healthy.
+    :param condition: the word that the message uses for the required state, such as "healthy".
     """
     reason = Reason(
         "not_stable",
@@ -113,28 +126,34 @@ def wait_for_stable_window(
 
 @dataclass(frozen=True)
 class Wait:
-    """The action "write nothing and observe again". The first reason is the one that the user sees."""
+    """The action that tells the loop to write nothing and observe the cluster again.
+
+    ``reasons`` says what the operation is waiting for. The user sees the first reason.
+    """
 
     reasons: tuple[Reason, ...]
 
 
 @dataclass(frozen=True)
 class Hold:
-    """The action "stop the operation and leave the cluster as it is".
+    """The action that stops the operation and leaves the cluster as it is.
 
-    The operation itself leaves no member down that was running before.
+    An operation that stops this way does not leave down any member that was running before it started.
     """
 
     reasons: tuple[Reason, ...]
 
     @classmethod
     def from_reasons(cls, *reasons: Reason) -> Hold:
-        """Return a Hold for these reasons. The first reason is the one that the user sees."""
+        """Return a Hold (stop action) with these reasons. The user sees the first reason."""
         return cls(reasons)
 
 
 def build_timeout_hold(waited_seconds: float, reasons: tuple[Reason, ...]) -> Hold:
-    """Return the Hold for a step that timed out while it was waiting for ``reasons`` to clear."""
+    """Return the Hold (stop action) for a step that has timed out.
+
+    :param reasons: the problems that the step was waiting on.
+    """
     last_reason = reasons[0]
     message = (
         f"No progress for {waited_seconds:.0f} s while waiting on {last_reason.code}: {last_reason.message}"
@@ -147,10 +166,10 @@ MAX_COUNTED_GAP_SECONDS = 10.0
 
 
 def extend_observed_duration(previous_seconds: float, elapsed_seconds: float) -> float:
-    """Return how many seconds a condition has been true, given that it is true in the latest observation.
+    """Return for how many seconds a condition has been true. Call this only if the condition is true now.
 
-    The time before the condition was first observed does not count. A gap between two observations counts
-    only up to ``MAX_COUNTED_GAP_SECONDS``.
+    The count starts when the condition is first observed. The time between two observations counts for at
+    most ``MAX_COUNTED_GAP_SECONDS``.
 
     :param previous_seconds: the duration at the previous observation; 0 if the condition was false then.
     :param elapsed_seconds: the time since the previous observation.
@@ -183,10 +202,10 @@ class Stability:
 
 
 def update_stability(previous: Stability, observation: Observation, health: Health) -> Stability:
-    """Return the Stability after a new observation.
+    """Return the Stability (how long the members have been healthy or stuck) after a new observation.
 
-    ``stall`` is left unchanged, because each operation defines its own progress and passes it to
-    ``record_progress``.
+    The ``stall`` field is left unchanged, because each operation has its own definition of progress.
+    ``record_operation_progress`` updates that field.
     """
     elapsed_seconds = (
         0.0 if previous.observed_at is None else max(0.0, observation.timestamp - previous.observed_at)
@@ -239,8 +258,9 @@ def update_stability(previous: Stability, observation: Observation, health: Heal
 def record_progress(
     previous: Stability, current: Stability, facts: t.Iterable[ProgressFact], did_write: bool
 ) -> Stability:
-    """Return ``current`` with its stall tracker updated from the observed facts.
+    """Return ``current`` with updated counters for the time and the API writes since the last progress.
 
+    :param facts: values that describe the observed state. A value that is new in this run counts as progress.
     :param did_write: whether the operation wrote something after the previous observation.
     """
     elapsed_seconds = 0.0
@@ -251,7 +271,10 @@ def record_progress(
 
 
 def _find_healthy_ordinals(observation: Observation, health: Health) -> frozenset[int]:
-    """Return the members that have a pod and no health problem. A cluster-wide problem counts for all."""
+    """Return the ordinals of the members that have a pod and no health problem.
+
+    The result is empty if a health problem affects the whole cluster.
+    """
     unhealthy_ordinals = {
         reason.member for reason in health.reasons if not get_rule(reason.code).is_side_effect
     }
@@ -267,11 +290,13 @@ def _find_healthy_ordinals(observation: Observation, health: Health) -> frozense
 def _update_catch_up_targets(
     previous: CatchUpTargets, observation: Observation, health: Health
 ) -> CatchUpTargets:
-    """Return the log index that each current server process must apply in each raft group to be caught up.
+    """Return the raft log index that each member must reach to count as caught up.
 
-    A process gets its target when it is first observed following the leader. A target is lowered to the last
-    index of a leader that has a quorum, so that the operation does not wait for entries that were lost with
-    the previous leader.
+    There is one target index for each server process and raft group. The target is the leader's last log
+    index at the time when the process was first observed following the leader.
+
+    If a leader with a quorum later has a lower last index, the target is lowered to that index. Otherwise the
+    operation would wait for entries that were lost with the previous leader.
     """
     leaders = get_leader_views(observation, health)
     targets: dict[tuple[int, str, int, str], int] = {}
@@ -300,7 +325,10 @@ def _update_catch_up_targets(
 
 
 def _is_catching_up(member: Member, health: Health, targets: CatchUpTargets) -> bool:
-    """Return whether the member has not applied up to its target in some raft group. Unknown means True."""
+    """Return whether the member is still behind its target log index in any raft group.
+
+    Also return True if the member's applied index or its target is unknown.
+    """
     if member.pod is None or not health.groups:
         return True
 

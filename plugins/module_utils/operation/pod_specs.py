@@ -21,8 +21,8 @@ BLOCKER_CONTAINER_NAME = "hold"
 def build_member_pod(statefulset: Object, template: Object, revision: str, ordinal: int) -> Object:
     """Return a member's pod as the StatefulSet controller would create it.
 
-    The controller treats the pod as its own. With the ``OrderedReady`` policy, it would not create the pod
-    itself while a lower ordinal is not Ready.
+    The controller treats the pod as its own. An operation sometimes has to create the pod, because with the
+    ``OrderedReady`` policy the controller waits until all pods with lower ordinals are Ready.
 
     :param template: the pod template of ``revision``.
     """
@@ -132,10 +132,11 @@ def build_blocker_pod_spec(
     member_pod: Pod,
     deadline_seconds: int,
 ) -> Object:
-    """Return the spec of a pod that prevents new pods of these ordinals from being scheduled on any node.
+    """Return the spec of a blocker pod, whose anti-affinity keeps the given members from being scheduled.
 
-    The kubelet terminates the pod after ``deadline_seconds``, so the block ends even if the run is killed.
-    The container never starts, because it refers to a ConfigMap that does not exist.
+    The block applies to new pods on all nodes. The kubelet terminates the blocker pod after
+    ``deadline_seconds``, so the block ends even if the run is killed. The pod's container never starts,
+    because it refers to a ConfigMap that does not exist.
 
     :param member_pod: a member's pod, whose image and node the blocker pod uses.
     """

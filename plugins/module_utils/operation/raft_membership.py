@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member's standing in its raft groups, and the safety checks for removing or replacing it. Pure.
+"""A member's role in its raft groups, and the safety checks for removing or replacing it. Pure.
 
 A member may be removed, or may start with an empty volume, only while both of these are true:
 
@@ -40,7 +40,7 @@ JOIN_AWAITING_ADMISSION = "waiting"
 
 @dataclass(frozen=True)
 class RaftMembership:
-    """One member's standing in the raft groups, as their leaders report it."""
+    """Which raft groups list a member, and in which of them it is a voter, as the leaders report it."""
 
     member: Member
     leader_statuses: t.Mapping[str, RaftGroupView]  # raft group -> its leader's raft status
@@ -51,7 +51,10 @@ class RaftMembership:
 
 
 def build_raft_membership(member: Member, observation: Observation, health: Health) -> RaftMembership:
-    """Return the member's standing in the raft groups, based on the leaders' raft status."""
+    """Return which raft groups list the member, and in which of them it is a voter.
+
+    The information comes from the raft status of each group's leader.
+    """
     leaders = get_leader_views(observation, health)
     voter_groups = set()
     known_groups = set()
@@ -92,9 +95,10 @@ def is_waiting_for_snapshot(member: Member, health: Health) -> bool:
 
 
 def find_other_members_missing_records(ordinal: int, observation: Observation) -> list[Reason]:
-    """Return the health problems of other members that are missing records.
+    """Return the health problems that report missing data on members other than ``ordinal``.
 
-    Only replacing those members fixes the problems, and that cannot start until this replacement has ended.
+    The replacement of member ``ordinal`` must not wait for these problems to clear. They are fixed only by
+    replacing the other members, and only one replacement can run at a time.
     """
     incomplete_ordinals = {
         member.ordinal
@@ -109,10 +113,11 @@ def find_other_members_missing_records(ordinal: int, observation: Observation) -
 
 
 def find_reasons_from_offline_members(observation: Observation, health: Health) -> list[Reason]:
-    """Return the health problems of members that are deliberately offline, and the side effects of that.
+    """Return the health problems that are caused by members that are offline on purpose.
 
-    Such a member is fenced, or has a terminating PVC and no pod, as when two of five members are lost. These
-    problems cannot be fixed until the current replacement has ended.
+    A member is offline on purpose if the ``fence`` playbook stopped it, or if it has a terminating PVC and no
+    pod. This happens, for example, when two of five members are lost. These problems cannot be fixed until
+    the current member replacement has ended.
     """
     offline_ordinals = {
         member.ordinal
@@ -201,8 +206,9 @@ def _check_voter_configuration(membership: RaftMembership, health: Health) -> t.
 
         if group.name in membership.voter_in_groups and len(voters) < MIN_VOTERS_FOR_REMOVAL:
             message = (
-                f"Cannot remove member {ordinal} from raft group {group.name}: the group's voter count is"
-                f" only {len(voters)} (raft IDs {sorted(voters)}), so it could not tolerate another failure."
+                f"Cannot remove member {ordinal} from raft group {group.name}: the group has too few voters"
+                f" ({len(voters)}, with the raft IDs {sorted(voters)}). At least {MIN_VOTERS_FOR_REMOVAL} are"
+                " needed, because a smaller group could not tolerate another failure."
             )
             yield Reason("too_few_voters", message, ordinal, group.name)
 
@@ -243,8 +249,8 @@ def _check_remaining_majority(
 def _check_member_can_stop(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
     """Yield a reason if the other members would lose quorum without this member.
 
-    ``nowhere_to_go`` (no node could run the member again) is ignored. Its usual cause is the member's volume,
-    and a replacement gives the member a new volume.
+    The reason code ``nowhere_to_go``, which means that no node could run the member again, is ignored. The
+    usual cause of that problem is the member's volume, and a replacement gives the member a new volume.
     """
     ordinal = membership.member.ordinal
     if any(group.leader is None for group in health.groups):
@@ -256,10 +262,12 @@ def _check_member_can_stop(membership: RaftMembership, health: Health) -> t.Iter
 
 
 def find_join_blockers(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
-    """Yield a reason if the raft groups have different leaders, or probably will once the member stops.
+    """Yield a reason if no member can join or leave, because the raft groups have different leaders.
 
-    A join or leave request goes to one member, which applies it to one raft group after another. The request
-    stops half done at the first group that this member does not lead.
+    Also yield a reason if the groups will probably elect different leaders once this member stops.
+
+    A join or leave request goes to one server, which applies it to one raft group after another. If that
+    server does not lead every group, the request stops half done.
     """
     member = membership.member
     leader_by_group = {group.name: group.leader for group in health.groups if group.leader is not None}
@@ -267,8 +275,9 @@ def find_join_blockers(membership: RaftMembership, health: Health) -> t.Iterator
 
     if led_groups and len(leader_by_group) > 1:
         message = (
-            f"Member {member.ordinal} is the raft leader of {', '.join(led_groups)}. If it stops, the raft"
-            " groups will probably elect different leaders, and members can then neither leave nor join."
+            f"Member {member.ordinal} is the raft leader of {', '.join(led_groups)}. If this member stops,"
+            " the raft groups will probably elect different leaders. Members could then neither leave nor"
+            " join, because the server requires one member to lead all groups for that."
         )
         yield Reason("member_leads", message, member.ordinal)
     elif len(set(leader_by_group.values())) > 1:
@@ -285,9 +294,9 @@ def find_join_blockers(membership: RaftMembership, health: Health) -> t.Iterator
 def classify_stalled_join(
     membership: RaftMembership, limits: HealthLimits, needs_admission: bool = False
 ) -> str:
-    """Return how a new member's join appears to have stalled, or an empty string if it has not stalled.
+    """Return a constant that says why a new member is stuck joining the cluster; empty if it is not stuck.
 
-    A member that is still receiving data has not stalled. The other results are:
+    A member that is still receiving data is not stuck. The constants are:
 
     - ``JOIN_STALLED``: some raft group has added the member, but not every group has made it a voter.
     - ``JOIN_OUTSIDE_CLUSTER``: the member has data, but no raft group knows it.
@@ -339,8 +348,10 @@ def find_raft_address(membership: RaftMembership, observation: Observation) -> s
 
 
 def ignore_operation_reasons(health: Health) -> Health:
-    """Return the health without the reasons for an unfinished replacement, scaling or fence.
+    """Return a copy of ``health`` without the problems that a member replacement must not wait for.
 
-    The replacement causes the first itself, and the other two operations may be waiting for it.
+    These problems are an unfinished replacement, an unfinished scaling operation, and a member that the
+    ``fence`` playbook stopped. The replacement itself causes the first problem. The other two may clear only
+    after the replacement has ended.
     """
     return without_reasons(health, ("replacement_unfinished", "scale_unfinished", "member_fenced"))

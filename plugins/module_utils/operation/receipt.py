@@ -33,9 +33,9 @@ class RaftGroupStatus:
 
 @dataclass(frozen=True)
 class RaftLeaderChange:
-    """A raft group's leader and term from the Unix time ``at``.
+    """A change of a raft group's leader or term, observed at the Unix time ``at``.
 
-    ``member`` is the leader's ordinal, or None if the group has no leader.
+    ``member`` is the new leader's ordinal, or None if the group has no leader.
     """
 
     at: float
@@ -46,7 +46,10 @@ class RaftLeaderChange:
 
 @dataclass(frozen=True)
 class MemberStatus:
-    """A member's revision and image, and the raft groups' status, before or after the member's restart."""
+    """The state just before or just after a member's restart.
+
+    It contains the member's pod revision and image, and the status of each raft group.
+    """
 
     revision: str
     image: str
@@ -55,7 +58,10 @@ class MemberStatus:
 
 @dataclass(frozen=True)
 class StepReceipt:
-    """The part of a receipt that records one member's restart. Times are Unix seconds."""
+    """The record of one member's restart, which is one step in a receipt (operation record).
+
+    Times are Unix seconds.
+    """
 
     ordinal: int
     started_at: float
@@ -70,13 +76,19 @@ class StepReceipt:
     write_latency_ms: t.Mapping[str, float] | None = None
 
     def record_phase(self, phase: str, at: float) -> StepReceipt:
-        """Return the step with the time at which a phase was reached. Only the first time is kept."""
+        """Return a copy that records when the member's restart reached ``phase``.
+
+        If the phase already has a time, that time is kept.
+        """
         if phase in self.phase_reached_at:
             return self
         return replace(self, phase_reached_at={**self.phase_reached_at, phase: at})
 
     def record_leaders(self, leaders: t.Sequence[RaftLeaderChange]) -> StepReceipt:
-        """Return the step with those current leaders added whose member or term has changed."""
+        """Return a copy with an entry added for each raft group whose leader or term has changed.
+
+        :param leaders: the current leader of each raft group.
+        """
         latest_by_group = {change.group: (change.member, change.term) for change in self.leader_changes}
         changes = list(self.leader_changes)
         for change in leaders:
@@ -85,7 +97,10 @@ class StepReceipt:
         return replace(self, leader_changes=tuple(changes[:MAX_SERIES_POINTS]))
 
     def record_delay_reasons(self, *reasons: Reason) -> StepReceipt:
-        """Return the step with these delay reasons added, once for each code, member and raft group."""
+        """Return a copy that also lists these reasons why the member's restart was delayed.
+
+        Reasons with the same code, member and raft group are recorded only once.
+        """
         unique_reasons: dict[t.Hashable, Reason] = {}
         for reason in (*self.delay_reasons, *reasons):
             unique_reasons.setdefault((reason.code, reason.member, reason.group), reason)
@@ -131,7 +146,10 @@ def collect_group_statuses(observation: Observation, health: Health) -> dict[str
 
 
 def compute_phase_durations(step: StepReceipt) -> dict[str, float]:
-    """Return the seconds that each phase took, counted from the previous phase that was observed."""
+    """Return how many seconds each phase of a member's restart took, by phase name.
+
+    Phases that were not observed are left out. Each duration starts where the last observed phase ended.
+    """
     durations = {}
     phase_started_at = step.started_at
     for phase in STEP_PHASES:
@@ -143,13 +161,13 @@ def compute_phase_durations(step: StepReceipt) -> dict[str, float]:
 
 
 def count_elections(step: StepReceipt) -> dict[str, int | None]:
-    """Return the number of elections in each raft group during a step.
+    """Return the number of elections in each raft group during one member's restart.
 
-    An election is an observed change of the leader or its term. The count is None if no leader was observed,
-    or if no leader is known at the end of the step.
+    Each observed change of the leader or of its term counts as one election. A group's count is None if no
+    leader was observed, or if no leader is known at the end of the restart.
 
-    The difference in terms would overcount: an isolated member keeps raising its term, and the other members
-    later adopt that term in one jump.
+    Subtracting the first term from the last term would give too high a count. An isolated member keeps
+    raising its term, and the other members later adopt that term in one jump.
     """
     final_groups = step.after.groups if step.after else {}
     group_names = {change.group for change in step.leader_changes}
@@ -169,7 +187,11 @@ def count_elections(step: StepReceipt) -> dict[str, int | None]:
 
 
 def summarize_measurements(receipt: Receipt) -> dict[str, t.Any]:
-    """Return the measured elections and write gap for the forecast's raft group, for comparison with it."""
+    """Return how many elections took place during the operation, and for how long writes were interrupted.
+
+    Both values are for the raft group that the receipt's forecast covers, so that a user can compare the
+    measurements with the forecast.
+    """
     group = receipt.forecast.get("group")
     counts = [count_elections(step).get(str(group)) for step in receipt.steps if step.after]
     return {
@@ -180,7 +202,10 @@ def summarize_measurements(receipt: Receipt) -> dict[str, t.Any]:
 
 
 def compute_totals(receipt: Receipt) -> dict[str, t.Any]:
-    """Return the sums and maximums over all steps. A value is None if it is unknown."""
+    """Return totals over all member restarts, such as the number of elections and the longest downtime.
+
+    A value is None if it is unknown.
+    """
     steps = receipt.steps
     counts = [count for step in steps if step.after for count in count_elections(step).values()]
     lags = [lag for step in steps for _at, lag in step.lag_series if lag is not None]
@@ -232,9 +257,9 @@ def format_receipt_filename(started: str, operation: str) -> str:
 
 
 def build_receipts_patch(data: t.Mapping[str, str], new_key: str, text: str) -> dict[str, str | None]:
-    """Return a merge patch for the ConfigMap's data that adds a receipt.
+    """Return a merge patch that adds a receipt (operation record) to a ConfigMap's data.
 
-    The patch also deletes the oldest receipts that exceed the count limit or the size limit.
+    The patch also deletes the oldest receipts if the ConfigMap would exceed the count or size limit.
     """
     patch: dict[str, str | None] = {new_key: text}
     free_bytes = MAX_CONFIGMAP_BYTES - len(text.encode())
@@ -246,9 +271,9 @@ def build_receipts_patch(data: t.Mapping[str, str], new_key: str, text: str) -> 
 
 
 def list_surplus_receipt_files(file_names: t.Iterable[str], new_name: str) -> list[str]:
-    """Return the oldest receipt files that exceed the count limit once ``new_name`` is added.
+    """Return the names of the old receipt files to delete when the file ``new_name`` is added.
 
-    Files that are not named like receipts are never returned.
+    At most ``MAX_STORED_RECEIPTS`` files are kept. Files that are not named like receipts are never returned.
     """
     older_receipts = [
         name for name in file_names if name != new_name and re.fullmatch(_RECEIPT_FILENAME_PATTERN, name)
@@ -296,7 +321,10 @@ LagSeries: t.TypeAlias = tuple[LagPoint, ...]
 
 
 def append_lag_point(series: LagSeries, at: float, lag: int | None) -> LagSeries:
-    """Return the series with one more point. Of a run of equal values, only the first and last are kept."""
+    """Return the series of replication lag measurements with one point added.
+
+    If several consecutive points have the same lag, only the first and the last of them are kept.
+    """
     last_two = [earlier_lag for _at, earlier_lag in series[-2:]]
     if last_two == [lag, lag]:
         series = series[:-1]
@@ -306,9 +334,10 @@ def append_lag_point(series: LagSeries, at: float, lag: int | None) -> LagSeries
 
 
 def _downsample_series(series: LagSeries) -> LagSeries:
-    """Halve the series by keeping the first point, the last point, and the worse of each pair between them.
+    """Return the series of lag measurements with about half as many points.
 
-    This preserves lag peaks and the times when the member did not answer.
+    The first and the last point are kept. The other points are taken in pairs, and the point with the higher
+    lag is kept from each pair. A point at which the member did not answer counts as the highest lag.
     """
     first, *inner, last = series
     kept_points = []

@@ -24,9 +24,9 @@ from .receipt import Receipt
 
 
 def save_receipt(kube: Kube, receipt: Receipt, dest: str | None) -> tuple[str, list[Reason]]:
-    """Store the receipt in the ConfigMap and in a local file. A failure of either becomes a warning.
+    """Store the receipt (operation record) in the cluster's receipts ConfigMap and in a local file.
 
-    Return the file's path (empty if no file was written) and the warnings.
+    Return the file's path and a warning for each write that failed. The path is empty if no file was written.
     """
     path, concerns = "", []
     try:
@@ -35,7 +35,7 @@ def save_receipt(kube: Kube, receipt: Receipt, dest: str | None) -> tuple[str, l
         concerns.append(
             Reason(
                 "receipt_not_stored",
-                end_sentence(f"The receipt could not be stored in its ConfigMap: {error}"),
+                end_sentence(f"The receipt (operation record) could not be stored in its ConfigMap: {error}"),
             )
         )
 
@@ -43,14 +43,19 @@ def save_receipt(kube: Kube, receipt: Receipt, dest: str | None) -> tuple[str, l
         path = write_receipt_file(receipt, dest)
     except PcError as error:
         concerns.append(
-            Reason("receipt_not_written", end_sentence(f"The receipt file could not be written: {error}"))
+            Reason(
+                "receipt_not_written",
+                end_sentence(f"The receipt (operation record) file could not be written: {error}"),
+            )
         )
 
     return path, concerns
 
 
 def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> str:
-    """Store the receipt in the cluster's receipts ConfigMap, replacing an earlier version. Return its key.
+    """Store the receipt (operation record) in the cluster's receipts ConfigMap, and return its key.
+
+    An earlier version of the same receipt is replaced.
 
     :raises PcError: the ConfigMap could not be written.
     """
@@ -58,7 +63,7 @@ def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> str:
     key = operation_receipt.get_receipt_filename(receipt)
     text = operation_receipt.serialize_receipt(receipt)
 
-    def write() -> None:
+    def create_or_patch_configmap() -> None:
         config_map = kube.get("ConfigMap", name, receipt.namespace)
         if config_map is None:
             metadata = {
@@ -73,12 +78,15 @@ def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> str:
         precondition = {"resourceVersion": config_map["metadata"]["resourceVersion"]}
         kube.merge_patch("ConfigMap", receipt.namespace, name, {"metadata": precondition, "data": data_patch})
 
-    retry_on_conflict(write)
+    retry_on_conflict(create_or_patch_configmap)
     return key
 
 
 def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Return every readable receipt in the cluster's receipts ConfigMap, newest first."""
+    """Return the receipts (operation records) in the cluster's receipts ConfigMap, newest first.
+
+    Receipts that cannot be parsed are skipped.
+    """
     config_map = kube.get("ConfigMap", f"{name}-receipts", namespace) or {}
     receipts = []
     for _key, text in sorted((config_map.get("data") or {}).items(), reverse=True):
@@ -90,9 +98,10 @@ def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[Object]:
 
 
 def write_receipt_file(receipt: Receipt, dest: str | None) -> str:
-    """Write the receipt to a local file, replacing an earlier version, and delete the oldest receipt files.
+    """Write the receipt (operation record) to a local file, and return the file's path.
 
-    Return the file's path, or an empty string if receipt files are turned off.
+    An earlier version of the same receipt is replaced, and the oldest receipt files are deleted. Return an
+    empty string if receipt files are turned off.
 
     :param dest: the parent directory for all clusters. None selects the user's default directory. An empty
         string turns receipt files off.

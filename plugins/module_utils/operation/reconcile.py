@@ -81,7 +81,9 @@ class Operation(abc.ABC, t.Generic[S]):
 
     @abc.abstractmethod
     def act(self, action: t.Any, state: S) -> bool:
-        """Carry out one write, with the observed state as its precondition. Return False if it was rejected.
+        """Carry out one write action. Return False if the write was rejected.
+
+        The write must apply only if its target is unchanged since ``state`` was observed.
 
         :raises Conflict: the target has changed since it was observed.
         """
@@ -94,11 +96,17 @@ class Operation(abc.ABC, t.Generic[S]):
         """
 
     def handle_missed_observation(self, previous: Iteration[S]) -> Iteration[S]:
-        """Return the previous iteration, adjusted for the fact that the latest observation failed."""
+        """Handle a failed observation, and return the iteration to pass to the next call of ``observe``.
+
+        The default implementation returns ``previous`` unchanged.
+        """
         return previous
 
     def start_rollback(self, state: S, failure: PcError) -> S | None:
-        """Return the state from which to roll back after a failure, or None to end the run instead."""
+        """Decide whether to roll back after a failure.
+
+        Return the state with which the rollback starts, or None to end the run without a rollback.
+        """
         return None
 
 
@@ -210,7 +218,10 @@ class ReconcileLoop(t.Generic[S]):
         return self.operation.wait_for_next_iteration(Iteration(rollback_state, hold, False))
 
     def _decide_action(self, state: S) -> t.Any:
-        """Return the next action, or a Hold if the run has lost its Lease or the playbook has ended."""
+        """Return the operation's next action.
+
+        Return a Hold (stop action) instead if the run has lost its Lease or the playbook has ended.
+        """
         action = self.operation.decide(state)
         if isinstance(action, self.operation.final_action_types):
             return action
@@ -218,9 +229,10 @@ class ReconcileLoop(t.Generic[S]):
         return Hold.from_reasons(abort_reason) if abort_reason else action
 
     def _try_observe(self, previous: Iteration[S] | None) -> S | None:
-        """Return the new state, or None while the API server is unreachable.
+        """Observe the cluster and return the new state, or None if the API server is unreachable.
 
-        :raises Unreachable: the outage has lasted too long; the limit is at most the step timeout.
+        :raises Unreachable: the API server has been unreachable for too long. The loop tolerates an outage
+            for at most the step timeout.
         """
         operation = self.operation
         timeout_seconds = operation.options.step_timeout

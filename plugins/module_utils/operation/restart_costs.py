@@ -18,10 +18,11 @@ from .downtime_estimates import RestartCosts
 def read_restart_costs(
     kube: Kube, namespace: str, observation: Observation, profile: Profile, config_map_name: str
 ) -> RestartCosts:
-    """Return the restart and election timings of the cluster.
+    """Return how long a member restart and a raft election take in this cluster.
 
-    If the configuration or the receipts cannot be read, return estimates from the profile and the pods. A
-    forecast is not important enough to fail the operation.
+    The values come from the server configuration and from receipts (records of earlier operations). If those
+    cannot be read, return estimates from the server profile and the pods. The values are used only for a
+    forecast, so a failed read must not fail the operation.
     """
     initial_estimate_ms = downtime_estimates.estimate_restart_downtime_ms(
         profile.restart_downtime_ms, [member.pod for member in observation.members]

@@ -33,9 +33,10 @@ WAIT_SPEC: dict[str, t.Any] = {
 
 
 class RunContext(contextlib.ExitStack):
-    """One run of an operation. Leaving the ``with`` block allows evictions again and releases the Lease.
+    """The resources of one run of an operation: the API client, progress log, Lease, observer and waiter.
 
-    The Lease is taken only when a write is needed, so a run that has nothing to do writes nothing.
+    Use it as a context manager. On exit, it allows pod evictions again and releases the Lease. The Lease is
+    taken only when a write is needed, so a run that has nothing to do writes nothing.
     """
 
     def __init__(
@@ -69,12 +70,15 @@ class RunContext(contextlib.ExitStack):
 
     @cached_property
     def waiter(self) -> Waiter:
-        """A waiter limited to ``step_timeout``. It aborts if the Lease is lost or the playbook ends."""
+        """The polling helper for this run, which times out after ``step_timeout``.
+
+        It also aborts a wait if the run loses its Lease or the playbook ends.
+        """
         return Waiter(self.ctx.params["step_timeout"], self._check_may_continue)
 
     @cached_property
     def observer(self) -> Observer:
-        """An observer configured for a run that stops and starts members."""
+        """The Observer that reads the cluster's state, configured for a run that stops and starts members."""
         ctx = self.ctx
         return ctx.new_observer(
             measure=ctx.health_limits().min_free_percent > 0,
@@ -109,7 +113,10 @@ class RunContext(contextlib.ExitStack):
 
     @property
     def lease_lost_to(self) -> str:
-        """A description of the new holder, or of how the Lease was lost; empty if it was not lost."""
+        """Text that says who took the Lease from this run, or how else the run lost it.
+
+        The text is empty if the run has not lost the Lease.
+        """
         return self._lease.lost_to if self._lease else ""
 
     @property

@@ -34,7 +34,10 @@ class Plan(t.NamedTuple):
 
 
 class Ending(t.NamedTuple):
-    """How a run ended, as its receipt and Event record it."""
+    """The outcome of a run: its final state, summary and any error.
+
+    The outcome is written to the receipt (operation record) and to a Kubernetes Event.
+    """
 
     state: str
     summary: str
@@ -44,7 +47,10 @@ class Ending(t.NamedTuple):
 
 
 class Procedure(abc.ABC, t.Generic[S]):
-    """The parts of a run that differ between operations. The runner calls them in the order below."""
+    """The base class for the operation-specific parts of a run, such as planning and precondition checks.
+
+    ``run_procedure`` calls the methods in the order in which they are defined here.
+    """
 
     title: str  # names the operation in a message, such as "the restore"
     receipt_keys: tuple[str, ...] = ()  # the keys of ``result`` that the receipt stores
@@ -63,7 +69,10 @@ class Procedure(abc.ABC, t.Generic[S]):
         """Observe the cluster and work out what is left to do."""
 
     def check(self) -> None:
-        """Raise Refused if a precondition fails. Called only if the plan has changes, also in check mode."""
+        """Raise Refused if a precondition fails.
+
+        The runner calls this method only if the plan has changes. It does so in check mode too.
+        """
 
     def prepare(self) -> None:
         """Create anything that must exist before the Lease can be taken. Called just before taking it."""
@@ -80,19 +89,19 @@ class Procedure(abc.ABC, t.Generic[S]):
 
     @abc.abstractmethod
     def describe_end(self, loop_result: LoopResult[S]) -> Ending:
-        """Return the Ending of a run whose loop completed."""
+        """Return the final state and summary of a run whose operation completed."""
 
     def describe_stop(self, hold: Hold) -> Ending:
-        """Return the Ending of a run whose loop stopped before the operation was complete."""
+        """Return the final state, summary and error of a run that stopped before it was complete."""
         reason = hold.reasons[0]
         return Ending("held", reason.message, reason.code, build_stop_error(self.title, hold.reasons))
 
     def needs_receipt(self, ending: Ending) -> bool:
-        """Return whether this run must write a receipt."""
+        """Return whether this run must write a receipt (operation record)."""
         return self.changed
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
-        """Return the receipt for this run. Times are Unix seconds."""
+        """Return the receipt (operation record) for this run. Times are Unix seconds."""
         ctx = self.run.ctx
         return Receipt(
             self.run.operation,
@@ -111,7 +120,10 @@ class Procedure(abc.ABC, t.Generic[S]):
         self.result["concerns"] = [*self.result["concerns"], *(concern.message for concern in concerns)]
 
     def follow_up(self, loop_result: LoopResult[S]) -> None:
-        """Run extra steps after a success. The receipt is already written and the Lease is still held."""
+        """Run extra steps after the operation has succeeded.
+
+        At this point the receipt (operation record) is already written, and the run still holds the Lease.
+        """
 
 
 def run_procedure(procedure: Procedure[S]) -> Object:
@@ -193,7 +205,10 @@ def _finish_run(procedure: Procedure[S], loop_result: LoopResult[S], started_at:
 def _write_receipt_and_event(
     procedure: Procedure[S], ending: Ending, started_at: float, ended_at: float
 ) -> None:
-    """Write the receipt and the Event. A failed write becomes a warning, so it hides no other error."""
+    """Write the receipt (operation record) and a Kubernetes Event for the run.
+
+    A failed write is only a warning, so that it cannot hide the run's own error.
+    """
     if not procedure.needs_receipt(ending):
         return
     ctx = procedure.run.ctx
@@ -220,7 +235,9 @@ def _write_event(run: RunContext, ending: Ending) -> list[Reason]:
 
 
 def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
-    """Return the error for an operation that stopped. The first reason gives its code and message.
+    """Return the error to raise for an operation that stopped before it was complete.
+
+    The error takes its code and its message from the first reason.
 
     :param title: names the operation, such as "the restore".
     """

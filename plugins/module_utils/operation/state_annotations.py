@@ -17,7 +17,7 @@ PositionByRaftGroup: t.TypeAlias = dict[str, int]  # raft group -> a log index o
 
 
 class StoppedMemberRecord(t.NamedTuple):
-    """The record of a member that is blocked from starting."""
+    """The annotation data about a member that an operation has stopped and keeps from starting."""
 
     ordinal: int
     pod: str  # the UID of the member's last pod
@@ -59,7 +59,9 @@ def serialize_record(record: StoppedMemberRecord | ScalingRecord | HibernationRe
 
 
 def read_record(record_type: type[RecordT], annotations: t.Mapping[str, str], key: str) -> RecordT | None:
-    """Parse the record in the annotation ``key``. Return None if the annotation is absent.
+    """Parse the JSON in the annotation ``key`` into an instance of ``record_type``.
+
+    Return None if the annotation is absent.
 
     :raises Refused: the annotation does not contain a valid record.
     """
@@ -80,7 +82,7 @@ def read_record(record_type: type[RecordT], annotations: t.Mapping[str, str], ke
     ):
         raise Refused(
             "note_damaged",
-            f"Annotation {key} is damaged: its value is not a record that this collection wrote.",
+            f"Annotation {key} is damaged: its value is not in the JSON format that this collection writes.",
         )
     return record_type(*(values[name] for name in field_types))
 

@@ -32,14 +32,14 @@ SCHEDULING_GRACE_SECONDS = 2.0  # time for the scheduler to place a pod after th
 
 @dataclass(frozen=True)
 class StepOptions(Timing):
-    """The timeouts (in seconds) and the health limits of a stepwise operation."""
+    """The timeouts (in seconds) and health limits of an operation that makes one API write per step."""
 
     health_limits: HealthLimits = field(default_factory=HealthLimits)
 
 
 @dataclass(frozen=True)
 class WriteAction:
-    """An action that writes something. ``description`` is its progress line."""
+    """The base class of actions that change the cluster. ``description`` is logged as a progress line."""
 
     description: str
 
@@ -68,9 +68,9 @@ class Delete(WriteAction):
 
 @dataclass(frozen=True)
 class MakePod(WriteAction):
-    """A request to create a member's pod directly.
+    """A request to create a member's pod without waiting for the StatefulSet controller.
 
-    The StatefulSet controller does not create the pod while a pod with a lower ordinal is not Ready.
+    The controller would not create the pod while a pod with a lower ordinal is not Ready.
     """
 
     ordinal: int
@@ -123,7 +123,10 @@ class StepState:
 
     @property
     def profile(self) -> Profile:
-        """The profile of the server version, adjusted for the StatefulSet's first ordinal."""
+        """The server profile, which contains the settings that depend on the RobustMQ version.
+
+        The profile is adjusted for the ordinal at which the StatefulSet starts.
+        """
         return apply_first_ordinal(PROFILES[self.observation.profile], self.statefulset)
 
     @property
@@ -141,18 +144,25 @@ class StepState:
         return f"{self.sts.name}-{ordinal}"
 
     def find_pod(self, ordinal: int) -> Object | None:
-        """Return the StatefulSet's pod for an ordinal, even one outside its replica range, or None."""
+        """Return the StatefulSet's pod with this ordinal, or None if there is no such pod.
+
+        The ordinal may be outside the StatefulSet's current replica range.
+        """
         pod = self.objects.get(("Pod", self.get_pod_name(ordinal)))
         return pod if pod and self.sts.uid in get_owner_uids(pod) else None
 
     def find_pvc(self, ordinal: int) -> Object | None:
-        """Return the PVC for an ordinal, even one outside the StatefulSet's replica range, or None."""
+        """Return the member PVC with this ordinal, or None if there is no such PVC.
+
+        The ordinal may be outside the StatefulSet's current replica range.
+        """
         return self.objects.get((PVC_KIND, self.sts.pvc_name(ordinal)))
 
     def find_bound_volume(self, ordinal: int) -> Object | None:
-        """Return the PersistentVolume that is bound to a member's PVC; None if it is unbound or was not read.
+        """Return the PersistentVolume that is bound to a member's PVC.
 
-        A PVC can name any volume, so the volume's ``claimRef`` must point back to the PVC.
+        Return None if the PVC is missing or unbound, or if the PersistentVolume was not read. A PVC can name
+        any volume, so the volume counts as bound only if its ``claimRef`` points back to the PVC.
         """
         pvc = self.find_pvc(ordinal)
         if pvc is None:
@@ -163,9 +173,10 @@ class StepState:
 
 
 def list_progress_facts(state: StepState) -> t.Iterator[model.ProgressFact]:
-    """Yield the facts that show how far the operation has come. A new fact counts as progress.
+    """Yield values that describe the operation's current state, for detecting a stall.
 
-    Writes are counted by distinct description, so repeating a write is not progress.
+    A value that is new in this run counts as progress. Writes with the same description count only once, so
+    repeating a write is not progress.
     """
     step_count = len({write.description for write in state.completed_writes})
     yield step_count, state.health.healthy, len(state.stability.healthy_seconds_by_ordinal)
@@ -188,9 +199,10 @@ def build_statefulset_patch(
 
 
 def wait_or_stop(state: StepState, *reasons: Reason) -> Wait | Hold:
-    """Return a Wait for these reasons, or a Hold after a timeout.
+    """Return a Wait action for these problems, or a Hold (stop action) once the timeout has expired.
 
-    Problems that rarely clear by themselves use the shorter ``stuck_timeout`` instead of ``step_timeout``.
+    The timeout is normally ``step_timeout``. The shorter ``stuck_timeout`` applies to problems that rarely
+    clear by themselves.
     """
     persistent_reasons = [
         reason
@@ -203,7 +215,10 @@ def wait_or_stop(state: StepState, *reasons: Reason) -> Wait | Hold:
 
 
 def list_health_problems(state: StepState, ignored_ordinals: t.Container[int | None] = ()) -> list[Reason]:
-    """Return the health problems, except those of ignored members and side effects of their downtime."""
+    """Return the cluster's health problems, leaving out those of the members in ``ignored_ordinals``.
+
+    Problems that are only side effects of a member being down are also left out.
+    """
     return [
         reason
         for reason in state.health.reasons
@@ -212,10 +227,12 @@ def list_health_problems(state: StepState, ignored_ordinals: t.Container[int | N
 
 
 def check_health_gate(state: StepState, ignored_ordinals: t.Container[int | None] = ()) -> Wait | Hold | None:
-    """Return None if the members are healthy enough for the next step, and a Wait or a Hold otherwise.
+    """Return None if the members are healthy enough for the next step.
 
-    Every member that is not ignored must have been healthy and caught up, with its records compared, for the
-    whole stable window.
+    Otherwise return a Wait action, or a Hold (stop action) once the timeout has expired.
+
+    Every member that is not ignored must have been healthy and caught up for ``stable_seconds`` without
+    interruption. Its data must also have been compared with the other members' data.
     """
     if reasons := list_health_problems(state, ignored_ordinals):
         return wait_or_stop(state, *reasons)
@@ -266,9 +283,9 @@ def plan_pvc_deletion(state: StepState, ordinal: int) -> Action | None:
 
 
 def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> WriteAction | None:
-    """Return the action that creates the first missing pod of these members, or None if none can be created.
+    """Return the action that creates a pod for the first of these members that has no pod.
 
-    The pods do not wait for each other to become Ready.
+    Return None if no pod can be created now. A pod is created even if the earlier pods are not Ready yet.
     """
     for ordinal in ordinals if state.sts.generation_observed else ():
         if state.find_pod(ordinal) is None and (pvc := state.find_pvc(ordinal)) and not is_terminating(pvc):
@@ -277,10 +294,10 @@ def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> Write
 
 
 def plan_start_after_unblocking(state: StepState, ordinals: t.Sequence[int]) -> WriteAction | None:
-    """Return the next action that starts members whose pods were blocked from scheduling, or None.
+    """Return the next action that starts members after a scheduling block on their pods was removed.
 
-    Some schedulers do not notice that the block has ended (kubernetes/kubernetes#134393), so a pod that is
-    still unscheduled is deleted and recreated.
+    Return None if there is nothing to do now. Some schedulers do not notice that the block has ended
+    (kubernetes/kubernetes#134393), so a pod that is still unscheduled is deleted and recreated.
     """
     for ordinal in ordinals:
         pod = state.find_pod(ordinal)

@@ -54,7 +54,10 @@ STARTUP_REASON_CODES = ("pod_not_ready", "port_closed", "not_in_service", "leade
 
 
 def read_step_options(ctx: ModuleContext) -> StepOptions:
-    """Parse the module options in ``WAIT_SPEC``, and raise the step timeout if the server needs longer."""
+    """Return the timeouts and health limits from the module options.
+
+    The step timeout is increased if a restarted member of this server version needs longer to reconnect.
+    """
     timing = StepOptions(ctx.health_limits(), **read_timing(ctx.params))
     timeout = model.compute_effective_step_timeout(
         timing.step_timeout, ctx.profile.reconnect_seconds, timing.stable_seconds
@@ -111,7 +114,10 @@ def build_next_member_pod(kube: Kube, statefulset: Object, profile: Profile, ord
 
 
 class StepwiseOperation(Operation[StepState]):
-    """An operation made of single writes. A subclass supplies the preconditions, plan and next action."""
+    """The base class for operations in which each step is one write, such as scaling.
+
+    A subclass provides the preconditions, the plan and the choice of the next action.
+    """
 
     final_action_types = (Done,)
     poll_interval_seconds = 0.5
@@ -150,10 +156,10 @@ class StepwiseOperation(Operation[StepState]):
     # Running the operation
 
     def observe_initial_state(self) -> StepState:
-        """Return the state on which the plan is based.
+        """Observe the cluster and return the state on which the plan is based.
 
-        Wait for elections and starting members first. Measure the write rate if the server's raft snapshots
-        are incomplete.
+        First wait for any election to finish and for starting members to come up. If this server version's
+        raft snapshots leave out some data, also measure how fast clients write.
         """
         state = self._observe_once(Stability())
         for _attempt in poll_until_timeout(self.options.stuck_timeout, self.poll_interval_seconds):
@@ -193,8 +199,8 @@ class StepwiseOperation(Operation[StepState]):
     def _observe_once(self, previous_stability: Stability, did_write: bool = False) -> StepState:
         """Read the cluster, evaluate its health and return the new state.
 
-        The Kubernetes objects are read before the members are queried, so the resourceVersion that guards a
-        write is never newer than the health result.
+        The Kubernetes objects are read before the members are queried. If an object changes after the health
+        check, a write that uses the resourceVersion read here therefore fails with a conflict.
         """
         kube, namespace = self.ctx.kube, self.ctx.namespace
         statefulset = require_statefulset(kube, namespace, self.ctx.name)
@@ -222,7 +228,10 @@ class StepwiseOperation(Operation[StepState]):
         )
 
     def decide(self, state: StepState) -> Action:
-        """Return the next action, or a Hold instead of a write if earlier writes made no progress."""
+        """Return the next action.
+
+        If that action is a write and earlier writes made no progress, return a Hold (stop action) instead.
+        """
         action = self.choose_next_action(state)
         if not isinstance(action, WriteAction):
             return action
@@ -234,7 +243,10 @@ class StepwiseOperation(Operation[StepState]):
         )
 
     def format_progress_lines(self, state: StepState, action: Action) -> t.Iterator[str]:
-        """Yield a line for the action, unless it repeats the previous write or reason code."""
+        """Yield a progress line for the action.
+
+        Yield nothing if the previous line already reported the same write or the same reason code.
+        """
         if isinstance(action, (Wait, Hold)):
             reason = action.reasons[0]
             progress_key = f"{'waiting' if isinstance(action, Wait) else 'stopped'}: {reason.code}"
@@ -312,7 +324,7 @@ class StepwiseOperation(Operation[StepState]):
 
 
 class _StepwiseProcedure(Procedure[StepState]):
-    """The adapter that lets the runner run a ``StepwiseOperation``."""
+    """The adapter that lets ``run_procedure`` run a ``StepwiseOperation``."""
 
     def __init__(self, operation: StepwiseOperation, initial_state: StepState, idle_summary: str) -> None:
         super().__init__(operation.run_context)
@@ -324,7 +336,8 @@ class _StepwiseProcedure(Procedure[StepState]):
     def plan(self) -> Plan:
         """Check the preconditions and return the plan.
 
-        The plan assumes the preconditions, so they are checked even if nothing is left to do.
+        The plan is valid only if the preconditions are met, so they are checked even if nothing is left to
+        do.
         """
         self.run.reject_unfinished_restore()
         raise_first(
@@ -351,7 +364,7 @@ class _StepwiseProcedure(Procedure[StepState]):
                 hint = "Grant the Kubernetes user the permissions in ``docs/permissions/membership.yml``."
                 yield Refused(
                     "forbidden",
-                    f"Cannot run {self.title}: the Kubernetes user may not {verb} {plural}.",
+                    f"Cannot run {self.title}: the Kubernetes user is not allowed to {verb} {plural}.",
                     hint,
                 )
 
@@ -364,7 +377,7 @@ class _StepwiseProcedure(Procedure[StepState]):
         return Ending("done", loop_result.action.summary)
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
-        """Return a receipt that lists the plan and every completed write."""
+        """Return a receipt (operation record) that lists the plan and every completed write."""
         write_descriptions = [write.description for write in self._stepwise_operation.completed_writes]
         facts = {
             "cluster": self.run.ctx.name,

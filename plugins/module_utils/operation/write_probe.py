@@ -39,7 +39,10 @@ monotonic_now = time.monotonic
 
 
 class WriteOutcome(t.NamedTuple):
-    """The result of one probe write. ``leader_pod`` is the leader that the response named, if any."""
+    """The result of one test write.
+
+    ``leader_pod`` is the pod that the server's response named as the raft leader, if it named one.
+    """
 
     acknowledged: bool
     leader_pod: str | None = None
@@ -47,7 +50,11 @@ class WriteOutcome(t.NamedTuple):
 
 
 class WriteProbe:
-    """Writes numbers in the background from ``start`` until ``stop``, and can then verify them."""
+    """A background client that sends test writes to measure how an operation affects real clients.
+
+    It writes increasing numbers from ``start`` until ``stop``. Afterwards it can verify that no acknowledged
+    write was lost.
+    """
 
     def __init__(
         self,
@@ -99,12 +106,15 @@ class WriteProbe:
         return len(self._write_log.acknowledgement_times)
 
     def start_measurement_window(self) -> None:
-        """Start a new window for ``longest_gap_ms``, ``total_gap_ms`` and ``latency_ms``."""
+        """Restart the measurement of ``longest_gap_ms``, ``total_gap_ms`` and ``latency_ms`` from now."""
         self._window_started_at = monotonic_now()
 
     @property
     def longest_gap_ms(self) -> int:
-        """The longest time in the window without an acknowledged write, including an ongoing gap."""
+        """The longest time without an acknowledged write since the current measurement started.
+
+        A gap that has not ended yet also counts.
+        """
         with self._lock:
             return round(
                 1000
@@ -115,7 +125,10 @@ class WriteProbe:
 
     @property
     def latency_ms(self) -> dict[str, float] | None:
-        """Latency percentiles of the acknowledged writes in the window; None if there were none."""
+        """The latency percentiles of the writes acknowledged since the current measurement started.
+
+        None if no write was acknowledged in that time.
+        """
         with self._lock:
             return self._write_log.compute_latency_percentiles(
                 self._window_started_at, self._stopped_at or monotonic_now()
@@ -123,7 +136,10 @@ class WriteProbe:
 
     @property
     def total_gap_ms(self) -> int:
-        """The total length of the write gaps in the window that lasted 0.25 seconds or more."""
+        """The total time without acknowledged writes since the current measurement started.
+
+        Gaps shorter than 0.25 seconds are not counted.
+        """
         with self._lock:
             gaps = self._write_log.list_write_gaps(
                 self._window_started_at, self._stopped_at or monotonic_now(), MIN_REPORTED_GAP_SECONDS
@@ -131,9 +147,10 @@ class WriteProbe:
         return round(1000 * sum(seconds for _at, seconds in gaps))
 
     def build_summary(self) -> dict[str, t.Any]:
-        """Return the measurements of the probe's whole lifetime, for the receipt.
+        """Return all measurements since the probe started, for the receipt (operation record).
 
-        ``excused_ms`` is the time lost to pauses of this process or to API server failures.
+        The key ``excused_ms`` is the time in which the probe could not measure, because this process was
+        paused or the API server was failing.
         """
         started_at = self._started_at
         ended_at = self._stopped_at or monotonic_now()
@@ -181,7 +198,8 @@ class WriteProbe:
     def verify_acknowledged_writes(self, timeout_seconds: float = 60.0) -> tuple[Reason, ...]:
         """Stop the probe and check that every acknowledged write is stored.
 
-        The keys are read from the leader after one final write. They are deleted if nothing was lost.
+        The probe makes one final write and then reads its test keys from the leader. If no write was lost,
+        the probe deletes the keys.
 
         Return a reason for each key that lost a write, or one reason if the keys could not be read in time.
         """
@@ -224,8 +242,8 @@ class WriteProbe:
     def _build_write_lost_reason(self, key_index: int, number: int, stored_number: int) -> Reason:
         message = (
             f"The cluster acknowledged test write {number} and then lost it: key"
-            f" {self._build_key_name(key_index)} on pod {self._leader_pod} contains"
-            f" {stored_number or 'nothing'}."
+            f" {self._build_key_name(key_index)} on pod {self._leader_pod} should contain that number, but"
+            f" contains {stored_number or 'nothing'}."
         )
         return Reason("write_lost", message, group=self._profile.kv_raft_group)
 
@@ -242,7 +260,10 @@ class WriteProbe:
             self._stop_event.wait(self._interval_seconds)
 
     def _detect_process_pauses(self) -> None:
-        """Exclude the times when this process was not running, which a late wake-up reveals."""
+        """Detect the times when this process was paused, and exclude them from the measured write gaps.
+
+        This thread sleeps in a loop. If it wakes up much too late, the process was not running.
+        """
         while not self._stop_event.is_set():
             sleep_started_at = monotonic_now()
             self._stop_event.wait(self._interval_seconds)
@@ -254,9 +275,10 @@ class WriteProbe:
             self._write_log.exclude_interval(start, end)
 
     def _write_through_any_member(self) -> bool:
-        """Write through the leader, and return whether any member acknowledged a write.
+        """Send a test write to the raft leader, and return whether any member acknowledged a write.
 
-        After a failure, try the other members, starting with the leader that the response named.
+        If the write fails, try the other members. A member that the response named as the leader is tried
+        first.
         """
         untried_pods = [self._leader_pod, *(name for name in self._pod_names if name != self._leader_pod)]
         while untried_pods:
@@ -349,7 +371,10 @@ class WriteProbe:
         )
 
     def _read_stored_numbers(self) -> dict[int, int]:
-        """Return the stored number by key index, for keys with an acknowledged write; 0 if it is absent."""
+        """Read the probe's test keys from the leader, and return the stored numbers by key index.
+
+        Only keys with an acknowledged write are read. The number is 0 for a key that does not exist.
+        """
         stored_numbers = {}
         for key_index, writes in enumerate(self._write_log.writes_by_key):
             if writes.last_acknowledged:

@@ -18,19 +18,29 @@ TimeSpan = tuple[float, float]
 
 @dataclass
 class KeyWrites:
-    """The numbers written to one key: the latest acknowledged number and all unconfirmed numbers."""
+    """The write probe's history of one test key.
+
+    It contains the last number that the cluster acknowledged, and all numbers whose writes were not
+    confirmed.
+    """
 
     last_acknowledged: int = 0
     unconfirmed_numbers: set[int] = field(default_factory=set)
 
     def has_lost_write(self, stored_number: int) -> bool:
-        """Return whether the stored number (0 if the key is absent) shows an acknowledged write was lost."""
+        """Return whether an acknowledged write to this key was lost.
+
+        :param stored_number: the number that the key contains now; 0 if the key does not exist.
+        """
         return stored_number < self.last_acknowledged and stored_number not in self.unconfirmed_numbers
 
 
 @dataclass
 class WriteLog:
-    """The probe's writes, their acknowledgement times, and the intervals when the probe could not measure."""
+    """The log of the write probe's test writes.
+
+    It records when each write was acknowledged, and the intervals in which the probe could not measure.
+    """
 
     writes_by_key: list[KeyWrites] = field(default_factory=lambda: [KeyWrites()])
     acknowledgement_times: list[float] = field(default_factory=list)
@@ -54,13 +64,20 @@ class WriteLog:
         self.latencies_seconds.append(latency_seconds)
 
     def record_unconfirmed(self, key_index: int, number: int) -> None:
-        """Record a write that may or may not have been stored, and stop using its key if necessary."""
+        """Record a write that was not acknowledged, but that the cluster may still have stored.
+
+        Such a write could be applied late and overwrite a newer one. If its key already has an acknowledged
+        write, later writes therefore go to a new key.
+        """
         self.writes_by_key[key_index].unconfirmed_numbers.add(number)
         if key_index == len(self.writes_by_key) - 1:
             self.switch_to_next_key()
 
     def switch_to_next_key(self) -> None:
-        """Start a new key if the current key has an acknowledged write, so that its value can be verified."""
+        """Send later writes to a new key, if the current key has an acknowledged write.
+
+        The current key then keeps its value, which can be verified later.
+        """
         if self.writes_by_key[-1].last_acknowledged:
             self.writes_by_key.append(KeyWrites())
 
@@ -69,7 +86,10 @@ class WriteLog:
         self.excluded_intervals.append((start, end))
 
     def list_write_gaps(self, since: float, until: float, min_seconds: float = 0.0) -> list[TimeSpan]:
-        """Return (start time, seconds) for each gap between acknowledgements, minus excluded intervals."""
+        """Return the start time and the length in seconds of each gap between two acknowledged writes.
+
+        Time in which the probe could not measure does not count towards a gap's length.
+        """
         excluded = merge_overlapping_spans(self.excluded_intervals)
         acknowledged_times = [at for at in self.acknowledgement_times if since < at < until]
 
@@ -98,7 +118,7 @@ class WriteLog:
         return percentiles
 
     def find_lost_writes(self, stored_numbers: t.Mapping[int, int]) -> dict[int, int]:
-        """Return the acknowledged number that was lost, by key index.
+        """Find the keys that lost an acknowledged write, and return the lost numbers by key index.
 
         :param stored_numbers: the number that each key contains now, by key index.
         """
@@ -122,6 +142,9 @@ def merge_overlapping_spans(spans: t.Iterable[TimeSpan]) -> list[TimeSpan]:
 
 
 def sum_overlap_seconds(spans: t.Sequence[TimeSpan], start: float, end: float) -> float:
-    """Return how many seconds of the spans lie between ``start`` and ``end``. The spans must be disjoint."""
+    """Return how many seconds between ``start`` and ``end`` are covered by the time spans.
+
+    The spans must not overlap each other.
+    """
     overlaps = [min(end, span_end) - max(start, span_start) for span_start, span_end in spans]
     return sum(max(0.0, seconds) for seconds in overlaps)

@@ -35,7 +35,8 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
             "previous",
             sorted(previous_result),
             "it must be a result of pc_pvc_check.",
-            "Set ``previous`` to the unmodified registered result of an earlier run, or to ``{}`` for none.",
+            "Register the result of an earlier pc_pvc_check task and pass it unchanged as ``previous``. If"
+            " there is no earlier result, pass ``{}``.",
         )
     observation = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
     if requested_percent is None:

@@ -35,14 +35,17 @@ _IMAGE_NAME_PATTERN = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
 
 
 class DataAnnotation(t.NamedTuple):
-    """The server image that has used a volume, and the number of members in that cluster."""
+    """The value of a PVC's data annotation: the server image that wrote the data, and the cluster size."""
 
     image: str
     members: int  # 0 if the cluster never finished bootstrapping
 
 
 def read_data_annotation(pvc: Object) -> DataAnnotation | None:
-    """Return a PVC's data annotation, or None if it is absent or invalid."""
+    """Return the server image and the member count that are recorded in a PVC's data annotation.
+
+    Return None if the annotation is absent or invalid.
+    """
     try:
         values = parse_json_object((pvc["metadata"].get("annotations") or {}).get(DATA_ANNOTATION_KEY, ""))
     except ValueError:
@@ -54,9 +57,10 @@ def read_data_annotation(pvc: Object) -> DataAnnotation | None:
 
 
 def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: t.Iterable[Object]) -> int | None:
-    """Return the cluster's number of members, or None if neither its PVCs nor its StatefulSet has an odd one.
+    """Return how many members the cluster should have, from its PVC annotations or its StatefulSet.
 
     The PVC annotations take precedence, because they do not change when the StatefulSet is scaled by hand.
+    Only an odd member count is valid. Return None if neither source has an odd count.
     """
     annotations = [
         read_data_annotation(pvc) for pvc in filter_cluster_pvcs(pvcs, cluster_name, statefulset, ())
@@ -83,10 +87,13 @@ def build_annotation_patch(pvc: Object, annotation: DataAnnotation) -> Object | 
 
 
 def _resolve_pod_image(pod: Pod, sts: StatefulSetView | None) -> str:
-    """Return the pod's image as the StatefulSet names it, or the pod's own image if the pod is outdated.
+    """Return the server image to record for a pod.
 
-    An admission webhook may have rewritten the pod's image to another registry or a digest. The update
-    revision refers to the previous template until the controller has observed the current one.
+    For an up-to-date pod, return the image in the StatefulSet's template, because an admission webhook may
+    have rewritten the pod's image to another registry or a digest. For any other pod, return its own image.
+
+    A pod counts as up to date only after the controller has observed the current template. Until then, the
+    StatefulSet's update revision still refers to the previous template.
     """
     if sts and sts.generation_observed and pod.revision and pod.revision == sts.update_revision:
         return sts.image
@@ -94,7 +101,10 @@ def _resolve_pod_image(pod: Pod, sts: StatefulSetView | None) -> str:
 
 
 def build_annotations_from_members(observation: Observation) -> dict[str, DataAnnotation]:
-    """Return the data annotations by PVC name. Omit members whose server has never run."""
+    """Return the annotation (server image and member count) for each member's PVC, by PVC name.
+
+    Members whose server has never run are left out.
+    """
     member_count = len(observation.members)
     return {
         member.pvc.name: DataAnnotation(_resolve_pod_image(member.pod, observation.sts), member_count)
@@ -104,9 +114,10 @@ def build_annotations_from_members(observation: Observation) -> dict[str, DataAn
 
 
 def is_bootstrap_incomplete(statefulset: Object, volume_names: t.Sequence[str]) -> bool:
-    """Return whether the first deployment stopped before a majority of the members ever had a volume.
+    """Return whether the cluster's first deployment was interrupted before the cluster formed.
 
-    In that case raft knows only the first members, which do have a volume.
+    That is the case if no more than half of the members ever had a volume. The raft membership then contains
+    only the first members, and those members do have a volume.
 
     :param volume_names: the volume of each existing PVC; an empty string for an unbound PVC.
     """
@@ -121,10 +132,13 @@ def is_bootstrap_incomplete(statefulset: Object, volume_names: t.Sequence[str]) 
 def build_annotations_from_pods(
     pods: t.Iterable[Object], pvcs: t.Sequence[Object], profile: Profile, statefulset: Object | None = None
 ) -> dict[str, DataAnnotation]:
-    """Return the data annotations by PVC name for pods whose health has not been checked.
+    """Return the annotation (server image and member count) for each PVC that the pods mount, by PVC name.
 
-    A member count that a PVC already records is kept. Otherwise the count is the number of PVCs or the
-    StatefulSet's replicas, whichever is larger, or 0 if the cluster never finished bootstrapping.
+    Use this function when the cluster's health has not been checked.
+
+    If a PVC's annotation already has a member count, that count is kept. Otherwise the count is the number of
+    PVCs or of the StatefulSet's replicas, whichever is larger. The count is 0 if the cluster's first
+    deployment never finished.
 
     :param statefulset: the pods' StatefulSet, or None if it no longer exists.
     """
@@ -181,7 +195,10 @@ def check_existing_pvcs(
             if newest_image
             else "the image that wrote their data is not recorded"
         )
-        message = f"{message_prefix}: {data_origin}, and no image is specified for this deployment."
+        message = (
+            f"{message_prefix}: {data_origin}, and no image is specified for this deployment. The default"
+            " image might not be compatible with the data."
+        )
         yield Refused("image_unnamed", message, image_hint)
         return
 
@@ -189,8 +206,8 @@ def check_existing_pvcs(
         versions.check_version_change(profile, images, desired.image, False, False) if images else ()
     ):
         message = (
-            f"{message_prefix}: their data was written by {newest_image}, and {desired.image} must not be"
-            " started on that data."
+            f"{message_prefix}: their data was written by {newest_image}, and it is not safe to start"
+            f" {desired.image} directly on that data."
         )
         yield Refused(
             error.reason, message, f"{image_hint} Then change the image with the ``upgrade`` playbook."
@@ -211,14 +228,17 @@ def check_existing_pvcs(
 
 
 def build_pvc_record_actions(pvc_names: t.Iterable[str]) -> list[dict[str, str]]:
-    """Return one entry for a deployment's ``actions`` result for each PVC that was annotated."""
+    """Return the entries that report the annotated PVCs in the ``actions`` list of a deployment's result."""
     return [{"action": "record", "kind": "PersistentVolumeClaim", "name": name} for name in pvc_names]
 
 
 def list_pvcs_needing_annotation(
     statefulset: Object, profile: Profile, pvcs_by_name: t.Mapping[str, Object]
 ) -> list[str]:
-    """Return the names of member PVCs that do not exist yet or whose data annotation is absent or stale."""
+    """Return the names of the member PVCs whose data annotation (image and member count) must be written.
+
+    A PVC is included if its annotation is absent or outdated, or if the PVC does not exist yet.
+    """
     spec = statefulset["spec"]
     statefulset_name = statefulset["metadata"]["name"]
     container = find_server_container(spec["template"]["spec"], profile.container_name)

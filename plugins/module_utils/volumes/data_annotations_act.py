@@ -16,11 +16,12 @@ from .pvc_writes import PVC_KIND, write_data_annotations
 
 
 def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], list[str]]:
-    """Write the data annotation to the members' PVCs if the cluster passes one health check.
+    """Record the server image and the member count in an annotation on each member's PVC.
 
-    The members are not queried if every PVC already has the correct annotation.
+    The cluster's health is checked once, and nothing is written if the check fails. The members are not
+    queried if every PVC already has the correct annotation.
 
-    :returns: the names of the PVCs that were annotated, and of the PVCs that still need the annotation.
+    :returns: two lists of PVC names: the PVCs that were annotated, and the PVCs that still need annotating.
     """
     kube = observer.kube
     namespace = observer.namespace
@@ -49,10 +50,10 @@ def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], 
 
 
 def try_annotate_new_pvcs(observer: Observer) -> list[Reason]:
-    """Annotate the PVCs that an operation has created, and return any error instead of raising it.
+    """Record the server image and the member count on the PVCs that an operation has created.
 
-    An error here must not fail an operation that has succeeded. If the cluster is not healthy right now, the
-    next deployment annotates the PVCs.
+    Return any error in a list instead of raising it, because the error must not fail an operation that has
+    succeeded. If the cluster is not healthy right now, the next deployment annotates the PVCs.
     """
     result_or_error = call_or_describe_error(Reason, annotate_member_pvcs, observer, False)
     return [result_or_error] if isinstance(result_or_error, Reason) else []

@@ -233,7 +233,7 @@ def _explain_pending_pvc(pvc: Pvc, observation: StorageObservation) -> str:
     has_scheduled_pod = any(mount.node for mount in pvc.mounts)
     if storage_class is not None and storage_class.waits_for_first_consumer and not has_scheduled_pod:
         return "its StorageClass provisions a volume only after a pod is scheduled (WaitForFirstConsumer)."
-    return "no Event reports the cause."
+    return "no Kubernetes Event reports the cause."
 
 
 def _find_pvc_warnings(
@@ -257,9 +257,10 @@ def _find_pvc_warnings(
 def _find_orphaned_and_foreign_pvcs(
     observation: StorageObservation, sts: StatefulSetStorageView
 ) -> tuple[list[Reason], list[Reason]]:
-    """Return findings for the PVCs whose ordinals are outside the StatefulSet's range.
+    """Find the PVCs whose ordinals are outside the StatefulSet's replica range, and return two lists.
 
-    The first list is for the StatefulSet's own PVCs. The second is for PVCs that belong to something else.
+    The first list reports orphaned PVCs, which belong to this StatefulSet. The second list reports foreign
+    PVCs, whose owners or labels show that they belong to something else.
     """
     orphaned: list[Reason] = []
     foreign: list[Reason] = []
@@ -271,9 +272,9 @@ def _find_orphaned_and_foreign_pvcs(
         if not ownership_problems:
             pod_names = ", ".join(mount.pod for mount in pvc.mounts)
             detail = (
-                f"It is still mounted by {pod_names}."
+                f"The PVC is still mounted by {pod_names}."
                 if pod_names
-                else "Keep it for a later scale-up, or delete it."
+                else "Keep the PVC for a later scale-up, or delete it."
             )
             orphaned.append(
                 build_pvc_reason(pvc, "orphan", f"PVC {name} does not belong to any current member. {detail}")
@@ -298,7 +299,7 @@ def _check_snapshot_support(observation: StorageObservation) -> t.Iterator[Reaso
     """Yield a warning for each CSI driver whose volumes cannot be snapshotted."""
     if isinstance(observation.snapshot_drivers, Reason):
         return
-    cause = "no VolumeSnapshotClass exists for them"
+    cause = "no VolumeSnapshotClass exists for these volumes"
     if observation.snapshot_drivers is None:
         cause = "this Kubernetes cluster does not have the VolumeSnapshot API"
 

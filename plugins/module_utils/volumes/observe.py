@@ -239,5 +239,8 @@ def parse_statefulset_pvcs(
 
 
 def find_last_event_time(events: list[Object], object_uid: str) -> float | None:
-    """Return the Unix time of the most relevant Event about an object, or None if there is no such Event."""
+    """Return the Unix time of the object's newest Warning Event, or else of its newest Event of any type.
+
+    Return None if the object has no Events.
+    """
     return parse_timestamp(get_event_timestamp(find_relevant_event(events, object_uid)))

@@ -23,7 +23,10 @@ EXEMPT_CONTROLLER_USERS = (
 
 
 def build_policy_name(namespace: str, cluster_name: str) -> str:
-    """Return the name of the policy and its binding. Both are cluster-scoped, so it has the namespace."""
+    """Return the name of the admission policy and of its binding.
+
+    The name includes the namespace, because both objects are cluster-scoped.
+    """
     return f"{cluster_name}.{namespace}.{names.KEY_PREFIX.rstrip('/')}"
 
 
@@ -127,9 +130,11 @@ def apply_changed_objects(kube: Kube, desired_objects: t.Iterable[Object], dry_r
 
 
 def find_policy_objects(kube: Kube, namespace: str, cluster_name: str) -> list[Object]:
-    """Return the cluster's policy binding and policy, if they exist, in the order in which to delete them.
+    """Return the admission policy binding and the admission policy that protect the cluster from deletion.
 
-    :raises Forbidden: the Kubernetes user may not read them.
+    Objects that do not exist are left out. The binding comes first, because it must be deleted first.
+
+    :raises Forbidden: the Kubernetes user is not allowed to read these objects.
     """
     return list(
         filter(
@@ -143,7 +148,10 @@ def find_policy_objects(kube: Kube, namespace: str, cluster_name: str) -> list[O
 
 
 def find_policy_objects_if_permitted(kube: Kube, namespace: str, cluster_name: str) -> list[Object]:
-    """Return the cluster's policy binding and policy; empty if the Kubernetes user may not read them."""
+    """Return the admission policy binding and the admission policy that protect the cluster from deletion.
+
+    Return an empty list if the Kubernetes user is not allowed to read them.
+    """
     try:
         return find_policy_objects(kube, namespace, cluster_name)
     except Forbidden:

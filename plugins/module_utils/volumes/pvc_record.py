@@ -19,7 +19,7 @@ UNKNOWN_PVC_CODE = "claim_unknown"
 
 
 class PvcRecordResult(t.NamedTuple):
-    """The result of an attempt to update the PVC record on the StatefulSet."""
+    """The result of an attempt to update the StatefulSet annotation that records the members' PVCs."""
 
     changed: bool = False  # whether the record was written, or would be in check mode
     unrecorded_pvcs: tuple[str, ...] = ()  # the names of the PVCs that are still not recorded
@@ -31,7 +31,10 @@ def list_unrecorded_pvcs(
     current_bindings: t.Mapping[str, PvcBinding],
     annotations: t.Mapping[str, str],
 ) -> tuple[str, ...]:
-    """Return the names of the member PVCs that are missing, are unbound or differ from the PVC record."""
+    """Return the names of the member PVCs that do not match the StatefulSet's annotation of known PVCs.
+
+    PVCs that are missing or unbound are also returned.
+    """
     recorded_bindings = pvc_findings.read_pvc_record(annotations) or {}
     return tuple(
         name
@@ -41,7 +44,7 @@ def list_unrecorded_pvcs(
 
 
 def has_replaced_pvc(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> bool:
-    """Return whether any recorded PVC has been replaced by a new PVC with the same name."""
+    """Return whether a PVC was deleted and recreated since its UID was recorded on the StatefulSet."""
     recorded_bindings = pvc_findings.read_pvc_record(annotations) or {}
     return any(
         pvc.name in recorded_bindings and pvc.uid != recorded_bindings[pvc.name].uid and not pvc.terminating
@@ -56,10 +59,10 @@ def is_transient(reasons: t.Iterable[Reason]) -> bool:
 
 
 def find_recording_blockers(observation: Observation, health: Health, namespace: str) -> tuple[Reason, ...]:
-    """Return the reasons why the current PVCs must not be recorded; empty if they may be.
+    """Return the reasons not to record the current PVCs on the StatefulSet; empty if recording is safe.
 
-    A member on an unknown volume is trusted only if a majority of the members still use their recorded
-    volumes. If most volumes are new, the members may agree only because they have all lost the same data.
+    A member with a new volume is trusted only if a majority of the members still use their recorded volumes.
+    If most volumes are new, the members' data may match only because all of them have lost the same data.
     """
     other_problems = tuple(reason for reason in health.reasons if reason.code != UNKNOWN_PVC_CODE)
     if other_problems:
@@ -68,13 +71,15 @@ def find_recording_blockers(observation: Observation, health: Health, namespace:
     unknown_ordinals = [reason.member for reason in health.reasons]
     if 2 * len(unknown_ordinals) >= len(observation.members):
         message = (
-            f"{len(unknown_ordinals)} of {len(observation.members)} members use volumes other than the"
-            " recorded ones. Their data may match only because they have all lost the same records."
+            f"{len(unknown_ordinals)} of {len(observation.members)} members use different volumes than those"
+            " recorded on the StatefulSet. Comparing the members cannot rule out data loss, because they may"
+            " all have lost the same records."
         )
         hint = (
-            "Restore a backup with the ``restore`` playbook. If you are sure that no data was lost, remove"
-            f" the PVC record with ``{_format_remove_record_command(observation, namespace)}`` instead, and"
-            " then run the ``deploy`` playbook."
+            "Restore a backup with the ``restore`` playbook. If you are sure that no data was lost, you can"
+            " instead remove the annotation that records the volumes with"
+            f" ``{_format_remove_record_command(observation, namespace)}``, and then run the ``deploy``"
+            " playbook."
         )
         return (Reason(UNKNOWN_PVC_CODE, f"{message} {hint}"),)
     return content.check_content_identical(observation)
@@ -86,13 +91,20 @@ def _format_remove_record_command(observation: Observation, namespace: str) -> s
 
 
 def build_record_actions(statefulset_name: str, result: PvcRecordResult) -> list[dict[str, str]]:
-    """Return the entry for a deployment's ``actions`` result if the PVC record changed; otherwise nothing."""
+    """Return the entries for the ``actions`` list of a deployment's result.
+
+    The list has one entry if the PVCs were newly recorded on the StatefulSet, and is empty otherwise.
+    """
     return [{"action": "record", "kind": "StatefulSet", "name": statefulset_name}] if result.changed else []
 
 
 def format_record_warnings(result: PvcRecordResult) -> list[str]:
-    """Return a warning with the first reason why the PVCs were not recorded; empty if there is no reason."""
+    """Return a list with one warning that says why the PVCs were not recorded on the StatefulSet.
+
+    The warning gives only the first reason. The list is empty if nothing blocked the recording.
+    """
     return [
-        f"The members' PVCs were not recorded on the StatefulSet: {reason.code}: {reason.message}"
+        "The members' PVCs were not recorded in the StatefulSet annotation that is used to detect a replaced"
+        f" PVC: {reason.code}: {reason.message}"
         for reason in result.blockers[:1]
     ]

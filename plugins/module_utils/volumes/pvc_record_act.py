@@ -22,12 +22,15 @@ RETRY_INTERVAL_SECONDS = 0.5
 
 
 def record_member_pvcs(observer: Observer, check_mode: bool) -> PvcRecordResult:
-    """Update the PVC record on the StatefulSet. If it is up to date, query no member and write nothing.
+    """Record in an annotation on the StatefulSet which PVC each member uses.
 
-    A deployment runs a health check next, and an unrecorded PVC would fail it. A member on a replaced PVC is
-    therefore given time to catch up. PVCs that cannot be recorded are reported in the result, not raised.
+    If the annotation is up to date, no member is queried and nothing is written.
 
-    :param observer: an observer that compares the records of all members.
+    If a member's PVC was replaced, wait for that member to catch up. Otherwise its PVC would stay unrecorded
+    and fail the deployment's next health check. The result lists any PVCs that could not be recorded; no
+    error is raised for them.
+
+    :param observer: an observer that is configured to compare the data of all members.
     :raises PcError: the StatefulSet or its PVCs cannot be read.
     """
     deadline = time.monotonic() + MEMBER_CATCH_UP_TIMEOUT_SECONDS
@@ -44,7 +47,11 @@ def record_member_pvcs(observer: Observer, check_mode: bool) -> PvcRecordResult:
 
 
 def _try_record_pvcs(observer: Observer, check_mode: bool) -> tuple[PvcRecordResult, bool]:
-    """Try once to update the record. Return the result, and whether to wait for a member on a new PVC."""
+    """Make one attempt to record the members' PVCs on the StatefulSet.
+
+    Return the result and a flag. The flag is True if the caller should retry, because a member on a replaced
+    PVC may still be starting or catching up.
+    """
     kube, namespace, name = observer.kube, observer.namespace, observer.name
     statefulset = kube.get("StatefulSet", name, namespace)
     if statefulset is None:  # in check mode, the StatefulSet may not have been created
@@ -73,9 +80,10 @@ def _try_record_pvcs(observer: Observer, check_mode: bool) -> tuple[PvcRecordRes
 
 
 def _verify_and_write_record(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
-    """Compare the members' data and write the PVC record, guarded by the observed resourceVersion.
+    """Record the members' PVCs on the StatefulSet, if all members have the same data.
 
-    Return the reasons why the record was not written; empty on success.
+    The write fails if the StatefulSet has changed since it was observed. Return the reasons why the PVCs were
+    not recorded, or an empty tuple on success.
     """
     observation = call_or_describe_error(Reason, observer.observe)
     if isinstance(observation, Reason):

@@ -24,7 +24,7 @@ POLL_INTERVAL_SECONDS = 0.3  # how often to check whether the PVCs still have ow
 def write_data_annotations(
     kube: Kube, namespace: str, annotations_by_pvc: t.Mapping[str, DataAnnotation], dry_run: bool = False
 ) -> list[str]:
-    """Set the data annotation on PVCs, and return the names of the PVCs that changed.
+    """Annotate PVCs with the server image and member count, and return the names of those that changed.
 
     :param annotations_by_pvc: the desired annotation for each PVC name.
     :raises Conflict: another client changed a PVC during every attempt.
