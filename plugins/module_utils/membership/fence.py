@@ -31,7 +31,7 @@ ELECTION_WAIT_SECONDS = 80.0
 
 
 def read_fence_record(state: StepState) -> StoppedMemberRecord | None:
-    """Return the record of the fenced member from the StatefulSet, or None if no member is fenced."""
+    """Return the StatefulSet annotation's data about the fenced (deliberately stopped) member, or None."""
     return state_annotations.read_record(StoppedMemberRecord, state.sts.annotations, names.FENCED_ANNOTATION)
 
 
@@ -46,13 +46,16 @@ def _get_scheduled_pod(state: StepState, ordinal: int) -> Object | None:
 
 
 def check_preconditions(state: StepState, ordinal: int, should_fence: bool) -> t.Iterator[Reason]:
-    """Yield the reasons why the member cannot be fenced or unfenced.
+    """Yield the reasons why the member cannot be fenced (stopped for inspection) or started again.
 
-    The member itself may be unhealthy, because that is the usual reason to fence it.
+    The member itself is allowed to be unhealthy, because that is the usual reason to fence it.
     """
     record, member = read_fence_record(state), members.find_member(state.observation, ordinal)
     if record and record.ordinal != ordinal:
-        message = f"Cannot fence or unfence member {ordinal} while member {record.ordinal} is fenced."
+        message = (
+            f"Cannot fence or unfence member {ordinal} while member {record.ordinal} is fenced (stopped for"
+            " inspection)."
+        )
         yield Reason("member_fenced", message, record.ordinal)
     elif member is None and (should_fence or record is None):
         yield Reason("ordinal_unknown", f"StatefulSet {state.sts.name} has no member with ordinal {ordinal}.")
@@ -81,7 +84,7 @@ def _check_member_can_stop(state: StepState, member: Member) -> t.Iterator[Reaso
 
 
 def format_inspection_hint(state: StepState, ordinal: int) -> str:
-    """Return the summary for a fenced member, with the command that opens a shell on its volume."""
+    """Return the message that says that the member is stopped, and how to open a shell on its volume."""
     command = f"``kubectl exec -it {names.fence_pod_name(state.sts.name)} -n {state.namespace} -- sh``"
     return (
         f"{state.get_pod_name(ordinal)} is fenced (stopped). To inspect its files in {jobs.SOURCE_MOUNT},"
@@ -90,7 +93,10 @@ def format_inspection_hint(state: StepState, ordinal: int) -> str:
 
 
 def build_plan(state: StepState, ordinal: int, should_fence: bool) -> list[str]:
-    """Return lines that describe the effect on this member and on the others; empty if nothing is to do."""
+    """Return the plan lines for stopping (fencing) the member or for starting it again.
+
+    The lines include the effect on the other members. The list is empty if there is nothing to do.
+    """
     record, pod_name = read_fence_record(state), state.get_pod_name(ordinal)
     if not should_fence:
         is_unhealthy = any(reason.member == ordinal for reason in state.health.reasons)
@@ -109,7 +115,11 @@ def build_plan(state: StepState, ordinal: int, should_fence: bool) -> list[str]:
 
 
 def decide_fence(state: StepState, ordinal: int, mover: jobs.MoverConfig) -> Action:
-    """Return the next action to fence a member: record it, create the fence pod, delete the member's pod."""
+    """Return the next action to fence a member, which means to stop it for inspection.
+
+    The steps are: annotate the StatefulSet, create the fence pod, delete the member's pod. The fence pod
+    mounts the member's volume and blocks the member from starting.
+    """
     pod_name, fence_pod = state.get_pod_name(ordinal), _get_fence_pod(state)
     if blockers := tuple(check_preconditions(state, ordinal, True)):
         return steps.wait_or_stop(state, *blockers)
@@ -120,7 +130,7 @@ def decide_fence(state: StepState, ordinal: int, mover: jobs.MoverConfig) -> Act
     if read_fence_record(state) is None:
         record_patch = steps.build_statefulset_patch(
             state,
-            f"{pod_name}  recording on the StatefulSet that the member is fenced",
+            f"{pod_name}  recording on the StatefulSet that the member is fenced (stopped for inspection)",
             {
                 names.FENCED_ANNOTATION: state_annotations.serialize_record(
                     build_blocked_member_record(member)
@@ -130,7 +140,8 @@ def decide_fence(state: StepState, ordinal: int, mover: jobs.MoverConfig) -> Act
         return steps.check_health_gate(state, [ordinal]) or record_patch
     if fence_pod is None:
         return Create(
-            f"{pod_name}  creating the fence pod, which mounts the member's volume",
+            f"{pod_name}  creating the fence pod, which mounts the member's volume and keeps the member"
+            " stopped",
             _build_fence_pod(state, member, mover),
         )
 
@@ -158,7 +169,7 @@ def decide_fence(state: StepState, ordinal: int, mover: jobs.MoverConfig) -> Act
 
 
 def _start_higher_ordinals(state: StepState, ordinal: int) -> Action | None:
-    """Return the action that creates a missing pod with a higher ordinal, or None if there is none to create.
+    """Return the action that creates a missing member pod above ``ordinal``, or None if none is missing.
 
     The StatefulSet controller does not create a pod while a pod with a lower ordinal is not Ready.
     """
@@ -183,11 +194,13 @@ def _build_fence_pod(state: StepState, member: Member, mover: jobs.MoverConfig) 
 
 
 def needs_seed(state: StepState, ordinal: int) -> bool:
-    """Return whether the fenced member must restart on a volume cloned from a healthy member.
+    """Return whether the fenced (stopped) member must restart on a clone of a healthy member's volume.
 
-    That is the case if the raft log no longer has the entries that the member missed, and a raft snapshot
-    would not restore them. Without a quorum the result is False: no clone can be made then, and the member is
-    needed to restore the quorum.
+    It must if the raft log no longer has the entries that the member missed, and a raft snapshot would not
+    restore them.
+
+    Return False if the cluster has no quorum. No clone can be made then, and the member is needed to restore
+    the quorum.
     """
     record, groups = read_fence_record(state), state.health.groups
     if record is None or record.ordinal != ordinal or _get_scheduled_pod(state, ordinal):
@@ -199,7 +212,11 @@ def needs_seed(state: StepState, ordinal: int) -> bool:
 
 
 def decide_unfence(state: StepState, ordinal: int) -> Action:
-    """Return the next action to unfence a member: delete the fence pod and the record, then start it."""
+    """Return the next action to start a fenced (deliberately stopped) member again.
+
+    The steps are: delete the pod that blocks the member, remove the StatefulSet's annotation, start the
+    member.
+    """
     pod_name, fence_pod = state.get_pod_name(ordinal), _get_fence_pod(state)
     if read_fence_record(state) is None:
         ordinals_to_start = [
@@ -236,7 +253,7 @@ def decide_unfence(state: StepState, ordinal: int) -> Action:
 
     remove_record_patch = steps.build_statefulset_patch(
         state,
-        f"{pod_name}  removing the fence annotation from the StatefulSet",
+        f"{pod_name}  removing the StatefulSet annotation that marks the member as fenced (stopped)",
         {names.FENCED_ANNOTATION: None},
     )
     return steps.plan_deletion(state, fence_pod, f"{pod_name}  deleting the fence pod") or remove_record_patch

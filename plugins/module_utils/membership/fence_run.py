@@ -23,13 +23,14 @@ from ..replace.seed import FILL_SEED
 from . import fence
 
 FENCE_RISK_MESSAGE = (
-    "Those shards are unavailable while the member is fenced. They are lost if the member misses more entries"
-    " than the raft log keeps, because it then needs a new volume."
+    "The message shards that only this member stores are unavailable while it is fenced (stopped). They are"
+    " lost if the member misses more entries than the raft log keeps, because the member then needs a new"
+    " volume."
 )
 
 
 class FenceOperation(StepwiseOperation):
-    """The operation that fences or unfences one member."""
+    """The operation that stops one member for inspection (fences it), or lets that member start again."""
 
     operation_name = "fence"
     ignored_reason_codes = ("member_fenced",)
@@ -47,7 +48,8 @@ class FenceOperation(StepwiseOperation):
     def execute(self) -> Object:
         """Run the operation and return the result of ``pc_fence``.
 
-        A member that has fallen too far behind the raft log is unfenced by replacing its volume.
+        If a stopped member has missed too much to catch up from the raft log, it starts again on a new
+        volume.
         """
         ctx, ordinal = self.ctx, self.ordinal
         state = self.observe_initial_state()
@@ -71,7 +73,10 @@ class FenceOperation(StepwiseOperation):
         return {**result, "plan": [plan_line, *message_loss_lines]}
 
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
-        """Yield the reasons why the member cannot be fenced or unfenced, such as unconfirmed message loss."""
+        """Yield the reasons why the member cannot be stopped or started again.
+
+        One such reason is a risk of message loss that the user has not accepted.
+        """
         yield from fence.check_preconditions(state, self.ordinal, self.should_fence)
         action = f"fence {state.get_pod_name(self.ordinal)}"
         remark = FENCE_RISK_MESSAGE if self.message_loss.only_copy_topics else ""
@@ -80,14 +85,14 @@ class FenceOperation(StepwiseOperation):
         )
 
     def describe_plan(self, state: StepState) -> list[str]:
-        """Return the plan, with an extra line if fencing the member puts messages at risk."""
+        """Return the plan, with an extra line if stopping the member puts messages at risk."""
         risk_lines = [f"messages are at risk: {shard_loss.describe_loss(self.message_loss, self.ctx.name)}"]
         return fence.build_plan(state, self.ordinal, self.should_fence) + (
             risk_lines if self.message_loss else []
         )
 
     def choose_next_action(self, state: StepState) -> Action:
-        """Return the next action to fence or unfence the member."""
+        """Return the next action to stop (fence) the member, or to start it again."""
         return (
             fence.decide_fence(state, self.ordinal, self.mover)
             if self.should_fence
@@ -96,5 +101,5 @@ class FenceOperation(StepwiseOperation):
 
 
 def set_fence(ctx: ModuleContext) -> Object:
-    """Fence or unfence a member, and return the result of ``pc_fence``."""
+    """Stop a member for inspection or let it start again, and return the result of ``pc_fence``."""
     return FenceOperation(ctx).execute()

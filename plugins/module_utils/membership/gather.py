@@ -33,7 +33,10 @@ MAIN_LEADER_RESTART_INTERVAL = 3
 
 
 class GatherOptions(t.NamedTuple):
-    """The settings of a gather operation: which members may lead, and how long an election takes."""
+    """The settings for moving all raft leaders to one member.
+
+    They say which members must not become the leader, and how long an election takes.
+    """
 
     costs: RestartCosts
     non_leader_ordinals: frozenset[int] = frozenset()  # members that must not end up as the leader
@@ -44,9 +47,10 @@ class GatherOptions(t.NamedTuple):
 
 @dataclass(frozen=True)
 class Reseed(Done):
-    """A final action that asks the caller to replace a leader's volume with a clone instead of stopping it.
+    """A final action that asks the caller to replace a leader's volume with a clone of a healthy volume.
 
-    While stopped, the member would miss more entries than the raft log keeps.
+    It is used when the leader cannot simply be stopped, because the member would then miss more entries than
+    the raft log keeps.
     """
 
     ordinal: int
@@ -58,7 +62,10 @@ def format_blocker_pod_name(statefulset_name: str) -> str:
 
 
 def _find_blocker_pod(state: StepState) -> tuple[Object, StoppedMemberRecord] | None:
-    """Return the blocker pod and its record of the blocked leader, or None if no leader is blocked."""
+    """Return the pod that blocks a stopped leader from starting, and that pod's data about the leader.
+
+    Return None if no leader is blocked.
+    """
     pod = state.objects.get(("Pod", format_blocker_pod_name(state.sts.name)))
     record = (
         state_annotations.read_record(
@@ -71,7 +78,10 @@ def _find_blocker_pod(state: StepState) -> tuple[Object, StoppedMemberRecord] | 
 
 
 def find_unhealthy_ordinals(state: StepState) -> frozenset[int]:
-    """Return the members that are unhealthy for a reason other than the blocked leader."""
+    """Return the ordinals of the unhealthy members.
+
+    Problems that exist only because this operation has stopped a leader are ignored.
+    """
     blocker = _find_blocker_pod(state)
     unhealthy_ordinals = {reason.member for reason in state.health.reasons if reason.member is not None}
     if blocker:  # a member that still answers may look unhealthy only because its leader is stopped
@@ -91,7 +101,11 @@ def _get_round_number(state: StepState, options: GatherOptions) -> int:
 
 
 def choose_leader_to_stop(state: StepState, options: GatherOptions) -> Member | None:
-    """Return the leader to stop in the next round, or None if the only leader is allowed to lead."""
+    """Return the raft leader to stop in order to force the next election.
+
+    Return None if the goal is reached: one member leads every raft group, and that member is not excluded
+    from leading.
+    """
     leaders = [member for member in state.observation.members if list_groups_led_by(state, member)]
     leaders.sort(key=lambda member: (len(list_groups_led_by(state, member)), -member.ordinal))
     if disallowed_leaders := [member for member in leaders if member.ordinal in options.non_leader_ordinals]:
@@ -120,10 +134,11 @@ def estimate_write_outage_seconds(state: StepState, options: GatherOptions, memb
 
 
 def _needs_seed_after_stop(state: StepState, options: GatherOptions, member: Member) -> bool:
-    """Return whether the member would miss more entries during its round than the raft log keeps.
+    """Return whether the member would need a cloned volume after being stopped for one election.
 
-    Nothing is written during the election if the member leads every group. Nothing is written during the
-    whole round if the member is needed for the quorum.
+    It would if it missed more entries than the raft log keeps. If the member leads every raft group, it
+    misses nothing during the election, because no writes are accepted. If the member is needed for the
+    quorum, it misses nothing at all.
     """
     if not _has_quorum_without(state, member):
         return False
@@ -142,13 +157,16 @@ def _needs_seed_after_stop(state: StepState, options: GatherOptions, member: Mem
 
 
 def find_member_to_reseed(state: StepState, options: GatherOptions) -> Member | None:
-    """Return the member that gets a new volume in the next round, or None if no member does."""
+    """Return the next leader to stop if that member would then need a cloned volume; otherwise None."""
     member = None if _find_blocker_pod(state) else choose_leader_to_stop(state, options)
     return member if member and _needs_seed_after_stop(state, options, member) else None
 
 
 def check_preconditions(state: StepState, options: GatherOptions) -> list[Reason]:
-    """Return the reasons why no election round can start. A round in progress may always be finished."""
+    """Return the reasons why no leader can be stopped to force an election.
+
+    The list is empty if an election round has already started, because that round must be able to finish.
+    """
     if _find_blocker_pod(state):
         return []
     leader = choose_leader_to_stop(state, options)
@@ -206,8 +224,8 @@ def build_plan(state: StepState, options: GatherOptions) -> list[str]:
             " healthy member's volume; its old volume is retained"
         )
     rounds_line = (
-        f"election results are random: expect about 3 rounds, at most {MAX_ELECTION_ROUNDS}; each round can"
-        " stop writes to any raft group"
+        f"election results are random, so expect about 3 rounds of elections, at most {MAX_ELECTION_ROUNDS};"
+        " each round can stop writes to any raft group"
     )
     return [*lines, rounds_line]
 
@@ -271,10 +289,10 @@ def build_blocked_member_record(member: Member) -> StoppedMemberRecord:
 
 
 def _start_election_round(state: StepState, options: GatherOptions, leader: Member) -> Create:
-    """Return the action that creates the blocker pod for a leader.
+    """Return the action that creates the pod that blocks the leader from restarting during an election.
 
-    The pod's deadline allows for the whole termination grace period and two elections. It is shortened if
-    necessary, so that the member restarts while the raft log still has the entries that it needs.
+    The pod's deadline covers the leader's termination grace period and two elections. The deadline is
+    shortened if necessary, so that the member restarts while it can still catch up from the raft log.
     """
     grace_seconds = state.statefulset["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
     deadline_seconds = grace_seconds + math.ceil(2 * options.costs.estimate_election_ms(1) / 1000)
@@ -313,7 +331,11 @@ def _start_election_round(state: StepState, options: GatherOptions, leader: Memb
 def _decide_while_leader_blocked(
     state: StepState, options: GatherOptions, blocker_pod: Object, record: StoppedMemberRecord
 ) -> Action:
-    """Return the next action of a round: stop the leader, wait for the election, delete the blocker pod."""
+    """Return the next action of an election round that has started.
+
+    The steps are: stop the leader, wait for the election, delete the pod that blocks the old leader from
+    starting.
+    """
     blocker_view = views.parse_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME)
     member = members.find_member(state.observation, record.ordinal)
     pod = state.find_pod(record.ordinal)
@@ -358,8 +380,8 @@ def _decide_while_leader_blocked(
 def _has_lost_leadership(state: StepState, options: GatherOptions, stopped_member: Member) -> bool:
     """Return whether the other members have elected new leaders.
 
-    If they are too few for a quorum, it is enough that they have started a term in which the stopped member
-    is not the leader.
+    If the other members are too few for a quorum, they cannot elect a leader. The result is then True as soon
+    as none of them regards the stopped member as the leader.
     """
     other_raft_views = [
         member.raft

@@ -81,8 +81,8 @@ class GatherOperation(StepwiseOperation):
             )
         confirmed_ordinals = parse_discard_messages(self.ctx)
         remark = (
-            "At the current write rate, the stopped member needs a new volume. At a lower write rate it would"
-            " keep its volume."
+            "At the current write rate, the stopped member would miss too many raft log entries to catch"
+            " up, so it needs a new volume. At a lower write rate it would keep its volume."
         )
         action = "move the raft leaders to one member"
         yield from shard_loss.check_confirmation(
@@ -97,7 +97,10 @@ class GatherOperation(StepwiseOperation):
         ]
 
     def choose_next_action(self, state: StepState) -> Action:
-        """Return the next action, and store it in ``pending_reseed`` if it asks for a new volume."""
+        """Return the next action towards moving all raft leaders to one member.
+
+        An action that asks for a member's volume to be replaced is also stored in ``pending_reseed``.
+        """
         action = gather.decide(state, self.gather_options)
         self.pending_reseed = action if isinstance(action, Reseed) else None
         return action
@@ -142,10 +145,10 @@ def gather_leaders(ctx: ModuleContext, non_leader_ordinals: t.Sequence[int] = ()
 def run_with_gather_if_needed(
     ctx: ModuleContext, leaving_ordinals: t.Sequence[int], run_operation: t.Callable[[], Object]
 ) -> Object:
-    """Run an operation and return its result, moving the raft leaders first if necessary.
+    """Run an operation and return its result. If necessary, first move all raft leaders to one member.
 
-    The leaders are moved only if the ``gather`` option is set, and either their placement is the only failed
-    precondition or an earlier run left an election round unfinished.
+    The leaders are moved only if the ``gather`` option is set, and only in two cases. Either the operation is
+    rejected solely because of where the leaders are, or an earlier run left an election round unfinished.
 
     :param leaving_ordinals: the members that the operation removes, which must not end up as the leader.
     """

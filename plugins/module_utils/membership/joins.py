@@ -44,7 +44,10 @@ class ScaleOptions(t.NamedTuple):
 
 @dataclass(frozen=True)
 class MakeSeed(WriteAction):
-    """The action that clones a healthy voter's volume, verifies the clone and records it (several writes)."""
+    """The action that clones a healthy member's volume for a new member.
+
+    It also verifies the clone and records it on the StatefulSet, so it takes several API writes.
+    """
 
     source: Member
     record: ScalingRecord
@@ -63,7 +66,10 @@ def build_scaling_record_patch(
     description: str,
     extra_annotations: t.Mapping[str, str] | None = None,
 ) -> Patch:
-    """Return the Patch that stores the scaling record, and any extra annotations, on the StatefulSet."""
+    """Return the Patch that stores the progress of scaling in an annotation on the StatefulSet.
+
+    :param extra_annotations: further annotations to set in the same patch.
+    """
     return steps.build_statefulset_patch(
         state,
         description,
@@ -72,7 +78,10 @@ def build_scaling_record_patch(
 
 
 def is_voter(state: StepState, ordinal: int) -> bool:
-    """Return whether the ordinal is a voter in any raft group, even if the StatefulSet no longer has it."""
+    """Return whether the member with this ordinal is a voter in any raft group.
+
+    This also works for an ordinal that the StatefulSet no longer includes.
+    """
     return state.profile.member_id(ordinal) in _get_voter_ids(state)
 
 
@@ -89,9 +98,10 @@ def check_no_leftover_pvc(state: StepState, ordinal: int) -> t.Iterator[Reason]:
 def check_single_remaining_leader(
     state: StepState, leaving_ordinals: t.Container[int] = ()
 ) -> t.Iterator[Reason]:
-    """Yield a reason if several members lead raft groups, or if the only leader is about to leave.
+    """Yield a reason unless one member leads all raft groups and that member stays in the cluster.
 
-    A membership change goes to one member, which must be able to apply it to every raft group.
+    A request to add or remove a member is sent to one leader, which must be able to apply it to every raft
+    group.
     """
     leader_ids = {group.leader for group in state.health.groups}
     leader_ordinals = [member.ordinal for member in state.observation.members if member.id in leader_ids]
@@ -110,7 +120,10 @@ def check_single_remaining_leader(
 
 
 def _check_groups_have_leaders(state: StepState) -> list[Reason]:
-    """Return the reasons why the current voters are unknown; empty if every raft group can accept writes."""
+    """Return the health problems if a raft group cannot accept writes; otherwise an empty list.
+
+    Without a leader in every group, the current voters are unknown.
+    """
     if state.can_accept_writes:
         return []
     return steps.list_health_problems(state) or [
@@ -125,7 +138,10 @@ def _request_membership_change(state: StepState, description: str, call: protoco
 
 
 def _find_metadata_leader(state: StepState) -> int:
-    """Return the ordinal that leads the raft group with the cluster's metadata. All groups need a leader."""
+    """Return the ordinal of the leader of the raft group that stores the cluster's metadata.
+
+    Call this only when every raft group has a leader.
+    """
     leader_ids = {group.name: group.leader for group in state.health.groups}
     leader_id = leader_ids.get(state.profile.kv_raft_group, state.health.groups[0].leader)
     return next(member.ordinal for member in state.observation.members if member.id == leader_id)
@@ -160,7 +176,8 @@ def decide_join(state: StepState, record: ScalingRecord, options: ScaleOptions) 
         return _cancel_join(
             state,
             record,
-            f"the PVC is bound to volume {volume['metadata']['name']} of a member that has left raft",
+            f"the PVC is bound to volume {volume['metadata']['name']} of a member that has left the raft"
+            " groups",
         )
 
     member = members.find_member(state.observation, ordinal)
@@ -181,7 +198,7 @@ def decide_join(state: StepState, record: ScalingRecord, options: ScaleOptions) 
 
 
 def _cancel_join(state: StepState, record: ScalingRecord, cause: str) -> Patch:
-    """Return the Patch that records the joining member as leaving instead."""
+    """Return the Patch that cancels a member's join by marking the member as leaving."""
     leaving_record = record._replace(joining=NO_ORDINAL, leaving=record.joining, seed="")
     return build_scaling_record_patch(
         state, leaving_record, f"{state.get_pod_name(record.joining)}  cancelling the join: {cause}"
@@ -189,15 +206,19 @@ def _cancel_join(state: StepState, record: ScalingRecord, cause: str) -> Patch:
 
 
 def _decide_seed_copy(state: StepState, record: ScalingRecord) -> Action:
-    """Return the action that clones a voter's volume for the joining member, or a Wait or a Hold."""
+    """Return the action that clones a healthy member's volume for the joining member.
+
+    Return a Wait while no member can be cloned. Return a Hold, which stops the run, after a timeout or too
+    many attempts.
+    """
     copy_count = sum(
         isinstance(write, MakeSeed) and write.record.joining == record.joining
         for write in state.completed_writes
     )
     if copy_count >= MAX_SEEDS_PER_RUN:
         message = (
-            f"Member {record.joining} could not join: each of {copy_count} volume copies fell too far behind"
-            " the raft log before the member could use it."
+            f"Member {record.joining} could not join: each of {copy_count} volume copies was outdated before"
+            " the member could use it, because the raft log no longer had the entries needed to catch up."
         )
         return Hold.from_reasons(Reason("log_window", message, record.joining))
 
@@ -233,7 +254,8 @@ def _bind_seed_to_pvc(state: StepState, record: ScalingRecord) -> Action:
 def _create_member_pvc(state: StepState, ordinal: int, **spec_overrides: str) -> Create:
     """Return the action that creates a member's PVC as the StatefulSet controller would.
 
-    The PVC gets the protective finalizer if the first member's PVC has it.
+    If the first member's PVC has the finalizer that guards against deletion, the new PVC gets that finalizer
+    too.
     """
     (template,) = state.statefulset["spec"]["volumeClaimTemplates"]
     first_pvc = state.find_pvc(state.sts.first_ordinal)
@@ -249,9 +271,10 @@ def _create_member_pvc(state: StepState, ordinal: int, **spec_overrides: str) ->
 
 
 def _start_new_member(state: StepState, record: ScalingRecord, pvc: Object) -> Action:
-    """Return the Patch that adds one replica, or wait until the cluster has a leader and the PVC is ready.
+    """Return the Patch that starts the new member by adding one replica to the StatefulSet.
 
-    A member that starts with an empty volume and finds no leader would bootstrap a separate cluster.
+    Return a Wait instead until the cluster has a leader and the PVC is ready. A member that starts with an
+    empty volume and finds no leader would bootstrap a separate cluster.
     """
     if blockers := _check_groups_have_leaders(state) or list(check_single_remaining_leader(state)):
         return steps.wait_or_stop(state, *blockers)
@@ -308,7 +331,9 @@ def _add_to_raft_groups(state: StepState, record: ScalingRecord, membership: Raf
     if is_seeded and content.would_miss_log_window(
         state.observation, state.health, state.stability.write_rate, last_log_indexes, JOIN_DELAY_SECONDS
     ):
-        return _cancel_join(state, record, "the copied volume has fallen too far behind the raft log")
+        return _cancel_join(
+            state, record, "the copied volume is too old for the member to catch up from the raft log"
+        )
 
     address = raft_membership.find_raft_address(membership, state.observation)
     pod_name = state.get_pod_name(member.ordinal)
@@ -335,7 +360,10 @@ def _add_to_raft_groups(state: StepState, record: ScalingRecord, membership: Raf
 
 
 def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardState) -> Action:
-    """Return the next action for a leaving member: move its shards, leave raft, stop, delete its PVC."""
+    """Return the next action that removes a member from the cluster.
+
+    The steps are: move its message shards away, remove it from the raft groups, stop it, delete its PVC.
+    """
     ordinal, pod_name = record.leaving, state.get_pod_name(record.leaving)
     member = members.find_member(state.observation, ordinal)
     if leader_problems := _check_groups_have_leaders(state):
@@ -347,8 +375,8 @@ def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardStat
             return build_scaling_record_patch(
                 state,
                 record._replace(leaving=NO_ORDINAL, joining=ordinal),
-                f"{pod_name}  keeping the member: it is already a voter, and too few voters"
-                " exist to remove one",
+                f"{pod_name}  keeping the member: it is already a voter, and the raft groups have too few"
+                " voters for a removal",
             )
         if member and (blockers := _check_member_can_leave(state, member)):
             return steps.wait_or_stop(state, *blockers)
@@ -389,9 +417,10 @@ def _check_member_can_leave(state: StepState, member: Member) -> list[Reason]:
 
 
 def _retire_volume(state: StepState, ordinal: int) -> Patch | None:
-    """Return the Patch that retains and annotates a leaving member's volume, or None if none is needed.
+    """Return the Patch that keeps a leaving member's PersistentVolume and marks it as no longer in use.
 
     The volume then outlives its PVC, and no later deployment or recovery mistakes it for a member's volume.
+    Return None if there is no volume, or if it is already patched.
     """
     pv = state.find_bound_volume(ordinal)
     if pv is None:

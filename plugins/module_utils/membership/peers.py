@@ -40,9 +40,10 @@ def read_configured_peers(state: StepState) -> dict[str, str]:
 
 
 def build_peer_addresses(state: StepState, replicas: int) -> dict[str, str]:
-    """Return the addresses of ``replicas`` members by raft ID, in the same form as the first member's.
+    """Return the raft address of each member, by raft ID, for a cluster of ``replicas`` members.
 
-    The result is empty if the first member's configured address does not start with its pod name.
+    The addresses are derived from the first member's configured address. The result is empty if that address
+    does not start with the member's pod name.
     """
     first_ordinal = state.sts.first_ordinal
     hostname, dot, domain_and_port = read_configured_peers(state).get("1", "").partition(".")
@@ -74,7 +75,10 @@ def build_partition_spec(state: StepState, partition: int) -> Object:
 
 
 def decide_peer_list_update(state: StepState, replicas: int) -> Action | None:
-    """Return the next action to update the peer list, or None once any new pod would get the new list."""
+    """Return the next action that updates the list of members in the server configuration.
+
+    Return None once every newly created pod would get the updated list.
+    """
     sts, config_map = state.sts, get_mounted_config_map(state)
     desired_peers = build_peer_addresses(state, replicas)
     if config_map is None or not desired_peers:

@@ -23,7 +23,7 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
     if params["discard"] not in ("", pod_name):
         hint = (
             "To replace a volume that is not lost, set ``pc_discard`` to the name of the member's pod."
-            " Otherwise leave it empty."
+            " Otherwise leave that variable empty."
         )
         raise BadInput(
             "discard",
@@ -35,7 +35,8 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
     fill_mode = _resolve_fill_mode(params)
     if fill_mode == seed.FILL_SEED and ctx.profile.identity_files:
         problem = (
-            f"the server of profile {ctx.profile.name} cannot start on a copy of another member's volume."
+            f"the server version (profile {ctx.profile.name}) cannot start on a copy of another member's"
+            " volume."
         )
         raise BadInput("fill", fill_mode, problem, "Set ``pc_fill=join``, or leave ``pc_fill`` unset.")
     options = build_replace_options(ctx, params["ordinal"], bool(params["discard"]), params["seed_from"])
@@ -46,7 +47,9 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
 
 
 def _resolve_fill_mode(params: t.Mapping[str, t.Any]) -> str:
-    """Return how the new volume gets its data: the ``fill`` option, or ``seed`` if ``seed_from`` is set.
+    """Return how the new volume gets its data: ``seed`` (as a clone), ``join`` (through raft) or ``auto``.
+
+    The result is the ``fill`` option, except that setting ``seed_from`` implies ``seed``.
 
     :raises BadInput: ``seed_from`` names the member that is replaced, or is combined with ``fill=join``.
     """
@@ -64,7 +67,8 @@ def _resolve_fill_mode(params: t.Mapping[str, t.Any]) -> str:
         raise BadInput(
             "seed_from",
             source_ordinal,
-            "it selects a volume to copy, but fill is join, which starts the member on an empty volume.",
+            "it selects a volume to copy, but the option fill is set to join, which starts the member on an"
+            " empty volume.",
             "Unset either ``pc_seed_from`` or ``pc_fill``.",
         )
     return seed.FILL_SEED

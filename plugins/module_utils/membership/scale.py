@@ -21,7 +21,7 @@ from .shard_moves import NOTHING_TO_MOVE, ShardState
 
 
 def read_scaling_record(state: StepState) -> ScalingRecord | None:
-    """Return the record of the scaling operation in progress, or None if there is none."""
+    """Return the progress of an unfinished scaling operation from the StatefulSet, or None."""
     return state_annotations.read_record(ScalingRecord, state.sts.annotations, names.SCALING_ANNOTATION)
 
 
@@ -114,7 +114,7 @@ def build_plan(state: StepState, options: ScaleOptions) -> list[str]:
         )
     ]
     if record:
-        lines.append("the step that an earlier run left unfinished is completed first")
+        lines.append("an earlier run was interrupted while scaling; its unfinished step is completed first")
     volume_description = "a copy of a healthy voter's volume" if options.use_seed else "an empty volume"
     lines += [
         f"{state.get_pod_name(ordinal)}  joins the cluster with {volume_description}"
@@ -188,7 +188,7 @@ def _start_scaling(state: StepState, options: ScaleOptions) -> Action:
     partition_spec = peers.build_partition_spec(state, max(options.replicas, sts.replicas))
     return steps.build_statefulset_patch(
         state,
-        "recording the start of scaling; the StatefulSet controller replaces no pods until it ends",
+        "recording the start of scaling; the StatefulSet controller replaces no pods until scaling ends",
         annotations,
         **partition_spec,
     )
@@ -215,7 +215,11 @@ def _add_next_member_or_finish(state: StepState, record: ScalingRecord, options:
 
 
 def _finish_scaling(state: StepState, record: ScalingRecord) -> Action:
-    """Return the next final write: store the member count on each PVC, then the PVCs on the StatefulSet."""
+    """Return the next of the patches that finish scaling.
+
+    Each PVC is first annotated with the new number of members. The last patch records the members' PVCs on
+    the StatefulSet and removes the scaling annotation.
+    """
     sts = state.sts
     for pvc_name, annotation in data_annotations.build_annotations_from_members(state.observation).items():
         pvc = state.objects.get((steps.PVC_KIND, pvc_name))

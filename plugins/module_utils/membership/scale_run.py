@@ -39,7 +39,8 @@ UNREPLICATED_SHARDS_MESSAGE = (
     "The server cannot move a shard that has only one copy, so those shards would stay unavailable."
 )
 REUSED_MEMBER_ID_MESSAGE = (
-    "That copy is on the volume of an earlier member with the same ID, and the new member starts without it."
+    "The only copy of those shards is on the volume of an earlier member with the same ID, and the new"
+    " member starts without that volume."
 )
 
 
@@ -75,7 +76,10 @@ class ScaleOperation(StepwiseOperation):
         }
 
     def _find_message_loss(self, state: StepState) -> MessageLoss:
-        """Return the messages that would be lost by the removals and joins that have not started yet."""
+        """Return the messages that scaling would lose.
+
+        Only members whose removal or join has not started yet are considered.
+        """
         get_member_id, record = state.profile.member_id, scale.read_scaling_record(state)
         leaving_ordinals_by_id = {
             get_member_id(ordinal): ordinal
@@ -114,9 +118,11 @@ class ScaleOperation(StepwiseOperation):
         return state
 
     def _should_use_seed(self, state: StepState) -> bool:
-        """Return whether new members start on a cloned volume, because raft might not send them all records.
+        """Return whether new members start on a clone of a healthy volume instead of an empty volume.
 
-        :raises Refused: raft would certainly not send all records, and no volume can be cloned.
+        A clone is used if raft replication might not deliver all records to an empty member.
+
+        :raises Refused: an empty member would certainly miss records, and no volume can be cloned.
         """
         new_ordinals = scale.list_ordinals_to_add(state, self.scale_options)
         has_empty_snapshots = state.observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY
@@ -227,11 +233,11 @@ class ScaleOperation(StepwiseOperation):
         super().apply_write(action, state)
 
     def _record_seed_volume(self, record: state_annotations.ScalingRecord, volume_name: str) -> None:
-        """Add the cloned volume to the scaling record.
+        """Store the cloned volume's name in the StatefulSet annotation that tracks the progress of scaling.
 
         Cloning takes a while, so the StatefulSet is read again to get its current resourceVersion.
 
-        :raises Conflict: the scaling record has changed in the meantime.
+        :raises Conflict: that annotation has changed in the meantime.
         """
         ctx = self.ctx
         self.run_context.waiter.check()

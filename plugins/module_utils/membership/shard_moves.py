@@ -68,7 +68,9 @@ def _build_unregister_action(
 def move_shards(
     state: StepState, shard_state: ShardState, ordinal: int, leader_ordinal: int
 ) -> Action | None:
-    """Return the next action that moves shards off a member, or None if the member may now leave raft.
+    """Return the next action that moves the message shards off a member that is being removed.
+
+    Return None once the member may leave the raft groups.
 
     :param leader_ordinal: the ordinal of the raft leader, which receives the request.
     """
@@ -105,7 +107,11 @@ def move_shards(
 def _wait_or_stop_on_message_loss(
     state: StepState, shard_state: ShardState, ordinal: int, loss: shard_loss.MessageLoss
 ) -> Wait | Hold | None:
-    """Wait while the loss may still be avoided. Then stop, or return None if the user has confirmed it."""
+    """Return the next action when removing the member would lose messages.
+
+    Return a Wait while the loss may still be avoided. After that, return None if the user has accepted the
+    loss, and otherwise a Hold that stops the run.
+    """
     cluster_name = state.sts.name
     node_id = state.profile.member_id(ordinal)
     waited_seconds = state.stability.stall.stalled_seconds
@@ -134,10 +140,11 @@ def _wait_or_stop_on_message_loss(
 def unregister_stopped_member(
     state: StepState, shard_state: ShardState, ordinal: int, leader_ordinal: int
 ) -> UnregisterStorageNode | None:
-    """Return the request that keeps new shards off a stopped member, or None if no request is needed.
+    """Return the request that unregisters a stopped member as a storage node, or None if none is needed.
 
-    A running member registers again within seconds. It would be given shards until its heartbeat times out,
-    which by default is never. The server ignores the call for an unknown node, so every run may send it once.
+    Without this request, the server would keep assigning shards to the member until its heartbeat times out,
+    which by default is never. The member must be stopped, because a running member registers again within
+    seconds. The server ignores the request for an unknown node, so every run may send it once.
     """
     if not shards.stores_messages(state.profile) or _count_unregister_calls(state, ordinal, stopped=True):
         return None

@@ -33,7 +33,11 @@ def read_hibernation_record(state: StepState) -> HibernationRecord | None:
 
 
 def find_active_hibernation(state: StepState) -> HibernationRecord | None:
-    """Return the hibernation record, or None if there is none or all members are running and healthy."""
+    """Return the state that was recorded at hibernation, or None if the cluster is not hibernating.
+
+    A cluster whose members are all running and healthy is not hibernating, even if the annotation still
+    exists.
+    """
     record = read_hibernation_record(state)
     return None if record and state.sts.replicas == len(record.volumes) and state.health.healthy else record
 
@@ -159,9 +163,10 @@ def restore_client_access(state: StepState) -> Patch | None:
 
 
 def check_wake_preconditions(state: StepState) -> t.Iterator[Reason]:
-    """Yield a reason for a changed pod template, a missing ConfigMap or a changed volume since hibernation.
+    """Yield the reasons why the hibernating cluster cannot be started again.
 
-    If the cluster is not hibernating, yield its health problems instead.
+    The pod template and the members' volumes must be the same as before hibernation, and the ConfigMaps must
+    exist. If the cluster is not hibernating, yield its health problems instead.
     """
     record = read_hibernation_record(state)
     if record is None:
@@ -194,12 +199,12 @@ def check_wake_preconditions(state: StepState) -> t.Iterator[Reason]:
 
 
 def build_wake_plan(state: StepState) -> list[str]:
-    """Return lines that describe the start and its effect on clients; empty if the cluster is awake."""
+    """Return the plan lines for starting the members, with the effect on clients; empty if awake."""
     record = read_hibernation_record(state)
     if record is None:
         return []
     client_access_line = (
-        "clients are blocked until all members are running and their records have been compared"
+        "clients are blocked until all members are running and are confirmed to have the same records"
     )
     if get_network_policy(state) is None:
         client_access_line = (

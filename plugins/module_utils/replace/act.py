@@ -85,11 +85,11 @@ class Replacement(Operation[ReplaceState]):
 
     @property
     def pod_blocker(self) -> PodBlocker:
-        """The helper that stops the source member and blocks it from starting during the copy."""
+        """The helper that keeps a healthy member stopped while its volume is copied."""
         return PodBlocker(self.kube, self.observer, self.options.ordinal, self.options.step_timeout)
 
     def observe(self, previous: Iteration[ReplaceState] | None) -> ReplaceState:
-        """Observe the cluster, and carry the history over from the previous iteration."""
+        """Observe the cluster, and keep the timers and counters of the previous iteration."""
         if previous is None:
             return self.observe_once(RunHistory(Stability(write_rate=self.write_rate)))
         state = self.observe_once(previous.state.history, previous.did_write, self.last_call_error)
@@ -141,7 +141,10 @@ class Replacement(Operation[ReplaceState]):
         )
 
     def _should_use_seed(self, state: ReplaceState) -> bool:
-        """Return whether a replacement that starts now should use a seed instead of an empty volume."""
+        """Return whether the member should get a clone of a healthy volume instead of an empty volume.
+
+        The answer applies to a replacement that starts now.
+        """
         target = decide.find_target_member(state, self.options)
         if target is None:
             return False
@@ -164,7 +167,11 @@ class Replacement(Operation[ReplaceState]):
         )
 
     def _list_seed_sources(self, state: ReplaceState) -> list[Member]:
-        """Return the other members that have a PVC, or only the one that the user chose as the source."""
+        """Return the members whose volume could be cloned.
+
+        These are all other members that have a PVC. If the user chose a source member, only that member
+        counts.
+        """
         other_members = [
             member
             for member in state.observation.members
@@ -173,7 +180,10 @@ class Replacement(Operation[ReplaceState]):
         return [member for member in other_members if self.options.source_ordinal in (None, member.ordinal)]
 
     def _is_data_small(self, state: ReplaceState, member: Member) -> bool:
-        """Return whether another member reports less than ``LARGE_DATA_BYTES``; False if unknown."""
+        """Return whether the cluster's records take less than ``LARGE_DATA_BYTES``; False if unknown.
+
+        The size is measured on a member other than ``member``.
+        """
         observer = self.observer
         for other in state.observation.members:
             if other.ordinal != member.ordinal and other.pod and other.raft:
@@ -225,9 +235,9 @@ class Replacement(Operation[ReplaceState]):
         return True
 
     def _check_message_loss(self, state: ReplaceState) -> None:
-        """Raise Refused if retiring the volume would lose messages and the user has not accepted that.
+        """Raise Refused if replacing the volume would lose messages and the user has not accepted that.
 
-        This repeats the plan's check, because messages may have arrived since then.
+        The same check ran during planning. It is repeated because messages may have arrived since then.
         """
         member = self._get_target_member(state)
         loss = find_message_loss(self.observer, state.observation, member)
@@ -274,7 +284,7 @@ class Replacement(Operation[ReplaceState]):
     def _stop_and_copy_source(
         self, action: CopyVolume, state: ReplaceState, record: ReplacementRecord
     ) -> SeedVolume:
-        """Stop the source member and copy its volume. The source is still blocked when this returns."""
+        """Stop a healthy member and copy its volume. That member is still stopped when this returns."""
         source = action.source
         use_file_copy = self.options.file_copy_bytes is not None
         self.copier.prepare_source(source, state, record)
@@ -304,28 +314,35 @@ class Replacement(Operation[ReplaceState]):
         return new_seed
 
     def end_write_pause(self) -> None:
-        """Unblock the source member now, so that it need not wait for the blocker pod's deadline."""
+        """Let the member that was stopped for the copy start again, so that writes resume.
+
+        Without this call, the member stays stopped until the pod that blocks it reaches its deadline.
+        """
         if self.blocked_source_ordinal is not None:
             with contextlib.suppress(PcError):
                 self.pod_blocker.stop_blocking(self.blocked_source_ordinal)
 
     def _get_target_member(self, state: ReplaceState) -> Member:
-        """Return the member to replace, which always exists in a state for which a write was chosen."""
+        """Return the member whose volume is replaced.
+
+        Call this only while carrying out an action, when the member is known to exist.
+        """
         return t.cast(Member, members.find_member(state.observation, self.options.ordinal))
 
     def _update_record(self, expected_record: ReplacementRecord, new_record: ReplacementRecord) -> None:
-        """Write the replacement record after a slow step.
+        """Store the replacement's progress in the StatefulSet's annotation, after a step that took long.
 
         The StatefulSet is read again first, because every change of its status changes its resourceVersion.
 
-        :raises Conflict: the stored record is no longer ``expected_record``.
+        :raises Conflict: the annotation no longer contains ``expected_record``.
         """
         statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         metadata = statefulset["metadata"]
         stored_record = names.read_replacement(metadata.get("annotations") or {})
         if stored_record != expected_record:
             raise Conflict(
-                f"Another client changed the replacement annotation on StatefulSet {self.observer.name}."
+                f"Another client changed the annotation on StatefulSet {self.observer.name} that records the"
+                " progress of the volume replacement."
             )
 
         patch = names.build_replacement_patch(metadata["resourceVersion"], new_record)
@@ -395,7 +412,9 @@ class Replacement(Operation[ReplaceState]):
         return protocol.build_join_call(profile, member_id, action.address, voters)
 
     def dry_run(self, state: ReplaceState) -> list[Refused]:
-        """Send the upcoming writes that can be tested now as server-side dry runs, and return the failures.
+        """Test the replacement's writes with server-side dry runs, and return the errors.
+
+        Writes that depend on an earlier step cannot be tested yet and are skipped.
 
         :raises Unreachable: the API server is unreachable.
         """
@@ -449,7 +468,7 @@ def find_message_loss(observer: Observer, observation: Observation, member: Memb
 
 
 def _is_start_of_new_attempt(record: ReplacementRecord | None, state: ReplaceState) -> bool:
-    """Return whether writing this record starts the replacement of a volume that is not yet being retired."""
+    """Return whether storing this replacement record would start a first attempt or a retry."""
     stored_record = (
         names.read_unfinished_replacement(state.observation.sts.annotations)
         if state.observation.sts
@@ -475,9 +494,10 @@ def _catch_dry_run_error(dry_run: t.Callable[..., None], *args: t.Any) -> Refuse
 
 
 def _build_finalizer_patch(pvc: Pvc, should_add: bool) -> Object:
-    """Return the patch that adds or removes the replacement finalizer.
+    """Return the PVC patch that adds or removes the finalizer used during a volume replacement.
 
-    Removing that finalizer from a terminating PVC also removes the collection's guard finalizer.
+    If the PVC is terminating, the removal also drops this collection's other finalizer, which guards PVCs
+    against deletion.
     """
     to_remove = (
         {REPLACING_FINALIZER, GUARD_FINALIZER}

@@ -120,7 +120,13 @@ def build_plan(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
         if uses_seed:
             steps += _plan_write_pause(state, options)
             risk = seed.explain_empty_volume_risk(membership, state.observation, state.health)
-            steps.append({"step": "copy", "object": pod_name, "why": risk or "A volume copy was requested."})
+            steps.append(
+                {
+                    "step": "copy",
+                    "object": pod_name,
+                    "why": risk or "You requested a copy of a healthy member's volume.",
+                }
+            )
         elif membership.voter_in_groups:
             steps.append({"step": "leave", "object": pod_name, "groups": sorted(membership.voter_in_groups)})
     if record.phase in (PHASE_HELD, PHASE_LEFT, PHASE_SEEDED):

@@ -41,7 +41,7 @@ class DeadNodeOptions(Timing):
 
 @dataclass(frozen=True)
 class DeadNodeState:
-    """The state of a node evacuation: the latest observation and the history of this run."""
+    """The state of moving a member off a powered-off node: the latest observation and this run's timers."""
 
     observation: Observation
     health: Health
@@ -136,9 +136,10 @@ def _is_member_responding(member: Member) -> bool:
 
 
 def can_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -> bool:
-    """Return whether another node can mount the member's volume; False if the user discards the volume.
+    """Return whether the member can keep its volume, because another node can mount that volume.
 
-    A node that is cordoned or not Ready counts, because that may be temporary.
+    Return False if the user asked to discard the volume. A node that is cordoned or not Ready still counts,
+    because that condition may be temporary.
     """
     volume = state.topology.volumes.get(options.ordinal)
     if volume is None or options.discard_volume:
@@ -152,7 +153,10 @@ def can_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -> bool:
 
 
 def _check_other_node_available(state: DeadNodeState, options: DeadNodeOptions) -> Reason | None:
-    """Return a reason if no other node could run the member with the volume that it will have."""
+    """Return a reason if the member's pod cannot be scheduled on any other node; otherwise None.
+
+    If the member keeps its volume, the other node must also be able to mount that volume.
+    """
     occupied_nodes = [
         member.pod.node
         for member in state.observation.members
@@ -207,7 +211,10 @@ def decide(state: DeadNodeState, options: DeadNodeOptions) -> TaintNode | EvictP
     node = state.topology.nodes.get(options.node)
     if node and not is_out_of_service(node):
         if state.silent_seconds < REQUIRED_SILENCE_SECONDS:
-            message = f"Node {options.node} is being watched for signs of life before it is tainted."
+            message = (
+                f"Node {options.node} is being watched to confirm that it is powered off, before it is"
+                " tainted as out of service."
+            )
             return Wait((Reason("node_not_ready", message),))
         return model.check_for_stall(
             state.stability.stall, options.step_timeout + REQUIRED_SILENCE_SECONDS
@@ -245,14 +252,16 @@ def _decide_for_unreachable_volume(
 ) -> Done | Wait | Hold:
     """Return the next action when no other node can mount the member's volume.
 
-    The member's pod has no ``problem_code`` while an autoscaler reports that it is adding a node for the pod.
+    The run waits briefly for an autoscaler to add such a node, and then decides on a new volume. It keeps
+    waiting while an autoscaler reports that it is adding a node; the pod has no ``problem_code`` then.
     """
     if state.stability.stall.stalled_seconds >= REQUIRED_SILENCE_SECONDS and (
         member.pod is None or member.pod.problem_code
     ):
         return Done(kept_volume=False)
     message = (
-        f"No other node can mount the volume of member {member.ordinal}, but an autoscaler may still add one."
+        f"No other node can mount the volume of member {member.ordinal}, but an autoscaler may still add"
+        " such a node."
     )
     return model.wait_or_time_out(
         state.stability.stall,
@@ -293,7 +302,10 @@ def _decide_for_rescheduled_member(
 
 
 def list_progress_facts(state: DeadNodeState, options: DeadNodeOptions) -> t.Iterator[model.ProgressFact]:
-    """Yield the facts that show how far the evacuation has come. A new fact counts as progress."""
+    """Yield the milestones reached so far in moving the member off the node.
+
+    The caller counts a milestone that it has not seen before as progress.
+    """
     yield "node", is_out_of_service(state.topology.nodes.get(options.node))
     yield from (
         (member.ordinal, members.describe_pod_stage(member), member.pod and member.pod.node == options.node)

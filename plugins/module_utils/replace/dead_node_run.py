@@ -110,7 +110,10 @@ class NodeEvacuation(Operation[DeadNodeState]):
 
 
 class EvacuationResult(t.NamedTuple):
-    """The module result of an evacuation. If ``needs_new_volume`` is set, a replacement must follow."""
+    """The module result of moving a member off a powered-off node.
+
+    If ``needs_new_volume`` is set, the caller must replace the member's volume next.
+    """
 
     result: Object
     needs_new_volume: bool = False
@@ -154,7 +157,10 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
         )
 
     def plan(self) -> Plan:
-        """Check that the node is really off, and dry-run its taint."""
+        """Return the steps that move the member, after checking that the node is really powered off.
+
+        The node's taint is tested with a server-side dry run.
+        """
         evacuation, options = self._evacuation, self._evacuation.options
         state = evacuation.observe(None)
         if reason := dead_node.check_preconditions(state, options):
@@ -174,7 +180,7 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
         return Plan(bool(steps), preview, state.observation.evictions_blocked)
 
     def start(self) -> NodeEvacuation:
-        """Return the evacuation for the loop to run."""
+        """Return the operation that moves the member off the node. The reconcile loop then runs it."""
         return self._evacuation
 
     def update_result(self, loop_result: LoopResult[DeadNodeState]) -> None:
@@ -183,7 +189,7 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
             self.run.log(self._taint_reminder)
 
     def describe_end(self, loop_result: LoopResult[DeadNodeState]) -> Ending:
-        """Return a successful Ending whose summary names the member and the node."""
+        """Return the successful outcome, with a summary that names the member and the node."""
         return Ending(
             "done",
             f"Member {self._member_name} has left node {self._node_name} and is serving.",
@@ -191,7 +197,10 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
         )
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
-        """Return a receipt with its own name, because a replacement of the volume may follow."""
+        """Return the receipt (operation record) for moving the member, under the name ``node_off``.
+
+        It needs a name of its own, because a volume replacement with another receipt may follow.
+        """
         return replace(super().build_receipt(ending, started_at, ended_at), operation=RECEIPT_NAME)
 
     def follow_up(self, loop_result: LoopResult[DeadNodeState]) -> None:

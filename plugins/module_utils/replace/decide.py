@@ -55,7 +55,11 @@ from .steps import build_initial_record, retire_pvc, retry_replacement, stop_pod
 
 
 def decide(state: ReplaceState, options: ReplaceOptions) -> Action:
-    """Return the next action, or a Hold instead of a write if earlier writes made no progress."""
+    """Return the next action of the volume replacement.
+
+    If earlier API writes made no progress, return a Hold, which stops the replacement, instead of another
+    write.
+    """
     action = _choose_action(state, options)
     if isinstance(action, (Done, Hold, Wait)):
         return action
@@ -100,7 +104,7 @@ def _choose_action(state: ReplaceState, options: ReplaceOptions) -> Action:
 
 
 class TargetMember(t.NamedTuple):
-    """The member to replace: its StatefulSet, its raft membership and the stored replacement record."""
+    """The member whose volume is replaced, with its StatefulSet and the replacement's stored progress."""
 
     sts: StatefulSetView
     membership: RaftMembership
@@ -118,13 +122,16 @@ def find_target_member(state: ReplaceState, options: ReplaceOptions) -> TargetMe
 
 
 def read_replacement_record(state: ReplaceState) -> ReplacementRecord:
-    """Return the observed replacement record, or ``UNREADABLE_REPLACEMENT`` if there is no record."""
+    """Return the replacement's progress, as stored in the StatefulSet's annotation.
+
+    Return the placeholder ``UNREADABLE_REPLACEMENT`` if there is no such annotation.
+    """
     record = names.read_replacement(state.observation.sts.annotations) if state.observation.sts else None
     return record or names.UNREADABLE_REPLACEMENT
 
 
 def build_unfinished_reason(record: ReplacementRecord) -> Reason:
-    """Return the reason that an unfinished replacement prevents the replacement of another member."""
+    """Return the error that says that another member's replacement must finish first."""
     problem = f"the replacement of member {record.ordinal} has not finished"
     if record.ordinal < 0:
         problem = "an earlier replacement left an annotation on the StatefulSet that cannot be parsed"
@@ -132,9 +139,9 @@ def build_unfinished_reason(record: ReplacementRecord) -> Reason:
 
 
 def _is_data_completeness_known(member: Member, observation: Observation) -> bool:
-    """Return whether it is known if the member has all records.
+    """Return whether this observation can show if the member is missing records.
 
-    A leader that is missing records appears complete while another member is down.
+    It cannot always show that: while another member is down, a leader that is missing records looks complete.
     """
     if content.has_incomplete_snapshots(observation.snapshot_behavior) and content.check_content_identical(
         observation
@@ -155,7 +162,7 @@ def _cancel_if_member_recovered(membership: RaftMembership, record: ReplacementR
 
 
 def is_already_replaced(membership: RaftMembership, record: ReplacementRecord | None) -> bool:
-    """Return whether the member is serving from the PVC that a finished replacement gave it."""
+    """Return whether the volume has already been replaced, and the member serves from its new PVC."""
     member = membership.member
     pvc = member.pvc
     if record is None or record.phase != PHASE_DONE or record.ordinal != member.ordinal:
@@ -211,7 +218,7 @@ def list_start_blockers(
 def check_replacement_needed(
     membership: RaftMembership, health: Health, options: ReplaceOptions
 ) -> list[Reason]:
-    """Return the reasons to believe that the member's volume is intact and needs no replacement.
+    """Return the reasons not to replace the member's volume because it appears to be intact.
 
     The list is always empty if the user asked to discard the volume.
     """
@@ -228,7 +235,7 @@ def check_replacement_needed(
 
     conclusion = "its volume is not lost"
     if pvc is None or pvc.phase == "Lost" or pvc.terminating:
-        conclusion = "it still has its data, although its PVC is missing, Lost or terminating"
+        conclusion = "it still has its data, although its PVC is missing, terminating or in phase Lost"
     message = (
         f"Cannot replace member {member.ordinal}: the member responds and is a voter in every raft group, so"
         f" {conclusion}."
@@ -239,14 +246,22 @@ def check_replacement_needed(
 def _decide_member_removal(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
-    """Return the next action to retire the PVC, delete the pod, and then leave raft or create a seed."""
+    """Return the next action that takes the member and its old volume out of service.
+
+    The PVC is deleted first, and then the pod. After that, the member either leaves the raft groups, or stays
+    a voter while a healthy member's volume is cloned for it.
+    """
     pvc = membership.member.pvc
     pod = membership.member.pod
 
     if pvc is not None:
         if pvc.uid != record.claim:
             return retry_replacement(
-                membership.member, state, options, record, "got a different PVC while it was still a voter"
+                membership.member,
+                state,
+                options,
+                record,
+                "unexpectedly got a different PVC while it was still a raft voter",
             )
         if pvc_action := retire_pvc(pvc, state):
             return pvc_action
@@ -269,9 +284,10 @@ def _decide_member_removal(
 def _decide_during_write_pause(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
-    """Return the next action after the source member was stopped for the copy.
+    """Return the next action while writes are paused because a healthy member was stopped for cloning.
 
-    While the source is blocked, a finished seed is given to the target member. Otherwise the block is ended.
+    If the clone is finished and that member is still stopped, the clone goes to the member that is being
+    replaced. Otherwise the stopped member is allowed to start again.
     """
     source = next(
         (
@@ -304,7 +320,10 @@ def _decide_during_write_pause(
         membership, state.observation, state.health, options.health_limits, keeps_vote=True
     )
     if blockers or source.pod.terminating:
-        message = f"Member {source.ordinal} was stopped for the copy and is not following the leader yet."
+        message = (
+            f"Member {source.ordinal} was stopped so that its volume could be copied, and is not following"
+            " the leader yet."
+        )
         source_reasons = [reason for reason in state.health.reasons if reason.member == source.ordinal]
         return wait_or_time_out(
             state, options, Reason("not_caught_up", message, source.ordinal), *source_reasons, *blockers
@@ -313,9 +332,10 @@ def _decide_during_write_pause(
 
 
 def _ensure_pvc_and_pod(state: ReplaceState, options: ReplaceOptions, member: Member) -> Action | None:
-    """Return the next action that prepares the member to start together with the source.
+    """Return the next action that creates the replaced member's new PVC and pod.
 
-    Return None once the member has a bound PVC and a pod.
+    The member can then start at the same time as the member that was stopped for cloning. Return None once
+    the PVC is bound and the pod exists.
     """
     if member.pvc is None:
         return CreatePvc()
@@ -430,9 +450,10 @@ def _decide_member_rejoin(
 def _decide_for_missing_records(
     member: Member, state: ReplaceState, options: ReplaceOptions, record: ReplacementRecord
 ) -> Action:
-    """Return the next action for a member that started too late to catch up from the raft log.
+    """Return the next action for a member that is missing records although it has a new volume.
 
-    The replacement is retried. If a new seed cannot be created, the run stops and the member stays a voter.
+    The member started too late to catch up from the raft log, so the replacement is retried. If the retry
+    needs a cloned volume and none can be created, the run stops and the member stays a voter.
     """
     problem = "has started with its new volume, but its records differ from those of the other members"
     blocker = next(seed.list_blockers(state, options), None) if options.use_seed else None
@@ -525,9 +546,10 @@ def update_run_history(
 def _list_progress_facts(
     state: ReplaceState, options: ReplaceOptions, stability: model.Stability, stall_kind: str
 ) -> t.Iterator[model.ProgressFact]:
-    """Yield the facts that show how far the replacement has come. A new fact counts as progress.
+    """Yield the milestones that the replacement has reached.
 
-    Each attempt has its own facts. The number of attempts is limited, so the number of facts is too.
+    The caller counts a milestone that it has not seen before as progress. Milestones count again in each
+    attempt. A run still cannot go on forever, because the number of attempts is limited.
     """
     target = find_target_member(state, options)
     if target is None:

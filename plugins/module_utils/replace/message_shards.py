@@ -23,7 +23,10 @@ NO_REPAIR_MESSAGE = (
 
 
 def can_stay_stopped(member: Member) -> bool:
-    """Return whether a finalizer on the member's PVC can keep a new pod from starting."""
+    """Return whether the member can be kept stopped by keeping its PVC in Terminating.
+
+    That needs a finalizer of this collection, which cannot be added once the PVC is terminating.
+    """
     return member.pvc is not None and (
         not member.pvc.terminating or names.has_collection_finalizer(member.pvc.finalizers)
     )
@@ -55,18 +58,21 @@ def build_plan_steps(loss: MessageLoss, statefulset_name: str) -> list[Object]:
 
 
 def wait_for_handover(state: ReplaceState, options: ReplaceOptions, member: Member) -> Wait | Hold | None:
-    """Keep the stopped member down until other replicas lead its shards.
+    """Return a Wait until other members have taken over as leaders of the stopped member's message shards.
 
-    Return None if the replacement may continue.
+    Return None if the replacement may continue. Return a Hold after a timeout, unless the user has accepted
+    the loss of messages.
     """
     if state.shard_placement is None:
         message = (
-            f"No member can list the message shards, so member {member.ordinal} may still lead some of them."
+            f"No member can list the message shards, so it is unknown whether member {member.ordinal} is"
+            " still the leader of any shard."
         )
     elif pending_shards := shard_loss.find_pending_handovers(state.shard_placement, member.id):
         topics = format_topics(shard.topic for shard in pending_shards)
         message = (
-            f"Member {member.ordinal} stays stopped until other replicas lead its message shards of {topics}."
+            f"Member {member.ordinal} stays stopped until other members take over as leaders of its message"
+            f" shards for these topics: {topics}."
         )
     else:
         return None
@@ -80,7 +86,7 @@ def wait_for_handover(state: ReplaceState, options: ReplaceOptions, member: Memb
         state.observation.sts.name if state.observation.sts else "", [member.ordinal]
     )
     advice = (
-        f"Run the playbook again to wait longer, or set pc_discard_messages={pod_name} to accept that the"
-        " followers truncate their copies of the messages."
+        f"Run the playbook again to wait longer, or set pc_discard_messages={pod_name} to accept message"
+        " loss: the followers of those shards then truncate their copies of the messages."
     )
     return Hold.from_reasons(Reason("messages_at_risk", f"{message} {advice}", member.ordinal))

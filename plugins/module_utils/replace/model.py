@@ -23,7 +23,11 @@ from ..volumes.model import PersistentVolumeView
 
 @dataclass(frozen=True)
 class ReplaceOptions(Timing):
-    """The member to replace, how to fill its new volume, and the timeouts in seconds."""
+    """The settings of a volume replacement.
+
+    They name the member, say whether its new volume starts empty or as a clone, and give the timeouts in
+    seconds.
+    """
 
     ordinal: int
     discard_volume: bool = False  # replace the volume even if the member is serving
@@ -81,9 +85,10 @@ class ReplaceState:
 
 @dataclass(frozen=True)
 class WriteNote:
-    """Write the replacement record to the StatefulSet, or remove the annotation if ``record`` is None.
+    """The action that stores the replacement's progress (``record``) in an annotation on the StatefulSet.
 
-    Each change also makes the StatefulSet controller reconcile the StatefulSet again.
+    A ``record`` of None removes the annotation. Each change also makes the StatefulSet controller reconcile
+    the StatefulSet again.
     """
 
     record: ReplacementRecord | None
@@ -113,21 +118,24 @@ class DeleteClaim:
 
 @dataclass(frozen=True)
 class Stop:
-    """Delete the target member's pod."""
+    """The action that stops the member that is being replaced, by deleting its pod."""
 
     pod: Pod
 
 
 @dataclass(frozen=True)
 class LeaveRaftGroups:
-    """Ask the leader to remove the target member from every raft group."""
+    """Ask the raft leader to remove the member that is being replaced from every raft group."""
 
     leader_id: int
 
 
 @dataclass(frozen=True)
 class CopyVolume:
-    """Clone a healthy voter's volume, verify the clone and record it as the seed. This takes many writes."""
+    """Clone a healthy member's volume, verify the clone, and record its name on the StatefulSet.
+
+    Unlike the other actions, this action takes many API writes.
+    """
 
     source: Member
     max_stop_seconds: int = 0  # the longest time for which the source is stopped; 0 if it keeps running
@@ -135,9 +143,9 @@ class CopyVolume:
 
 @dataclass(frozen=True)
 class CreatePod:
-    """Create a member's pod directly.
+    """Create a member's pod directly, without waiting for the StatefulSet controller.
 
-    The StatefulSet controller does not create the pod while a pod with a lower ordinal is not Ready.
+    The controller does not create a pod while a pod with a lower ordinal is not Ready.
     """
 
     ordinal: int
@@ -145,24 +153,24 @@ class CreatePod:
 
 @dataclass(frozen=True)
 class CreatePvc:
-    """Create the PVC for which the seed volume is reserved."""
+    """Create the member's new PVC, which binds to the cloned volume."""
 
 
 @dataclass(frozen=True)
 class EndHold:
-    """Delete the blocker pod, so that the blocked members start immediately."""
+    """The action that lets the stopped members start, by deleting the pod that blocks their scheduling."""
 
     source_ordinal: int
 
 
 @dataclass(frozen=True)
 class LiftFence:
-    """Delete the fence pod that keeps the member stopped, because that pod mounts the old PVC."""
+    """Delete the inspection pod of a fenced (deliberately stopped) member, because it mounts the old PVC."""
 
 
 @dataclass(frozen=True)
 class HandOver:
-    """Reserve the seed volume for the member's next PVC."""
+    """The action that reserves the cloned PersistentVolume for the member's new PVC."""
 
     volume_name: str
     pvc: str
@@ -170,7 +178,7 @@ class HandOver:
 
 @dataclass(frozen=True)
 class DiscardCopy:
-    """Delete a seed volume that no member will use, then write ``record`` to the StatefulSet."""
+    """Delete a cloned volume that no member will use, then store ``record`` on the StatefulSet."""
 
     volume_name: str
     pvc: str
@@ -186,9 +194,10 @@ class RemoveFinalizer:
 
 @dataclass(frozen=True)
 class JoinRaftGroups:
-    """Ask the leader to complete the member's join.
+    """Ask the raft leader to finish adding the member as a voter.
 
-    With ``as_learner``, ask the leader instead to add a member that no raft group knows yet as a learner.
+    With ``as_learner``, ask the leader to add the member as a learner (non-voting member) instead. That is
+    the first step for a member that no raft group knows yet.
     """
 
     leader_id: int

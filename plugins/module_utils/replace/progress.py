@@ -52,9 +52,9 @@ ACTION_DESCRIPTIONS: t.Mapping[type, str] = {
     AddFinalizer: "adding a finalizer to the PVC, to block new pods once the PVC is deleted",
     DeleteClaim: "deleting the PVC, which stays in Terminating until the member can get a new volume",
     Stop: "deleting the pod to stop the member",
-    DiscardCopy: "discarding the copied volume, which is too old or was not used; a new copy follows",
+    DiscardCopy: "discarding the copied volume, which is too old or was not used; a new copy will be made",
     HandOver: "reserving the copied volume for the member's new PVC",
-    LiftFence: "deleting the fence pod that kept the member stopped",
+    LiftFence: "deleting the fence pod, which kept the member stopped for inspection",
     EndHold: "allowing the stopped members to start",
 }
 
@@ -62,7 +62,7 @@ ACTION_DESCRIPTIONS: t.Mapping[type, str] = {
 def build_progress_lines(
     logged: LoggedProgress, state: ReplaceState, options: ReplaceOptions, action: Action
 ) -> tuple[LoggedProgress, list[str]]:
-    """Return the updated LoggedProgress and the new lines to log."""
+    """Return an updated copy of ``logged``, and the progress lines that have not been logged yet."""
     target = decide.find_target_member(state, options)
     if target is None:
         return logged, []
@@ -130,7 +130,10 @@ def _describe_action(action: Action, state: ReplaceState, options: ReplaceOption
 
 
 def _describe_leader_call(leader_id: int, state: ReplaceState) -> str:
-    """Return text that names the leader's pod, followed by the error of the previous request, if any."""
+    """Return the end of a progress line, such as "through the leader pc-0".
+
+    If the previous request to the leader failed, its error is appended.
+    """
     leader_name = f"with raft ID {leader_id}"
     for member in state.observation.members:
         if state.observation.sts and member.id == leader_id:
@@ -153,7 +156,7 @@ def _describe_phase_change(action: WriteNote, state: ReplaceState) -> str:
     if record is None:
         return "replacement is cancelled; the member keeps its original volume"
     if record.source is None and decide.read_replacement_record(state).source is not None:
-        return "write pause is over; a majority follows the leader again"
+        return "write pause is over; a majority of the members follows the raft leader again"
     if record.phase == PHASE_RELEASED:
         return "old PVC is gone; a new PVC and a new pod are being created"
 

@@ -34,9 +34,11 @@ from .progress import summarize_raft_groups
 def build_replace_options(
     ctx: ModuleContext, ordinal: int, discard_volume: bool, source: int | None = None
 ) -> ReplaceOptions:
-    """Return the options for replacing one member, from the module options in ``SEED_SPEC``.
+    """Return the options for replacing one member's volume, built from the module's parameters.
 
-    :param source: the ordinal of the member whose volume is copied; None chooses the best one.
+    The module must define the options in ``SEED_SPEC``.
+
+    :param source: the ordinal of the member whose volume is copied; None chooses the best member.
     """
     step_options, profile = read_step_options(ctx), ctx.profile
     return ReplaceOptions(
@@ -67,7 +69,7 @@ def replace_member(ctx: ModuleContext, options: ReplaceOptions, fill_mode: str) 
 
 
 class _ReplaceProcedure(Procedure[ReplaceState]):
-    """One run of the replacement loop."""
+    """One run of a volume replacement, from its plan to the module's result."""
 
     title = "the replacement"
     receipt_keys = ("member", "plan", "kept", "groups")
@@ -90,11 +92,14 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
     @property
     def _options(self) -> ReplaceOptions:
-        """The current options. Read ``_initial_state`` first, because observing fills in some options."""
+        """The replacement's current options.
+
+        Some options are filled in by the first observation, so read ``_initial_state`` before this property.
+        """
         return self._replacement.options
 
     def plan(self) -> Plan:
-        """List the steps that are left, and the messages that they would lose."""
+        """Return the remaining steps of the replacement, including any loss of messages."""
         state, statefulset_name = self._initial_state, self._ctx.name
         steps = checks.build_plan(state, self._options)
         loss = MessageLoss()
@@ -138,11 +143,11 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
             self.run.log(line)
 
     def start(self) -> Replacement:
-        """Return the replacement for the loop to run."""
+        """Return the operation that replaces the volume. The reconcile loop then runs it."""
         return self._replacement
 
     def clean_up(self) -> None:
-        """Let a source member that was stopped for the copy start again."""
+        """If a healthy member was stopped so that its volume could be copied, let it start again."""
         if not self.run.lease_lost_to:
             self._replacement.end_write_pause()
 
@@ -153,7 +158,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         )
 
     def describe_end(self, loop_result: LoopResult[ReplaceState]) -> Ending:
-        """Return an Ending whose summary names the member and the retained volumes."""
+        """Return the replacement's outcome, with a summary that names the member and the retained volumes."""
         return Ending("undone" if loop_result.action.was_cancelled else "done", self._format_summary())
 
     def _format_summary(self) -> str:
@@ -177,9 +182,9 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
 
 def _observe_with_write_rate(replacement: Replacement) -> ReplaceState:
-    """Return the state on which the plan is based.
+    """Observe the cluster for planning, and return its state.
 
-    Measure the write rate first if a seed is used, because the rate determines how the volume is copied.
+    If a volume will be cloned, also measure the write rate, which determines the copy method.
     """
     state = replacement.observe_once(RunHistory())
     options = replacement.options
@@ -199,10 +204,10 @@ def _observe_with_write_rate(replacement: Replacement) -> ReplaceState:
 def _assess_message_loss(
     observer: Observer, observation: Observation, options: ReplaceOptions
 ) -> tuple[MessageLoss, list[Refused]]:
-    """Return which messages the replacement loses, and an error if the user has not accepted that loss.
+    """Return the messages that the replacement would lose, and an error unless the user accepted the loss.
 
-    A replacement that has already started gets no error: the member is stopped by then, so it can no longer
-    report which of its shards are empty.
+    There is no error for a replacement that has already started. The member is stopped by then, so it can no
+    longer report which of its shards are empty.
     """
     member = find_member(observation, options.ordinal)
     record = names.read_unfinished_replacement(observation.sts.annotations) if observation.sts else None
@@ -218,9 +223,10 @@ def _assess_message_loss(
 def _find_earlier_retained_volumes(
     ctx: ModuleContext, state: ReplaceState, options: ReplaceOptions
 ) -> list[str]:
-    """Return the names of the member's PersistentVolumes that earlier runs retained.
+    """Return the names of the member's old PersistentVolumes that earlier runs retained.
 
-    These are the volumes in the replacement record, and old volumes whose claimRef names the member's PVC.
+    The names come from the StatefulSet's replacement annotation, and from old volumes whose claimRef names
+    the member's PVC.
     """
     sts, member = state.observation.sts, find_member(state.observation, options.ordinal)
     record = names.read_unfinished_replacement(sts.annotations) if sts else None
@@ -255,9 +261,10 @@ def _report_groups_and_volumes(
 def replace_member_on_dead_node(
     ctx: ModuleContext, options: ReplaceOptions, fill_mode: str
 ) -> dict[str, t.Any]:
-    """Move a member off the node named in ``node_off``, and return the result of ``pc_replace_member``.
+    """Move a member off a powered-off node, and return the result of ``pc_replace_member``.
 
-    The member gets a new volume only if it cannot keep its own.
+    The option ``node_off`` names the node. The member gets a new volume only if it cannot keep its current
+    volume.
     """
     dead_node_options = dead_node.DeadNodeOptions(
         options.ordinal,

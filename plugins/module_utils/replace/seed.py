@@ -49,11 +49,12 @@ FILL_AUTO, FILL_SEED, FILL_JOIN = FILL_MODES = "auto", "seed", "join"
 def should_use_seed(
     fill_mode: str, membership: RaftMembership, observation: Observation, health: Health
 ) -> bool | None:
-    """Return whether a replacement that starts now must use a seed.
+    """Return whether the member must get a seed (a clone of a healthy volume) instead of an empty volume.
 
-    None means that the caller should use a seed if one is worthwhile and can be created.
+    None leaves the choice to the caller, which should clone a volume if that is worthwhile and possible.
 
-    :param fill_mode: one of ``FILL_MODES``. ``auto`` uses a seed only if an empty volume is risky.
+    :param fill_mode: ``seed`` always clones and ``join`` never does. ``auto`` clones only if an empty volume
+        is risky.
     """
     if fill_mode != FILL_AUTO:
         return fill_mode == FILL_SEED
@@ -67,10 +68,11 @@ def should_use_seed(
 
 
 def is_choice_size_dependent(member: Member, observation: Observation, health: Health) -> bool:
-    """Return whether the choice between a seed and an empty volume depends on the amount of data.
+    """Return whether the amount of data decides between a cloned volume and an empty volume.
 
-    On servers where small raft snapshots do finish, rejoining with an empty volume is faster, because a
-    member that stays a voter may be cut off from its leader for minutes.
+    Some server versions can transfer small raft snapshots but not large ones. With little data, an empty
+    volume is then faster. A member on a cloned volume stays a voter, and may be cut off from its leader for
+    minutes.
     """
     return (
         observation.snapshot_behavior.completeness == SNAPSHOT_KEEPS_DELETED
@@ -79,26 +81,35 @@ def is_choice_size_dependent(member: Member, observation: Observation, health: H
 
 
 def explain_empty_volume_risk(membership: RaftMembership, observation: Observation, health: Health) -> str:
-    """Return why the other members might fail to fill an empty volume, or an empty string if they can."""
+    """Return why a member on an empty volume might not get all records; empty if there is no such risk."""
     risk = (
         EMPTY_VOLUME_RISKS.get(observation.snapshot_behavior.completeness, "")
         if content.has_purged_log(observation.members)
         else ""
     )
     if not risk and any(raft_membership.find_join_blockers(membership, health)):
-        return "The member could neither leave nor rejoin while the raft groups have different leaders."
+        return (
+            "The member could neither leave nor rejoin the raft groups, because that needs one member to"
+            " lead all groups and they have different leaders."
+        )
     return risk
 
 
 # What happens to an empty volume after the start of the raft log has been purged, by snapshot behaviour.
 EMPTY_VOLUME_RISKS = {
-    SNAPSHOT_EMPTY: "On this server version, an empty volume gets only the entries still in the raft log.",
-    SNAPSHOT_KEEPS_DELETED: "On this server version, a large raft snapshot may never fill an empty volume.",
+    SNAPSHOT_EMPTY: (
+        "On this server version, a member on an empty volume gets only the entries still in the raft log,"
+        " so older records would be missing."
+    ),
+    SNAPSHOT_KEEPS_DELETED: (
+        "On this server version, the transfer of a large raft snapshot may never finish, so a member on an"
+        " empty volume may never catch up."
+    ),
 }
 
 
 def list_blockers(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
-    """Yield the reasons why a seed could not be created once the member has stopped."""
+    """Yield the reasons why no healthy member's volume could be cloned after this member has stopped."""
     yield from (
         check_requested_source(state, options)
         if options.source_ordinal is not None
@@ -118,7 +129,7 @@ def wait_for_write_rate(state: ReplaceState) -> Wait | None:
 
 
 def check_requested_source(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
-    """Yield the reasons why the member that the user chose cannot be the source of the seed.
+    """Yield the reasons why the volume of the member that the user chose cannot be cloned.
 
     Raft lag is not a reason, because a lagging member catches up.
     """
@@ -161,10 +172,10 @@ def _check_healthy_source_exists(state: ReplaceState, options: ReplaceOptions) -
 def decide_copy(
     state: ReplaceState, options: ReplaceOptions, pvc: Pvc | None, record: ReplacementRecord
 ) -> Action:
-    """Return the next action that creates the seed.
+    """Return the next action towards cloning a healthy member's volume.
 
-    The member is stopped and its PVC blocks a new pod, so a copy made now contains every write that the
-    member ever acknowledged.
+    The member that is being replaced is stopped, and its terminating PVC blocks a new pod. A clone made now
+    therefore contains every write that this member ever acknowledged.
     """
     if pvc is None or not names.has_collection_finalizer(pvc.finalizers):
         message = (
@@ -196,8 +207,8 @@ def decide_copy(
 
 def _check_for_outdated_seeds(options: ReplaceOptions, record: ReplacementRecord) -> Reason | None:
     message = (
-        f"Every volume copy so far ({record.seeds} in total) became too old to catch up from the raft log"
-        f" before member {options.ordinal} could start on it."
+        f"Every volume copy so far ({record.seeds} in total) became too old before member {options.ordinal}"
+        " could start on it: the raft log no longer had the entries needed to catch up."
     )
     return Reason("log_window", message, options.ordinal) if record.seeds else None
 
@@ -205,9 +216,10 @@ def _check_for_outdated_seeds(options: ReplaceOptions, record: ReplacementRecord
 def _decide_copy_with_write_pause(
     state: ReplaceState, options: ReplaceOptions, preferred_source: Member
 ) -> Action:
-    """Return the action that stops and copies the best source that can restart unchanged.
+    """Return the action that stops a healthy member and copies its volume, which pauses writes.
 
-    If no source can, return a Wait, or a Hold after the timeout.
+    That member must be able to start again with the same pod template. If no member can, return a Wait, or a
+    Hold after the timeout.
     """
     fallback_ordinals = (
         [member.ordinal for member in state.observation.members] if options.source_ordinal is None else []
@@ -238,7 +250,10 @@ def _choose_source_member(state: ReplaceState, options: ReplaceOptions) -> Membe
 def decide_seed_handover(
     state: ReplaceState, options: ReplaceOptions, member: Member, record: ReplacementRecord
 ) -> Action:
-    """Return the next action that reserves the seed for the member's next PVC and releases the old PVC."""
+    """Return the next action that switches the member to the cloned volume.
+
+    The clone is first reserved for the member's new PVC. Kubernetes is then allowed to delete the old PVC.
+    """
     pvc = member.pvc
     volume = state.seed_volume
     if pvc is None or pvc.uid != record.claim:

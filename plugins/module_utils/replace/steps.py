@@ -33,7 +33,7 @@ from .model import (
 def build_initial_record(
     member: Member, state: ReplaceState, options: ReplaceOptions, previous: ReplacementRecord | None = None
 ) -> ReplacementRecord:
-    """Return the record that starts a replacement of the member's current PVC.
+    """Return the progress record with which a replacement of the member's current PVC starts.
 
     :param previous: the record of the previous attempt, if this is a retry.
     """
@@ -56,7 +56,7 @@ def build_initial_record(
 def build_record_patch(
     sts: StatefulSetView, record: ReplacementRecord | None, members: t.Iterable[Member]
 ) -> Object:
-    """Return the StatefulSet patch that writes the replacement record.
+    """Return the patch that stores the replacement's progress in an annotation on the StatefulSet.
 
     When the replacement is done, the patch also records the member's new PVC.
     """
@@ -73,9 +73,10 @@ def build_record_patch(
 def retry_replacement(
     member: Member, state: ReplaceState, options: ReplaceOptions, record: ReplacementRecord, problem: str
 ) -> Action:
-    """Return the action that restarts the replacement with the member's current PVC.
+    """Return the action that starts another attempt, which replaces the member's current PVC.
 
-    Return a Hold once all attempts are used, because each attempt leaves a retained volume behind.
+    After the last allowed attempt, return a Hold that stops the run. Attempts are limited because each
+    attempt leaves a retained volume behind.
 
     :param problem: what went wrong, worded to follow "Member N".
     """
@@ -99,9 +100,10 @@ def retry_replacement(
 
 
 def retire_pvc(pvc: Pvc, state: ReplaceState) -> Action | None:
-    """Return the next action that retains the PVC's volume and puts the PVC into Terminating.
+    """Return the next action towards deleting the PVC while keeping its PersistentVolume.
 
-    No new pod can start with a terminating PVC. Return None once nothing more can be done.
+    The steps are: set the reclaim policy to Retain, add a finalizer, delete the PVC. The finalizer keeps the
+    PVC in Terminating, so no new pod can start with it. Return None once no step is left.
     """
     if isinstance(state.volume, Reason):
         return Hold.from_reasons(state.volume)
@@ -122,7 +124,7 @@ def stop_pod(pod: Pod, state: ReplaceState, options: ReplaceOptions) -> Action:
 
 
 def wait_or_time_out(state: ReplaceState, options: ReplaceOptions, *reasons: Reason) -> Action:
-    """Return a Wait for these reasons, or a Hold after a timeout.
+    """Return a Wait action for these reasons, or a Hold that stops the run after a timeout.
 
     Problems that only an administrator or another operation can fix use the shorter ``stuck_timeout``.
     """

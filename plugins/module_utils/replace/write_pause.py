@@ -39,7 +39,7 @@ class PauseEstimate(t.NamedTuple):
 
 
 def estimate_pause(state: ReplaceState, options: ReplaceOptions) -> PauseEstimate:
-    """Estimate how long writes are paused while a stopped source member is copied."""
+    """Estimate how long writes are paused while a healthy member is stopped and its volume is copied."""
     restart_seconds = _estimate_restart_ms(state, options) / 1000
     copy_seconds = (options.file_copy_bytes or 0) / COPY_BYTES_PER_SECOND
     expected_seconds = POD_STARTS_PER_PAUSE * restart_seconds + VOLUME_SETUP_SECONDS + copy_seconds
@@ -47,16 +47,17 @@ def estimate_pause(state: ReplaceState, options: ReplaceOptions) -> PauseEstimat
 
 
 def _estimate_restart_ms(state: ReplaceState, options: ReplaceOptions) -> int:
-    """Estimate a member's restart time from the pods of the other members.
+    """Estimate how many milliseconds a member's restart takes, based on the other members' pods.
 
-    The replaced member's pod is ignored, so that deleting it does not change the estimate that the user saw.
+    The pod of the member that is being replaced is ignored. Otherwise deleting that pod would change the
+    estimate that the user saw in the plan.
     """
     pods = [member.pod for member in state.observation.members if member.ordinal != options.ordinal]
     return downtime_estimates.estimate_restart_downtime_ms(options.restart_downtime_ms, pods)
 
 
 def explain_required_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
-    """Return why the source member cannot be copied while it is running, or None if it can."""
+    """Return why a member must be stopped while its volume is copied, or None if it can keep running."""
     if options.file_copy_bytes is not None:
         size_mib = math.ceil(options.file_copy_bytes / (1 << 20))
         message = (
@@ -74,13 +75,14 @@ def list_blockers(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Re
 
 
 def explain_recommended_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
-    """Return why a write pause is required or advisable, or None if it is neither.
+    """Return why writes must or should be paused while the volume is copied, or None if there is no need.
 
-    A pause is advisable if a copy of a running member may fail verification.
+    A pause is advisable if a copy of a running member's volume may fail verification.
     """
     unsynced_reason = Reason(
         "copy_short",
-        "This server version does not sync its files to disk while it is running.",
+        "This server version does not sync its files to disk while it is running, so a copy of a running"
+        " member's volume may be incomplete.",
         options.ordinal,
     )
     return explain_required_pause(state, options) or (
@@ -105,7 +107,9 @@ def _check_write_rate(state: ReplaceState, options: ReplaceOptions, downtime_sec
 
 
 def check_pause_allowed(state: ReplaceState, options: ReplaceOptions, pause_reason: Reason) -> Reason | None:
-    """Return None if writes may be paused. Otherwise return ``pause_reason``, extended with why they may not.
+    """Return None if a write pause is possible and the user allows it; otherwise return an error reason.
+
+    The error is ``pause_reason``, followed by what prevents the pause.
 
     :param pause_reason: why the pause is needed.
     """
@@ -134,7 +138,10 @@ def _explain_impossible_pause(state: ReplaceState, options: ReplaceOptions) -> s
         options,
         downtime_estimates.compute_downtime_limits(_estimate_restart_ms(state, options)).writable_seconds,
     ):
-        return "at this write rate, the member that restarts last would miss more than the raft log retains"
+        return (
+            "at this write rate, the member that restarts last would miss more entries than the raft log"
+            " retains, so it could not catch up"
+        )
 
     other_members = [member for member in state.observation.members if member.ordinal != options.ordinal]
     obstacles = [
@@ -146,9 +153,9 @@ def _explain_impossible_pause(state: ReplaceState, options: ReplaceOptions) -> s
 
 
 def require_stoppable_source_pod(source: Member, current_state: ReplaceState) -> Pod:
-    """Return the current pod of a source member that was chosen in an earlier observation.
+    """Check again that the member whose volume is to be copied can be stopped, and return its pod.
 
-    :raises Refused: the member has changed since then, or can no longer be stopped safely.
+    :raises Refused: the member has changed since it was chosen, or can no longer be stopped safely.
     """
     member = members.find_member(current_state.observation, source.ordinal)
     snapshot_behavior = current_state.observation.snapshot_behavior
@@ -171,12 +178,15 @@ def require_stoppable_source_pod(source: Member, current_state: ReplaceState) ->
 
 
 def compute_max_stop_seconds(state: ReplaceState, options: ReplaceOptions) -> int:
-    """Return how long the source may stay blocked and still be back before the allowed pause ends."""
+    """Return how many seconds a member may stay stopped while its volume is copied.
+
+    This is the write pause that the user allows, minus the time that the member needs to restart.
+    """
     return math.floor(options.max_write_pause_seconds - estimate_pause(state, options).restart_seconds)
 
 
 def is_source_blocked(state: ReplaceState, source: Member) -> bool:
-    """Return whether the blocker pod still prevents the source member's pod from being scheduled."""
+    """Return whether the member that was stopped for the copy is still blocked from being scheduled."""
     blocker_pod = state.blocker_pod
     if blocker_pod is None or blocker_pod.terminating or blocker_pod.phase in ("Failed", "Succeeded"):
         return False

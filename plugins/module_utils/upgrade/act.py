@@ -50,7 +50,7 @@ ENDPOINT_DELAY_SECONDS = 0.07  # Service endpoints lag slightly behind a pod's r
 
 
 class Recorder(LoopListener[UpgradeState], t.Protocol):
-    """A listener that records a rolling update and can ask it to stop."""
+    """A listener that records the steps of a rolling update, and can ask the update to stop."""
 
     def list_stop_reasons(self) -> tuple[Reason, ...]:
         """Return the reasons to stop before the next member is restarted. Empty means continue."""
@@ -58,7 +58,10 @@ class Recorder(LoopListener[UpgradeState], t.Protocol):
 
 @dataclass
 class RollingUpdate(Operation[UpgradeState]):
-    """One rolling update. The reconcile loop runs it until it finishes, reaches its target or stops."""
+    """The operation that replaces the members' pods, one at a time.
+
+    The reconcile loop runs it until all requested members are updated, or until a problem stops it.
+    """
 
     kube: Kube
     observer: Observer
@@ -89,7 +92,10 @@ class RollingUpdate(Operation[UpgradeState]):
         return UpgradeState(observation, health, stability, self.recorder.list_stop_reasons())
 
     def handle_missed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
-        """Reset the time that the cluster has been healthy, because it could not be observed for a while."""
+        """Reset the counters of healthy time to zero after the cluster could not be observed.
+
+        The cluster may have been unhealthy meanwhile.
+        """
         stability = replace(previous.state.stability, healthy_seconds_by_ordinal={}, healthy_seconds=0.0)
         return previous._replace(state=replace(previous.state, stability=stability))
 
@@ -105,7 +111,10 @@ class RollingUpdate(Operation[UpgradeState]):
         return lines
 
     def wait_for_next_iteration(self, iteration: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
-        """Wait until a pod changes. If one member is restarting, watch that restart instead."""
+        """Wait until a pod changes.
+
+        If exactly one member is restarting, follow that restart and log its progress instead.
+        """
         state = iteration.state
         ordinal = self._find_restarting_ordinal(iteration)
         if ordinal is not None:
@@ -134,9 +143,11 @@ class RollingUpdate(Operation[UpgradeState]):
         return restarting[0].ordinal
 
     def _watch_member_restart(self, state: UpgradeState, ordinal: int) -> Stability:
-        """Log the member's progress until the next decision is due, and return the updated stability.
+        """Log a restarting member's progress until the next decision is due.
 
-        To save API requests, this makes only partial observations. No action is ever based on them.
+        Return the updated ``Stability``, which tracks how long the members have been healthy. To save API
+        requests, this method makes only partial observations. No action is ever based on a partial
+        observation.
         """
         stability = state.stability
         observation = state.observation
@@ -223,10 +234,10 @@ class RollingUpdate(Operation[UpgradeState]):
     def _replace_pod_with_companion(
         self, action: ReplacePod, companion: CompanionPod, observation: Observation, sts: StatefulSetView
     ) -> None:
-        """Delete the pods of two members, so that writes pause while both restart.
+        """Restart two members at the same time, which pauses writes because the quorum is lost.
 
-        The pod with the higher ordinal is deleted first, and the other pod only after the first has been
-        recreated. The StatefulSet controller creates no pod while a lower ordinal is not Ready.
+        The pod with the higher ordinal is deleted first. The other pod is deleted only after the first has
+        been recreated, because the StatefulSet controller creates no pod while a lower ordinal is not Ready.
         """
         if companion.ordinal < action.ordinal:
             self._prepare_partition(action, sts, force_partition=companion.needs_partition)
@@ -247,7 +258,8 @@ class RollingUpdate(Operation[UpgradeState]):
     ) -> None:
         """Patch the StatefulSet so that the member's next pod gets the update revision.
 
-        The StatefulSet's status changes while its pods do. A conflict that has no other cause is retried.
+        The patch is retried after a conflict if only the StatefulSet's status has changed. That happens
+        whenever a pod changes.
 
         :param force_partition: always set the partition, so that lower ordinals keep the current revision.
         """
@@ -294,7 +306,10 @@ class RollingUpdate(Operation[UpgradeState]):
         return None
 
     def record_final_state(self, action: Action) -> str:
-        """Annotate the StatefulSet with the update's final state, if possible, and return that state."""
+        """Write the update's final state, such as ``done``, to the StatefulSet's annotations.
+
+        Return that state, even if the annotations could not be written.
+        """
         state, reason_code = _final_state_for_action(action)
         with contextlib.suppress(PcError):
             self._write_final_state(state, reason_code)
@@ -347,7 +362,10 @@ class RollingUpdate(Operation[UpgradeState]):
 
 
 def _seconds_until_next_decision(stability: Stability, options: UpgradeOptions) -> float:
-    """Return the seconds until the cluster must be observed again, because a timeout may have expired."""
+    """Return how many seconds may pass before the next full observation of the cluster.
+
+    The wait is shorter than usual if a timeout is about to expire.
+    """
     stuck_seconds_left = (
         options.stuck_timeout - stability.stuck_seconds
         if stability.stuck_reason_code

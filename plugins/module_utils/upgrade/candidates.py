@@ -48,7 +48,10 @@ def is_restart_still_pending(earlier: Observation, current: Observation, ordinal
 
 
 def get_desired_state(sts: StatefulSetView) -> tuple[object, ...]:
-    """Return the StatefulSet fields that users and this collection set, for comparison between reads."""
+    """Return the StatefulSet's template hash, update strategy, partition, replicas and annotations.
+
+    Callers compare two such results to detect that the StatefulSet was edited.
+    """
     return sts.template_hash, sts.strategy, sts.partition, sts.replicas, dict(sts.annotations)
 
 
@@ -70,7 +73,11 @@ def list_exposed_by_partition(observation: Observation, sts: StatefulSetView) ->
 def list_restarting_members(
     observation: Observation, sts: StatefulSetView, stability: Stability
 ) -> list[Member]:
-    """Return the members that are down, about to be replaced, or updated but not yet Ready and caught up."""
+    """Return the members whose restart is imminent or in progress.
+
+    A member counts if its pod is missing or terminating, or if the StatefulSet controller is about to replace
+    the pod. An updated member counts until it is Ready and has caught up with the raft leader.
+    """
     return [member for member in observation.members if _is_restarting(member, sts, stability)]
 
 
@@ -85,11 +92,13 @@ def _is_restarting(member: Member, sts: StatefulSetView, stability: Stability) -
 def choose_next_member(
     health: Health, sts: StatefulSetView, outdated: t.Sequence[Member], leader_last: bool, is_rollback: bool
 ) -> Member:
-    """Return the outdated member to replace next.
+    """Return the outdated member whose pod is replaced next.
 
-    An update by partition must take the highest ordinal. When pods are deleted directly, broken members come
-    first. A rollback then takes the newest pod. An update takes the highest ordinal, but with ``leader_last``
-    it prefers the member that leads the fewest raft groups.
+    If the update works by lowering the partition, this is always the member with the highest ordinal.
+
+    If the update deletes pods itself, broken members come first. After that, a rollback chooses the newest
+    pod, and an update chooses the highest ordinal. With ``leader_last``, an update prefers the member that
+    leads the fewest raft groups.
     """
     if not can_update_in_any_order(sts) and not sts.restart_pod_uids:
         return outdated[-1]
@@ -111,9 +120,10 @@ def choose_next_member(
 
 
 def is_only_broken_member(health: Health, member: Member) -> bool:
-    """Return whether this member causes all of the cluster's health problems, and a new pod may fix them.
+    """Return whether restarting this member may fix all of the cluster's health problems.
 
-    Problems that are only side effects of a member being down are ignored. A healthy cluster gives False.
+    Each problem must belong to this member and be fixable by a new pod. Problems that are only side effects
+    of a member being down are ignored. Return False for a healthy cluster.
     """
     causes = [reason for reason in health.reasons if not get_rule(reason.code).is_side_effect]
     for cause in causes:
@@ -128,10 +138,10 @@ def is_only_broken_member(health: Health, member: Member) -> bool:
 def find_replaceable_broken_member(
     observation: Observation, health: Health, sts: StatefulSetView
 ) -> Member | None:
-    """Return the lowest member that is not serving if its pod can safely be replaced, otherwise None.
+    """Return a broken member whose pod can safely be deleted, or None.
 
-    The pod must be outdated, deleting it must not cost a raft group its quorum, and the StatefulSet
-    controller must be able to recreate it.
+    Only the lowest ordinal that is not serving is considered. Its pod must be outdated, and the StatefulSet
+    controller must be able to recreate the pod. Every raft group must keep its quorum without the member.
     """
     member = next((member for member in observation.members if not is_serving(member)), None)
     if member is None or member.pod is None or member.pod.terminating or is_up_to_date(member, sts):

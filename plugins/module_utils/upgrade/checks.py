@@ -15,7 +15,7 @@ from . import candidates
 
 
 def check_external_template_change(observation: Observation, namespace: str) -> t.Iterator[Refused]:
-    """Yield an error if a pod template that this collection did not stage is partly rolled out."""
+    """Yield an error if another tool changed the pod template and only some pods run the new template."""
     sts = observation.sts
     if sts is None:
         return
@@ -29,7 +29,7 @@ def check_external_template_change(observation: Observation, namespace: str) -> 
         yield Refused(
             "foreign_change",
             f"Cannot update StatefulSet {sts.name}: another rollout is unfinished. The members run different"
-            " revisions, and the pod template was not staged by this collection.",
+            " revisions, and their new pod template was not written by this collection.",
             hint,
         )
 
@@ -56,8 +56,9 @@ def check_cluster_health(
 ) -> t.Iterator[Refused]:
     """Yield an error if the cluster is unhealthy, unless restarting the first member may fix the cluster.
 
-    :param first_candidates: the members that could be restarted first. One of them may be broken.
-    :param statefulset: if given, and its first deployment never finished, the hint suggests redeploying.
+    :param first_candidates: the members that could be restarted first. One of them is allowed to be broken.
+    :param statefulset: used only for the hint, which suggests deploying again if the first deployment never
+        finished.
     """
     if health.healthy or not observation.members:
         return

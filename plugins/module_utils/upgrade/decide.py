@@ -44,7 +44,7 @@ class UpgradeOptions(Timing):
 
 @dataclass(frozen=True)
 class UpgradeState:
-    """One observation of the cluster, with its health and the stability tracked up to that point."""
+    """The input for one decision: an observation of the cluster, its health, and how long it was healthy."""
 
     observation: Observation
     health: Health
@@ -74,20 +74,23 @@ class ReplacePod:
 
 @dataclass(frozen=True)
 class RaisePartition:
-    """The action that raises the partition, so that the StatefulSet controller replaces no further pod."""
+    """The action that raises the StatefulSet's partition, so that the controller replaces no more pods."""
 
     partition: int
     reason: Reason
 
     @property
     def then(self) -> Hold:
-        """The Hold that stops the update after the partition has been raised."""
+        """The action that follows: a Hold, which stops the update once the partition has been raised."""
         return Hold.from_reasons(self.reason)
 
 
 @dataclass(frozen=True)
 class RestoreStrategy:
-    """The action that restores the RollingUpdate strategy and its partition after all members are updated."""
+    """The action that sets the StatefulSet's update strategy back to RollingUpdate.
+
+    It runs after all members are updated, and also sets the final partition.
+    """
 
     partition: int
 
@@ -144,8 +147,8 @@ def _choose_action(state: UpgradeState, options: UpgradeOptions) -> Action:
         return RaisePartition(members.get_partition_index(highest_exposed, sts) + 1, reason)
     if _has_unstaged_template(sts, options):
         message = (
-            f"The pod template of StatefulSet {sts.name} differs from the one that was staged for this"
-            " operation. Another user or tool changed it."
+            f"The pod template of StatefulSet {sts.name} differs from the template that this operation rolls"
+            " out. Another user or tool changed it."
         )
         return Hold.from_reasons(Reason("foreign_change", message))
     return (
@@ -156,10 +159,11 @@ def _choose_action(state: UpgradeState, options: UpgradeOptions) -> Action:
 
 
 def _has_unstaged_template(sts: StatefulSetView, options: UpgradeOptions) -> bool:
-    """Return whether the pod template differs from the one that this run expects.
+    """Return whether the StatefulSet's pod template differs from the template that this run rolls out.
 
-    Replacing or recreating the StatefulSet removes the staged annotation. The digest that was read at the
-    start of the run is then used instead.
+    The expected template's digest normally comes from an annotation on the StatefulSet. Replacing or
+    recreating the StatefulSet removes that annotation, so the digest read at the start of the run is the
+    fallback.
     """
     expected_digest = options.required_template_digest or sts.annotations.get(
         STAGED_ANNOTATION, options.staged_digest or sts.template_hash
@@ -170,7 +174,11 @@ def _has_unstaged_template(sts: StatefulSetView, options: UpgradeOptions) -> boo
 def _find_reason_to_raise_partition(
     state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, restarting: list[Member]
 ) -> Reason | None:
-    """Return why the controller must not replace a pod that the partition exposes, or None if it may."""
+    """Return why the StatefulSet controller must be stopped from replacing a pod, or None.
+
+    The controller can replace an outdated pod at or above the partition at any moment. Raising the partition
+    prevents that.
+    """
     exposed = candidates.list_exposed_by_partition(state.observation, sts)
     if not exposed:
         return None
@@ -179,7 +187,7 @@ def _find_reason_to_raise_partition(
     if _has_unstaged_template(sts, options):
         message = (
             f"The StatefulSet controller would restart member {member.ordinal} with a pod template that was"
-            " not staged by this collection."
+            " not written by this collection."
         )
         return Reason("foreign_change", message, member.ordinal)
     if len(exposed) > 1:
@@ -269,7 +277,11 @@ def _decide_between_restarts(state: UpgradeState, options: UpgradeOptions, sts: 
 
 
 def _check_next_restart_allowed(state: UpgradeState, sts: StatefulSetView) -> Hold | None:
-    """Return a Hold if a pause, a missing ConfigMap or a write gap blocks the next restart, else None."""
+    """Return a Hold that stops the update before the next restart, or None if the update may continue.
+
+    The update stops if the user has paused it, if a ConfigMap is missing, or if an earlier restart blocked
+    writes for too long.
+    """
     if sts.annotations.get(PAUSED_ANNOTATION) == "true":
         message = (
             f"Updates of StatefulSet {sts.name} are paused. To resume, run the ``pause`` playbook with"
@@ -288,9 +300,9 @@ def _check_next_restart_allowed(state: UpgradeState, sts: StatefulSetView) -> Ho
 def _decide_repair(
     state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, broken_member: Member | None
 ) -> Action | None:
-    """Return the next action towards replacing a broken member's pod, or None if no pod qualifies.
+    """Return the next action that repairs a broken member by replacing its pod, or None if there is none.
 
-    A rollback also considers members other than ``broken_member`` that are already down.
+    During a rollback, any member that is already down may be chosen, not only ``broken_member``.
     """
     repair = _decide_for_broken_member(state, options, sts, broken_member) if broken_member else None
     if repair is None and options.is_rollback:
@@ -301,7 +313,7 @@ def _decide_repair(
 def _decide_for_broken_member(
     state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, member: Member
 ) -> Action | None:
-    """Return the action that replaces the only broken member once all other members have been stable.
+    """Return the action that replaces a broken member's pod, or a Wait until the other members are stable.
 
     Return None if ``member`` is not the only broken member. A rollback does not wait for outdated members to
     catch up, because their pods are about to be replaced.
@@ -345,7 +357,9 @@ def _replace_pod_if_safe(
 ) -> Action:
     safety = next((entry for entry in state.health.restart_safety if entry.ordinal == member.ordinal), None)
     if safety is None or not safety.is_safe:
-        obstacle = safety.reason if safety else "the effect on the raft quorum was not evaluated."
+        obstacle = (
+            safety.reason if safety else "it is unknown whether the raft groups would keep their quorum."
+        )
         message = f"Cannot restart member {member.ordinal}: {end_sentence(obstacle)}"
         code = safety.code if safety else "would_break_quorum"
         # An unschedulable member still serves and has no progress line. A reason without a member is logged.
@@ -364,7 +378,10 @@ def _replace_pod_if_safe(
             options.is_rollback,
         )
         if isinstance(precaution, CompanionPod) and member.pod:
-            explanation = f"{explanation}; member {precaution.ordinal} is restarted too, to pause writes"
+            explanation = (
+                f"{explanation}; member {precaution.ordinal} is restarted too, to pause writes so that"
+                " neither member falls behind"
+            )
             return ReplacePod(member.ordinal, partition, explanation, member.pod.uid, precaution)
         # This wait needs a timeout: with bursts of writes, the rate is never low and never persistently high.
         if isinstance(precaution, Wait):
@@ -382,7 +399,10 @@ def _replace_pod_if_safe(
 
 
 def _build_not_caught_up_reason(ordinal: int) -> Reason:
-    message = f"Member {ordinal} has not yet applied all raft log entries that the leader had when it joined."
+    message = (
+        f"Member {ordinal} is still catching up: it has not yet applied all raft log entries that the leader"
+        " had when the member joined."
+    )
     return Reason("not_caught_up", message, ordinal)
 
 
@@ -393,10 +413,10 @@ def _wait_until_stable(state: UpgradeState, options: UpgradeOptions, healthy_sec
 
 
 def _wait_or_time_out(state: UpgradeState, options: UpgradeOptions, *reasons: Reason) -> Wait | Hold:
-    """Return a Wait, or a Hold once the step has timed out.
+    """Return a Wait action, or a Hold that stops the update if the current step has timed out.
 
-    The shorter ``stuck_timeout`` applies to errors that rarely clear by themselves, unless the affected pod
-    is about to be replaced anyway.
+    Errors that rarely clear by themselves time out earlier, after ``stuck_timeout``. That shorter timeout
+    does not apply to a pod that is about to be replaced anyway.
     """
     observation = state.observation
     stability = state.stability
@@ -425,7 +445,9 @@ def update_stability(
     options: UpgradeOptions,
     did_write: bool = False,
 ) -> Stability:
-    """Return the stability after this observation, including the update's progress.
+    """Return ``previous``, updated with this observation.
+
+    The result tracks how long the members have been healthy, and when the update last made progress.
 
     :param did_write: whether the action after the previous observation wrote to the API server.
     """
@@ -438,9 +460,10 @@ def update_stability(
 def _list_progress_facts(
     observation: Observation, health: Health, stability: Stability, options: UpgradeOptions
 ) -> t.Iterator[model.ProgressFact]:
-    """Yield facts that describe how far the update has come. A fact that is new counts as progress.
+    """Yield the milestones that the update has reached, such as "the cluster is healthy".
 
-    Each fact includes the number of updated members, so the same milestone counts again in the next step.
+    The caller counts a milestone that it has not seen before as progress. Each milestone includes the number
+    of updated members, so that it counts again for the next member.
     """
     sts = observation.sts
     if sts is None:

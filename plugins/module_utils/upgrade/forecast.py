@@ -26,7 +26,10 @@ AUTO_ORDER = "auto"  # selects the restart order with the shorter expected write
 
 
 class Forecast(t.NamedTuple):
-    """The expected cost of a restart order. The values are averages, so ``elections`` can be a fraction."""
+    """The raft elections and the write outage that a restart order is expected to cause.
+
+    The values are averages, so ``elections`` can be a fraction.
+    """
 
     elections: float
     write_gap_ms: int
@@ -38,7 +41,9 @@ def estimate_order_cost(
     leader_by_group: t.Mapping[str, int | None],
     costs: RestartCosts,
 ) -> Forecast:
-    """Return the expected elections of all raft groups together, and the longest write gap of any group.
+    """Estimate the raft elections and the write outage caused by restarting the members in this order.
+
+    The elections are summed over all raft groups. The write outage is the longest of any one group.
 
     :param order: the ordinals of the members to restart, in sequence.
     :param member_count: the number of members in the cluster.
@@ -61,7 +66,10 @@ def estimate_order_cost(
 def _estimate_group_cost(
     leader_position: int, restart_count: int, member_count: int, costs: RestartCosts
 ) -> tuple[float, float]:
-    """Return one raft group's expected elections and write gap in ms, from its leader's restart onwards."""
+    """Estimate one raft group's number of elections, and its write outage in milliseconds.
+
+    The estimate covers the restart of the group's leader and all later restarts.
+    """
     follower_count = member_count - 1
     if not follower_count or costs.downtime_ms <= costs.estimate_first_vote_ms(follower_count):
         return 0, costs.downtime_ms
@@ -90,11 +98,13 @@ def list_restart_orders(
 def choose_least_disruptive_order(
     forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: RestartCosts
 ) -> str:
-    """Return the name of the restart order with the shorter expected write gap.
+    """Return the restart order that is expected to block writes for less time.
 
-    A tie gives ``ordinal``, because that order keeps using the partition. The result is also ``ordinal`` if
-    a restarted member can be cut off from its leader: on RobustMQ v0.1.28, ``leader_last`` took 20 s and
-    ``ordinal`` took 3 s.
+    The result is ``ordinal`` (highest ordinal first) or ``leader_last``. A tie gives ``ordinal``, because
+    that order works through the StatefulSet's partition.
+
+    The result is also ``ordinal`` on server versions where a restarted member can be cut off from its leader.
+    On RobustMQ v0.1.28, ``leader_last`` took 20 s and ``ordinal`` took 3 s.
     """
     has_shorter_gap = forecasts["leader_last"]["write_gap_ms"] < forecasts["ordinal"]["write_gap_ms"]
     return "leader_last" if has_shorter_gap and not costs.reconnect_seconds else "ordinal"
@@ -109,9 +119,12 @@ def build_plan(
     client_impact_warning: str = "",
     restart_ordinals: t.Sequence[int] | None = None,
 ) -> dict[str, t.Any]:
-    """Return the plan: the restart sequence, the forecasts of both orders, and notes that apply to both.
+    """Return the plan of a rolling update.
 
-    :param client_impact_warning: the profile's note on how a restart affects clients.
+    The plan lists the members in restart order. It also has the expected disruption for each possible order,
+    and notes for the user.
+
+    :param client_impact_warning: a note on how a restart affects clients, from the server profile.
     :param restart_ordinals: the members to restart. None means all members.
     """
     leader_by_group = _get_leader_ordinals(observation, health)
@@ -192,7 +205,7 @@ def estimate_remaining_cost(
     is_rollback: bool,
     costs: RestartCosts,
 ) -> dict[str, t.Any]:
-    """Return one raft group's expected elections and write gap for restarting all outdated members."""
+    """Estimate one raft group's elections and write outage for restarting all outdated members."""
     order: list[int] = []
     if observation.sts:
         outdated = cluster_members.list_outdated_members(observation, observation.sts)

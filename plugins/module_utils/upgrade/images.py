@@ -54,8 +54,8 @@ def is_image_on_node(node: Object, image: str) -> bool:
 def list_nodes_needing_image(pods: t.Iterable[Pod], image: str) -> set[str]:
     """Return the nodes that must pull the image before their members are restarted with it.
 
-    Pods that are not Ready are skipped. A slow pull causes them no extra outage, and their node may be the
-    reason that they are not Ready.
+    The node of a pod that is not Ready is skipped. That member is already down, so a slow pull adds no
+    outage. The node itself may also be the reason why the pod is not Ready.
     """
     return {pod.node for pod in pods if pod.ready and pod.node and pod.image != image}
 
@@ -93,7 +93,10 @@ def build_pull_pod(
 
 
 def read_pull_status(pod: Object | None) -> PullStatus:
-    """Return the status of the image pull from a pre-pull pod. A ``pod`` of None has been deleted."""
+    """Return the state of the image pull, based on the status of the pod that pulls the image.
+
+    :param pod: the pod, or None if it has been deleted. A deleted pod counts as a failure.
+    """
     if pod is None:
         return PullStatus("failed", "another user or controller deleted the pod")
 

@@ -26,7 +26,7 @@ from .decide import Action, Done, ReachedTarget, ReplacePod, RestoreStrategy
 
 @dataclass(frozen=True)
 class LoggedProgress:
-    """The progress that has been logged so far, so that only changes are logged. The keys are ordinals."""
+    """What has been logged about each member so far, by ordinal. It prevents repeated progress lines."""
 
     member_phases: t.Mapping[int, str] = field(default_factory=dict)
     restart_started_at: t.Mapping[int, float] = field(default_factory=dict)
@@ -37,7 +37,7 @@ class LoggedProgress:
 def build_progress_lines(
     logged: LoggedProgress, observation: Observation, health: Health, stability: Stability, action: Action
 ) -> tuple[LoggedProgress, list[str]]:
-    """Return the updated record of logged progress, and the new lines to log."""
+    """Return an updated copy of ``logged``, and the progress lines that have not been logged yet."""
     sts = observation.sts
     if sts is None:
         return logged, []
@@ -97,7 +97,10 @@ StepReceipts = tuple[StepReceipt, ...]
 def update_step_receipts(
     steps: StepReceipts, observation: Observation, health: Health, stability: Stability, action: Action
 ) -> StepReceipts:
-    """Return the receipt's steps, updated with this observation and the action that follows it."""
+    """Return the steps of the receipt (operation record), updated with the latest observation and action.
+
+    Each step records the restart of one member.
+    """
     if steps:
         steps = (*steps[:-1], _record_milestones(steps[-1], observation, health, stability, action))
 
@@ -121,7 +124,7 @@ def _start_step_receipt(ordinal: int, observation: Observation, health: Health) 
 
 
 def _record_lag_and_leaders(step: StepReceipt, observation: Observation, health: Health) -> StepReceipt:
-    """Return the step with the member's raft lag and each raft group's leader added to its time series."""
+    """Return a copy of the step that also records the member's current raft lag and the current leaders."""
     member = find_member(observation, step.ordinal)
     lag = compute_max_lag(member, observation, health) if member else None
     step = replace(step, lag_series=append_lag_point(step.lag_series, observation.timestamp, lag))

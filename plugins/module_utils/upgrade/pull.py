@@ -71,10 +71,10 @@ def pre_pull_image(
 def pre_pull_rollback_image(
     kube: Kube, profile: Profile, statefulset: Object, image: str, member_pods: t.Iterable[Object], log: Log
 ) -> None:
-    """Pull the image of the rollback revision on the nodes of the members that are Ready.
+    """Pull the image that a rollback returns to, on the nodes of the members that are Ready.
 
-    Registries and nodes remove old images over time, and a working member must not be restarted with an image
-    that is gone. Any other failure of the pre-pull is only logged and does not block the rollback.
+    Registries and nodes remove old images over time. A working member must not be restarted with an image
+    that is gone, so an unavailable image blocks the rollback. Any other failure is only logged.
 
     :raises Refused: a node cannot pull the image.
     """

@@ -24,7 +24,10 @@ from .progress import update_step_receipts
 
 
 class UpgradeRecorder:
-    """The listener that records a rolling update in a receipt and runs the write probe."""
+    """A listener that records a rolling update in a receipt (operation record).
+
+    It also runs the write probe, which sends test writes to measure how long writes are blocked.
+    """
 
     def __init__(self, run: RunContext) -> None:
         ctx = self._ctx = run.ctx
@@ -51,7 +54,7 @@ class UpgradeRecorder:
 
     @property
     def receipt(self) -> dict[str, t.Any]:
-        """The receipt so far, with its warnings. Empty until the first member is restarted."""
+        """The receipt (operation record) so far, with its warnings. Empty until a member is restarted."""
         if not self._receipt.steps:
             return {}
         return {
@@ -61,7 +64,7 @@ class UpgradeRecorder:
 
     @property
     def operation_id(self) -> str:
-        """The ID in the receipt: the operation's name with a random suffix."""
+        """The ID of this run: the operation's name with a random suffix."""
         return self._receipt.operation
 
     @property
@@ -70,7 +73,7 @@ class UpgradeRecorder:
         return bool(self._receipt.steps)
 
     def on_iteration(self, state: UpgradeState, action: Action) -> None:
-        """Update the receipt with one observation and the action that follows it."""
+        """Add the latest observation and the chosen action to the receipt (operation record)."""
         if isinstance(action, ReplacePod):
             self._record_member_restart(state, action)
 
@@ -85,7 +88,7 @@ class UpgradeRecorder:
         self._receipt = replace(self._receipt, steps=steps, requests=self._ctx.kube.request_count)
 
     def _record_member_restart(self, state: UpgradeState, action: ReplacePod) -> None:
-        """Start measuring the write gap of a member's restart, and emit a Kubernetes Event for it."""
+        """Emit a Kubernetes Event for a member's restart, and start measuring how long it blocks writes."""
         steps = self._receipt.steps
         if not steps:
             self._start_forecast_and_probe(state.observation, state.health)
@@ -98,7 +101,7 @@ class UpgradeRecorder:
         )
 
     def list_stop_reasons(self) -> tuple[Reason, ...]:
-        """Return a reason to stop if the write probe measured a gap longer than ``max_write_gap_ms``."""
+        """Return a reason to stop the update if a restart blocked writes for over ``max_write_gap_ms``."""
         limit_ms = self._ctx.params["max_write_gap_ms"]
         gap_ms = max((step.write_gap_ms or 0 for step in self._receipt.steps), default=0)
         if limit_ms and gap_ms > limit_ms:
@@ -111,7 +114,7 @@ class UpgradeRecorder:
         return ()
 
     def verify_writes(self) -> tuple[Reason, ...]:
-        """Stop the write probe, and return a reason for each acknowledged write that is missing."""
+        """Stop sending test writes, and return a reason for each acknowledged test write that was lost."""
         if not self._write_probe or not self.has_steps:
             return ()
         findings = self._write_probe.verify_acknowledged_writes()
@@ -134,12 +137,12 @@ class UpgradeRecorder:
             self._warnings += [outcome] if isinstance(outcome, Reason) else []
 
     def finish_receipt(self, state: str, code: str, ended_at: float) -> Receipt:
-        """Record how the operation ended, and return the final receipt."""
+        """Record how the operation ended, and return the final receipt (operation record)."""
         self._receipt = replace(self._receipt, ended=ended_at, state=state, reason=code)
         return self._receipt
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
-        """Add warnings to the receipt, at most one for each reason code."""
+        """Add warnings to the receipt (operation record), at most one for each reason code."""
         for concern in concerns:
             if concern.code not in {warning.code for warning in self._warnings}:
                 self._warnings.append(concern)
@@ -181,6 +184,6 @@ class UpgradeRecorder:
 
 
 def _count_lost_writes(findings: t.Sequence[Reason]) -> int | None:
-    """Return the number of keys that lost an acknowledged write, or None if that could not be verified."""
+    """Return how many test keys lost an acknowledged write, or None if the keys could not be verified."""
     codes = [finding.code for finding in findings]
     return None if "write_unverified" in codes else codes.count("write_lost")

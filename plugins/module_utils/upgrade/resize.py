@@ -87,16 +87,16 @@ def explain_required_restart(old: Object, new: Object) -> str:
     if any(policy["restartPolicy"] != "NotRequired" for policy in policies):
         return "the container's resizePolicy requires a restart"
     return (
-        "the pod reads its resources at startup, through a resourceFieldRef"
+        "the pod reads its CPU and memory settings only at startup, through a resourceFieldRef"
         if "resourceFieldRef" in json.dumps(new)
         else ""
     )
 
 
 def decide(state: StepState, template_digest: str, pod_uids: t.Container[str]) -> Action:
-    """Return the next action of an in-place resize.
+    """Return the next action of an in-place resize of the members' pods.
 
-    :param template_digest: the digest of the staged pod template.
+    :param template_digest: the digest of the new pod template, which contains the desired resources.
     :param pod_uids: the UIDs of the pods that can be resized.
     """
     sts = state.sts

@@ -37,13 +37,19 @@ def describe_resize_plan(ctx: ModuleContext, statefulset: Object, template: Obje
     )
     if blocker:
         return [f"The members must be restarted to get their new resources: {end_sentence(blocker)}"]
-    return [f"{IN_PLACE_PLAN_LINE} The forecast applies only to a canary update or with pc_in_place=false."]
+    return [
+        (
+            f"{IN_PLACE_PLAN_LINE} The forecast for restarts applies only to a canary update, or if you set"
+            " pc_in_place=false."
+        )
+    ]
 
 
 def resize_pods_in_place(ctx: ModuleContext, statefulset: Object) -> Object:
-    """Resize the pods that differ from the staged pod template only in their resources.
+    """Change the CPU and memory of running pods to match the new pod template, without a restart.
 
-    Return a module result, or an empty dict if no in-place resize is needed or possible.
+    Only pods that differ from that template in nothing but their resources are resized. Return a module
+    result, or an empty dict if no in-place resize is needed or possible.
     """
     template = statefulset["spec"]["template"]
     if not views.is_template_staged(statefulset) or not history.has_unfinished_rollout(statefulset):
@@ -110,7 +116,7 @@ def _request_resize(ctx: ModuleContext, pod: Object, resources: Object, dry_run:
 
 
 class InPlaceResize(StepwiseOperation):
-    """The operation that resizes the given pods, one at a time, to match the staged pod template."""
+    """The operation that changes the CPU and memory of running pods, one at a time, without a restart."""
 
     operation_name = "resize"
 
@@ -120,7 +126,7 @@ class InPlaceResize(StepwiseOperation):
         self._pod_uids = pod_uids
 
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
-        """Return no reasons, because the preconditions were checked when the pod template was staged."""
+        """Return no failed preconditions, because ``pc_stage`` has already checked the new pod template."""
         return ()
 
     def describe_plan(self, state: StepState) -> list[str]:

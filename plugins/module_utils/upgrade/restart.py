@@ -47,9 +47,10 @@ def plan_restart(observation: Observation, scope: str, ordinals: t.Container[int
 
 
 def list_already_restarted(observation: Observation, scope: str) -> list[int]:
-    """Return the ordinals of the members that an unfinished run with the same scope restarted recently.
+    """Return the ordinals of the members that an interrupted run has restarted within the last hour.
 
-    Older restarts do not count, because the user may now be restarting to apply a change that was made since.
+    Only a run with the same ``scope`` (for example ``all``) counts. Older restarts are ignored, because the
+    user may now be restarting to apply a newer change.
     """
     planned_uids = _read_unfinished_restart_uids(observation, scope)
     if planned_uids is None:
@@ -64,13 +65,16 @@ def list_already_restarted(observation: Observation, scope: str) -> list[int]:
 
 
 def _is_recently_restarted(pod: Pod, now: float) -> bool:
-    """Return whether the pod was created within the resume window and has no error that a restart may fix."""
+    """Return whether the pod is less than an hour old and has no error that another restart may fix."""
     created_at = parse_timestamp(pod.created_at)
     return created_at is not None and now - created_at < RESUME_WINDOW_SECONDS and not pod.problem_code
 
 
 def _read_unfinished_restart_uids(observation: Observation, scope: str) -> t.Container[str] | None:
-    """Return the pod UIDs that an unfinished restart with this scope planned, or None if there is none."""
+    """Return the UIDs of the pods that an interrupted run planned to restart.
+
+    Return None if no restart with this ``scope`` (for example ``all``) is unfinished.
+    """
     fields = observation.sts.annotations.get(RESTARTING_ANNOTATION, "").split() if observation.sts else []
     return fields[1:] if fields[:1] == [scope] else None
 

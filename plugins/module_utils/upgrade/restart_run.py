@@ -26,7 +26,10 @@ STATE_BY_OPERATION = {"restart": "restarting", "drain": "draining"}
 
 
 def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Restart one or all members, or drain the members from ``nodes``, and return the module's result."""
+    """Restart one member or all members, and return the module's result.
+
+    If the ``nodes`` option is set, move the members off those nodes instead.
+    """
     params, progress = ctx.params, ctx.progress
     if params["nodes"] is not None and not params["nodes"]:
         raise BadInput(
@@ -36,7 +39,7 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
         raise BadInput(
             "ordinal",
             params["ordinal"],
-            "it cannot be combined with nodes, because a drain selects the members by node.",
+            "it cannot be combined with the option nodes, because a drain selects the members by node.",
             "Omit ``pc_ordinal`` to drain nodes, or omit ``pc_node`` to restart one member.",
         )
     validate_timing_options(ctx)
@@ -123,9 +126,12 @@ def _run_drain(ctx: ModuleContext, initial: InitialState, progress: Progress) ->
 def _check_preconditions(
     ctx: ModuleContext, initial: InitialState, restart_plan: restart.RestartPlan
 ) -> list[Refused]:
-    """Return errors if a restarted member would not come back unchanged, or if the cluster is unhealthy.
+    """Return the failed preconditions of a restart.
 
-    A resumed restart skips the health check. A member may still be down, and the rolling update waits for it.
+    The cluster must be healthy, and each member must be able to start again with the same pod template.
+
+    A resumed restart skips the health check, because a member may still be down. The rolling update waits for
+    that member.
     """
     unchanged_template = stage.StagedTemplate(initial.statefulset, initial.statefulset, {})
     pending_members = [
@@ -151,7 +157,7 @@ def _plan_and_restart_pods(
     operation: str,
     progress: Progress,
 ) -> dict[str, t.Any]:
-    """Log the restart order and its forecast, restart the pods, and return the module's result."""
+    """Log the restart order and the expected disruption, restart the pods, and return the result."""
     observation, sts = initial.observation, initial.observation.sts
     image, config_map, digest = (sts.image, sts.config_map, sts.template_hash) if sts else ("", "", "")
     costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
@@ -214,7 +220,7 @@ def _build_nothing_to_drain_result(
 def _verify_drained_nodes(
     ctx: ModuleContext, statefulset: Object, node_names: list[str], result: Object, progress: Progress
 ) -> list[str]:
-    """Return those of the given nodes that no longer run a member.
+    """Return the names of the drained nodes that no longer run a member.
 
     :raises Refused: the drain finished, but a node was uncordoned meanwhile and runs a member again.
     """

@@ -86,8 +86,9 @@ def _adapt_options_to_cluster(
 ) -> UpgradeOptions:
     """Return the options, completed with the values that depend on the cluster.
 
-    A ``rest_partition`` other than 0 is raised to cover all members. If the server's raft snapshots are
-    incomplete, the expected downtime of a member is added.
+    ``rest_partition`` is the partition to set after the update. Unless it is 0, it is raised to at least the
+    number of members. If this server version's raft snapshots omit data, the options also get a member's
+    expected downtime.
     """
     if options.rest_partition and observation.sts:
         options = replace(options, rest_partition=max(options.rest_partition, observation.sts.replicas))
@@ -104,7 +105,10 @@ def _adapt_options_to_cluster(
 
 
 def build_no_rollback_result(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Return the result of a rollback that has nothing to do. The result still reports cluster health."""
+    """Return the module result for the case that there is nothing to roll back.
+
+    The result still reports the cluster's health.
+    """
     reason = Reason(
         "nothing_unfinished",
         "There is no unfinished update to roll back: the last update finished, or none was started.",
@@ -136,9 +140,9 @@ def run_rollout(
 
     :param build_options: returns the update's options, given the first observation.
     :param state: the value of the StatefulSet's state annotation while the operation runs.
-    :param restart_plan: the pods to replace although they run the newest revision.
-    :param changed: the caller has already written something that belongs to this operation.
-    :raises Refused: the operation stopped, and not because the user paused it.
+    :param restart_plan: the pods to restart even though they already run the newest revision.
+    :param changed: whether the caller has already changed something as part of this operation.
+    :raises Refused: the operation stopped for any reason other than a pause by the user.
     """
     if ctx.check_mode:
         return run_procedure(_Rollout(ctx, build_options, state, operation, restart_plan))
@@ -152,7 +156,7 @@ def run_rollout(
 
 
 class _Rollout(Procedure[UpgradeState]):
-    """One run of the rolling update that upgrade, rollback, restart and drain share."""
+    """One run of a rolling update. Upgrades, rollbacks, restarts and drains all use this class."""
 
     always_loops = True
 
@@ -203,7 +207,7 @@ class _Rollout(Procedure[UpgradeState]):
         return Plan(isinstance(action, (ReplacePod, RestoreStrategy)), preview)
 
     def start(self) -> RollingUpdate:
-        """Complete the options from the cluster's state, and return the rolling update."""
+        """Return the rolling update to run, with its options adapted to the cluster."""
         ctx = self._ctx
         # If evictions were blocked, the Lease has been taken since the first observation, which took time.
         observation = (
@@ -233,7 +237,10 @@ class _Rollout(Procedure[UpgradeState]):
         return self._rolling_update
 
     def update_result(self, ended: LoopResult[UpgradeState]) -> None:
-        """Annotate the StatefulSet and the PVCs, verify the write probe's writes, and report the health."""
+        """Add the cluster's health to the module's result after the update has ended.
+
+        Also annotate the StatefulSet and the PVCs, and check that no test write was lost.
+        """
         self._final_state = self._rolling_update.record_final_state(ended.action)
         self._recorder.annotate_pvcs(ended)
         self._lost_writes = self._recorder.verify_writes()
@@ -266,22 +273,27 @@ class _Rollout(Procedure[UpgradeState]):
         )
 
     def needs_receipt(self, ending: Ending) -> bool:
-        """Return whether to store a receipt: the run restarted a member, or it failed after a change."""
+        """Return whether to store a receipt (operation record).
+
+        A receipt is stored if the run restarted a member, or if the run changed something and then failed.
+        """
         has_failed = ending.state == "failed" or ending.error is not None
         return self._recorder.has_steps or (self.changed and has_failed)
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
-        """Return the receipt that the recorder has collected."""
+        """Return the receipt (operation record) that was collected during the update."""
         return self._recorder.finish_receipt(ending.state, ending.code, ended_at)
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
-        """Add warnings to the receipt, which is where the rolling update modules return them."""
+        """Add warnings to the receipt (operation record), which is part of the module's result."""
         self._recorder.add_concerns(concerns)
         self.result["receipt"] = self._recorder.receipt
 
 
 def restart_one_member(ctx: ModuleContext, ordinal: int) -> None:
-    """Restart one member for another module. Missing ``ROLLOUT_SPEC`` options get their defaults.
+    """Restart one member on behalf of another module.
+
+    If that module does not define the rolling update options (``ROLLOUT_SPEC``), their defaults are used.
 
     :raises Refused: a precondition or a safety check failed.
     """

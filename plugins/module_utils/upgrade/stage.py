@@ -35,7 +35,10 @@ HEALTH_TIMEOUT_SECONDS = 15.0  # for a transient problem to clear, such as a slo
 
 @dataclass(frozen=True)
 class StageOptions:
-    """The options for staging a pod template: which version changes are allowed, and the restart order."""
+    """The options for staging a pod template, which means writing it without restarting any pod.
+
+    They set the allowed version changes and the restart order.
+    """
 
     allow_downgrade: bool = False
     allow_unknown_version: bool = False
@@ -46,7 +49,7 @@ class StageOptions:
 
 @dataclass(frozen=True)
 class StagedTemplate:
-    """The patch that stages a pod template, with the StatefulSet before and after that patch."""
+    """A patch that writes a new pod template, with the StatefulSet before and after that patch."""
 
     statefulset: Object
     patched_statefulset: Object
@@ -54,7 +57,11 @@ class StagedTemplate:
 
     @property
     def changed(self) -> bool:
-        """Whether the pod template changes, or a template that another tool wrote has to be adopted."""
+        """Whether the patch has to be applied.
+
+        It does if the pod template changes. It also does if another tool wrote the current template, because
+        the patch marks that template as written by this collection.
+        """
         template = self.patched_statefulset["spec"]["template"]
         if self.statefulset["spec"]["template"] != template:
             return True
@@ -66,7 +73,10 @@ class StagedTemplate:
 def dry_run_template(
     kube: Kube, statefulset: Object, template: Object, options: StageOptions
 ) -> StagedTemplate:
-    """Return the patch that stages the pod template, and its result from a server-side dry run."""
+    """Build the patch that writes the new pod template, and test it with a server-side dry run.
+
+    Return the patch together with the StatefulSet that it would produce.
+    """
 
     def build_patch(digest: str) -> Object:
         return upgrade_template.build_staging_patch(
@@ -93,7 +103,7 @@ def check_preconditions(
     options: StageOptions,
     planned_config_maps: t.Sequence[Object] = (),
 ) -> list[Refused]:
-    """Return every failed precondition for staging the pod template. Empty means that it can be staged.
+    """Return every reason why the new pod template must not be written; empty if all checks pass.
 
     :param planned_config_maps: the ConfigMaps that will be written together with the template.
     """
@@ -145,8 +155,9 @@ def check_pods_can_start(
             f"Cannot restart a member, because the API server would reject its new pod: {admission_error}"
         )
         hint = (
-            "Fix the problem that the API server reports. If the rejection applies only to pods that your own"
-            " account creates, use an account without permission to create pods, which skips this check."
+            "Fix the problem that the API server reports. This check creates a pod as a dry run with your"
+            " account. If only your account's pods are rejected, use an account that is not allowed to"
+            " create pods; the check is then skipped."
         )
         refusals.append(Refused("pod_cannot_be_created", message, hint))
     return refusals
@@ -169,8 +180,8 @@ def check_peer_count(kube: Kube, profile: Profile, staged: StagedTemplate) -> li
     if peer_count in (0, replicas):
         return []
     hint = (
-        "To return to that revision's image and settings, pass them to the ``upgrade`` playbook. To change"
-        " the number of members, use the ``scale`` playbook."
+        "To return to that revision's image and settings, run the ``upgrade`` playbook with that image and"
+        " those settings. To change the number of members, use the ``scale`` playbook."
     )
     return [
         Refused(
@@ -201,10 +212,10 @@ def observe_settled_health(ctx: ModuleContext, records_installs: bool) -> tuple[
 
 
 def rebuild_missing_config_map(kube: Kube, spec: ClusterSpec, template: Object) -> list[Object]:
-    """Return the immutable ConfigMap that the pod template mounts, rebuilt because it was deleted.
+    """Return a replacement for the pod template's immutable ConfigMap, if that ConfigMap was deleted.
 
-    Return an empty list if that ConfigMap exists, or if the cluster's main ConfigMap no longer has the same
-    content.
+    The replacement is built from the cluster's main ConfigMap. Return an empty list if nothing was deleted,
+    or if the main ConfigMap's content has changed since.
     """
     name = views.find_config_volume(template)["configMap"].get("name", "")
     if not name or kube.exists("ConfigMap", name, spec.namespace):
@@ -257,8 +268,8 @@ def build_changed_config_maps(
             f" {unsupported_key} in the current configuration."
         )
         hint = (
-            "In the same run, use ``pc_config`` (module option ``config``) to give the setting under the key"
-            " that the new version expects."
+            "Run the upgrade again with ``pc_config`` (module option ``config``), and put the setting under"
+            " the key that the new version expects."
         )
         raise Refused("config_other_version", message, hint)
 
@@ -273,9 +284,9 @@ def build_changed_config_maps(
 
 
 def build_rollback_config_map(kube: Kube, spec: ClusterSpec, template: Object) -> list[Object]:
-    """Return the cluster's main ConfigMap, reset to the configuration that the rollback revision mounts.
+    """Return the cluster's main ConfigMap with the configuration of the revision to roll back to.
 
-    Return an empty list if the revision has no ConfigMap of its own.
+    Return an empty list if that revision has no ConfigMap of its own.
     """
     name = views.find_config_volume(template)["configMap"]["name"]
     mounted = kube.get("ConfigMap", name, spec.namespace) if name else None

@@ -26,7 +26,10 @@ from .pull import pre_pull_image
 
 
 def stage_template(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Check the new pod template, pre-pull its image, stage it, and return the module's result."""
+    """Write a new pod template to the StatefulSet without restarting a pod, and return the result.
+
+    The template is checked first, and its image is pulled on the members' nodes.
+    """
     params = ctx.params
     if params["image"]:
         settings.validate_image(params["image"])

@@ -15,7 +15,10 @@ from .run import build_upgrade_options, run_rollout, validate_timing_options
 
 
 def step_partition(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Update as many members as the option ``to`` requests, and return the module's result."""
+    """Update members to the new pod template, and return the module's result.
+
+    The module option ``to`` sets how many members are updated, for example ``next`` or ``all``.
+    """
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     leader_last = statefulset["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
 
@@ -44,7 +47,7 @@ def step_partition(ctx: ModuleContext) -> dict[str, t.Any]:
 
 
 def _resolve_max_updated_members(to: str, observation: Observation, leader_last: bool) -> int | None:
-    """Return how many members should run the staged revision after this run. None means all members."""
+    """Return how many members should run the new revision after this run. None means all members."""
     updated_count = sum(
         1
         for member in observation.members
@@ -55,9 +58,10 @@ def _resolve_max_updated_members(to: str, observation: Observation, leader_last:
     ordinals = [str(member.ordinal) for member in observation.members]
     if to not in ordinals or leader_last:
         hint = (
-            "Use next or all. An ordinal does not work when raft leaders are updated last."
+            "Set the option to ``next`` or ``all``. An ordinal is not allowed, because this update restarts"
+            " the raft leaders last instead of in ordinal order."
             if leader_last
-            else f"Use next, all or one of the ordinals {', '.join(ordinals)}."
+            else f"Set the option to ``next``, ``all`` or one of the ordinals {', '.join(ordinals)}."
         )
         raise BadInput("to", to, "it is not a valid target for this update.", hint)
     return len(ordinals) - ordinals.index(to)

@@ -92,9 +92,10 @@ def build_updated_template(
 
 
 def _has_probes_of_first_release(spec: ClusterSpec, template: Object, option: str | Options) -> bool:
-    """Return whether the template has the probes that the collection's first release created for this option.
+    """Return whether the template still has the probes that this collection's first release generated.
 
-    Those probes are kept: adding the startup probe would restart every member although no variable changed.
+    The comparison uses the given ``probes`` option. Such probes are left unchanged, because adding the newer
+    startup probe would restart every member although the user changed no variable.
     """
     if not isinstance(option, str) and "startup" in option:
         return False
@@ -151,9 +152,10 @@ def build_config_maps(
 def find_settings_to_preserve(
     spec: ClusterSpec, current: MemberConfig, overrides: Options, version: Version | None
 ) -> Settings:
-    """Return the current values of the settings that would change although ``overrides`` does not name them.
+    """Return the server settings whose defaults would change unintentionally, with their current values.
 
-    A default can change with the server version, or when ``overrides`` adds a TOML table.
+    A default can change with the server version, or when ``overrides`` adds a TOML table. Settings that
+    ``overrides`` names are left out.
     """
     profile = spec.profile
     if profile.config_file not in current.files:
@@ -191,10 +193,10 @@ def build_staging_patch(
     state: str,
     rollback_revision: str = "",
 ) -> Object:
-    """Return the merge patch that stages a pod template, with the resourceVersion as a precondition.
+    """Return the merge patch that writes a new pod template to the StatefulSet without restarting a pod.
 
-    The same patch sets an update strategy that restarts no pod, and the annotations that a later run needs to
-    resume the update or roll it back.
+    The patch sets an update strategy under which the controller replaces no pod. It adds the annotations that
+    a later run needs to resume the update or roll it back. The resourceVersion is its precondition.
 
     :param rollback_revision: the target revision of a rollback. Empty for an update.
     """
@@ -227,7 +229,10 @@ def build_staging_patch(
 
 
 def get_previous_revision(statefulset: Object) -> str:
-    """Return the revision to roll back to: the one that the pods run, or ran before an unfinished rollout."""
+    """Return the revision to roll back to, which is the StatefulSet's ``status.currentRevision``.
+
+    During an unfinished rollout, that is the revision that the pods ran before the rollout.
+    """
     return str(statefulset.get("status", {}).get("currentRevision", ""))
 
 

@@ -22,10 +22,10 @@ REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, restarting two members is not 
 
 
 class CompanionPod(t.NamedTuple):
-    """The pod of a second member, which is restarted at the same time in order to pause writes.
+    """The pod of a second member, which restarts at the same time as the member that is updated.
 
-    ``needs_partition`` is True if the partition must be set first. Without the partition, this pod would be
-    recreated with the update revision instead of the revision that it runs.
+    With two of three members down, writes pause. ``needs_partition`` is True if the StatefulSet's partition
+    must be set first, so that this pod keeps its revision when it is recreated.
     """
 
     ordinal: int
@@ -42,8 +42,9 @@ def choose_next_rollback_member(
 ) -> Member:
     """Return the member to roll back next, which is normally ``member``.
 
-    If writes must be paused and ``member`` has no companion pod, prefer the outdated member with the highest
-    ordinal. A partition at that ordinal lets a lower member restart without changing its revision.
+    Pausing writes needs a second member that can restart without changing its revision. If a pause is needed
+    and there is no such member, prefer the outdated member with the highest ordinal. A partition at that
+    ordinal lets a lower member keep its revision.
     """
     if content.check_write_rate(
         stability.write_rate, observation.snapshot_behavior, member.ordinal, downtime_seconds
@@ -65,13 +66,14 @@ def check_raft_log_window(
     max_pause_seconds: float,
     is_rollback: bool = False,
 ) -> Wait | Hold | CompanionPod | None:
-    """Check that the raft log will still contain the entries that the member misses during its restart.
+    """Check that the member will be able to catch up from the raft log after its restart.
 
-    Return None if the member can be restarted alone, or a CompanionPod if pausing writes makes the restart
-    safe. Otherwise return a Wait, or a Hold if the write rate is persistently too high.
+    Return None if the member can restart alone. Return a second pod to restart with it if the member can
+    catch up only when writes are paused. Otherwise return a Wait, or a Hold if the write rate stays too high.
 
     :param max_pause_seconds: how long the user allows writes to be paused.
-    :param is_rollback: a rollback has no order that the user chose, so the partition may be changed.
+    :param is_rollback: whether this is a rollback. The user chooses no restart order for a rollback, so the
+        partition may be changed.
     """
     write_rate = stability.write_rate
     snapshots = observation.snapshot_behavior
@@ -106,9 +108,9 @@ def check_raft_log_window(
 def _choose_companion_pod(
     observation: Observation, member: Member, is_rollback: bool = False
 ) -> CompanionPod | None:
-    """Return the pod to restart together with ``member``, or None if no pod is suitable.
+    """Return a second pod to restart together with ``member`` to pause writes, or None if none fits.
 
-    The pod must come back on the revision that it runs now. Among such pods, the one that leads the fewest
+    The pod must keep its revision when it is recreated. If several pods do, the pod that leads the fewest
     raft groups is chosen.
     """
     sts = observation.sts
@@ -132,7 +134,10 @@ def _choose_companion_pod(
 def _can_partition_keep_revision(
     observation: Observation, sts: StatefulSetView, companion: Member, member: Member
 ) -> bool:
-    """Return whether a partition at ``member`` updates no other pod and keeps the companion's revision."""
+    """Return whether setting the partition to ``member``'s ordinal would update only that member.
+
+    ``companion`` restarts at the same time and must keep its current revision.
+    """
     if members.targets_current_revision(sts) or companion.ordinal > member.ordinal:
         return False
     runs_current_revision = companion.pod is not None and companion.pod.revision == sts.current_revision
