@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import t
 
 
 class ActionModule(normal.ActionModule):
-    """The action plugin of the modules that report no progress. It supports ``async``."""
+    """The action plugin for modules that print no progress lines. It supports ``async`` tasks."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module and return its result."""

@@ -12,4 +12,4 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.progress
 
 
 class ActionModule(ProgressAction):
-    """The action plugin of the modules that report progress."""
+    """The action plugin for modules that print progress lines while they run."""

@@ -32,7 +32,7 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        """Print the summary, or fail with the given message."""
+        """Print the summary. If the ``fail`` option is set, fail with that message instead."""
         result: dict[str, t.Any] = {**super().run(tmp, task_vars), "changed": False}
         variables = task_vars or {}
         _validation, options = self.validate_argument_spec(argument_spec=SPEC)
@@ -100,7 +100,10 @@ class ActionModule(ActionBase):
         return {name: defaults.get(name) or os.environ.get(f"K8S_AUTH_{name.upper()}") for name in names}
 
     def _is_playbook_run_directly(self, playbook: str) -> bool:
-        """Return whether the command line names only this playbook, so that it shows all of its variables."""
+        """Return whether this playbook is the only one on the ansible-playbook command line.
+
+        Only then does the command line show all the variables that are needed to repeat the run.
+        """
         named = [str(path) for path in context.CLIARGS.get("args") or ()]
         endings = (f"{commands.COLLECTION}.{playbook}", f"playbooks/{playbook}.yml")
         return len(named) == 1 and named[0].endswith(endings)

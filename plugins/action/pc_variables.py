@@ -49,7 +49,10 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        """Return the kubeconfig context to pin, or a failure that lists the invalid variables."""
+        """Check the playbook variables, and fail with a list of the invalid ones.
+
+        On success, the result has the kubeconfig context that all later tasks must use.
+        """
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         _checked, options = self.validate_argument_spec(argument_spec=SPEC)
         known = variable_checks.find_known_variables(
@@ -86,13 +89,16 @@ class ActionModule(ActionBase):
         return terminal.shorten_failure(self._task, failure, host)
 
     def _check_split_values(self) -> list[Refused]:
-        """Return an error if Ansible split a ``-e`` value at a space. The value may be secret and is not
-        shown.
+        """Return an error if a ``-e key=value`` argument has a space at which Ansible cut the value off.
+
+        The error does not show the value, because it may be a secret.
         """
         if STRAY_WORDS_KEY not in load_extra_vars(self._loader):
             return []
-        text = "A value of -e contains a space, and Ansible would ignore the text after the space."
-        return [Refused("bad_input", text, """Pass it as JSON: -e '{"pc_env": {"A": "1", "B": "2"}}'""")]
+        text = "A -e key=value argument contains a space, so Ansible would ignore the rest of the value."
+        return [
+            Refused("bad_input", text, """Pass the value as JSON: -e '{"pc_env": {"A": "1", "B": "2"}}'""")
+        ]
 
     def _find_role_option(self, name: str) -> t.Mapping[str, t.Any] | None:
         """Return the argument spec of a role variable, or None if no role has it."""
@@ -105,7 +111,10 @@ class ActionModule(ActionBase):
         return found
 
     def _find_context(self, variables: t.Mapping[str, t.Any]) -> str:
-        """Return the context for all later tasks, or an empty string if the user has set one."""
+        """Return the current kubeconfig context, so that all later tasks use the same cluster.
+
+        The result is empty if the user has set ``pc_context``, or if no context can be determined.
+        """
         if not is_unset(variables.get("pc_context")):
             return ""
         try:
@@ -131,13 +140,21 @@ class ActionModule(ActionBase):
 
 
 def _find_origin(name: str, value: t.Any) -> str:
-    """Return where a variable is defined. A boolean has no origin tag, but its name can have one."""
+    """Return the file and line that define a variable, or an empty string if they are unknown.
+
+    Ansible tags most values with their origin, but not booleans. The tag on the variable's name is used as a
+    fallback.
+    """
     origins = [Origin.get_tag(each) for each in (value, name)] if Origin else []
     return next((str(origin) for origin in origins if origin and origin != Origin.UNKNOWN), "")
 
 
 def _check_yaml_numbers(given: t.Mapping[str, t.Any]) -> list[Refused]:
-    """Return an error for each number in a string map that YAML has changed. Values are not shown."""
+    """Return an error for each unquoted value that YAML has altered, such as 1.10 read as 1.1.
+
+    Only dictionaries whose values must be strings, such as ``pc_env``, are checked. The errors do not show
+    the values.
+    """
     found = []
     for name in variable_checks.STRING_MAPS:
         table = given.get(name)
@@ -147,6 +164,9 @@ def _check_yaml_numbers(given: t.Mapping[str, t.Any]) -> list[Refused]:
                 continue
             line = linecache.getline(place.path, place.line_num)
             if is_changed_by_yaml(line, place.col_num - 1, value):
-                text = f"YAML changes the value of {name}.{key} ({place}) by reading it as a number or date."
+                text = (
+                    f"YAML reads the unquoted value of {name}.{key} ({place}) as a number or date,"
+                    " which changes its text."
+                )
                 found.append(Refused("bad_input", text, "Put the value in quotes."))
     return found

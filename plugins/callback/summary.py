@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import f
 
 
 class CallbackModule(CallbackBase):
-    """Tracks the latest result of each host."""
+    """The callback that records each cluster's latest result and prints a table when the run ends."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -41,7 +41,7 @@ class CallbackModule(CallbackBase):
         self._lines: dict[str, fleet.Line] = {}
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
-        """Record all hosts of the play, before ``serial`` splits them into waves."""
+        """Record all hosts of the play, before ``serial`` splits them into batches."""
         manager = play.get_variable_manager()
         self._hosts = [
             host.name for host in manager._inventory.get_hosts(play.hosts, ignore_restrictions=True)
@@ -64,7 +64,7 @@ class CallbackModule(CallbackBase):
         self._lines[host] = fleet.build_unreachable_line(host, str(result._result.get("msg", "")))
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
-        """Print the table if any module of this collection ran."""
+        """Print the table of results, one line per cluster, if any module of this collection ran."""
         if not self._tracked_hosts:
             return
         self._display.banner("CLUSTERS")

@@ -20,15 +20,18 @@ options:
     default: placement-center
   profile:
     description:
-      - The kind of RobustMQ server that the cluster runs. The task fails if the value differs from the
-        profile of an existing cluster.
-      - V(auto) detects the profile from an annotation on the StatefulSet, from the members' command, or from
-        the backup manifest. A first deployment detects it from the image name, and fails if that name is
-        ambiguous.
-      - V(contract) is the service that this collection's documentation specifies, with C(/health/ready) and
-        C(/health/alive) on port 1227.
-      - V(v0_1) is the placement-center of RobustMQ v0.1.x.
-      - V(v0_4) is the C(meta) role of RobustMQ v0.4.x.
+      - The generation of the RobustMQ server that the cluster runs. A profile defines how the server is
+        started, configured and queried. The task fails if the value differs from the profile of an existing
+        cluster.
+      - V(auto) detects the profile of an existing cluster from an annotation on the StatefulSet, from the
+        members' command, or from the backup manifest. For a first deployment, it uses the image name, and the
+        task fails if that name is ambiguous.
+      - V(contract) is for the default image, and for other C(placement-center) images except v0.1.x. This
+        server has the health endpoints C(/health/ready) and C(/health/alive) on port 1227. The name refers to
+        the interface (the contract) that this collection's documentation specifies, not to a RobustMQ
+        release.
+      - V(v0_1) is for the placement-center server of RobustMQ v0.1.x.
+      - V(v0_4) is for a RobustMQ v0.4.x server in the C(meta) role.
     type: str
     choices: [auto, contract, v0_1, v0_4]
     default: auto

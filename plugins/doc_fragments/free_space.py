@@ -23,9 +23,10 @@ options:
     description:
       - Minimum free space on every member's volume, in percent of both bytes and inodes. A volume whose free
         space is unknown fails the check.
-      - If unset, the minimum is 10 percent, provided that the account may read node statistics. That needs
-        access to C(nodes/proxy), a powerful permission that you may prefer not to grant. Without it, the
-        module only returns a warning.
+      - If unset, the minimum is 10 percent.
+      - Reading the free space needs access to C(nodes/proxy), a powerful permission that you may prefer not
+        to grant. If this option is unset and the account lacks that permission, the module only returns a
+        warning.
       - V(0) skips the check.
     type: int
 """

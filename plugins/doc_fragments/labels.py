@@ -16,8 +16,9 @@ options:
       - Labels to add to every object that the module creates, for example to satisfy an admission policy.
       - A deployment adds them to its objects and to the member pods. If the StatefulSet is new, it also adds
         them to the PVCs. Changing them causes a rolling update of running members.
-      - Other objects that are created for an existing StatefulSet inherit its labels, and these labels take
-        precedence. Such objects never get the selector labels of the members.
+      - Objects that are created later for an existing StatefulSet, such as helper pods, inherit the
+        StatefulSet's labels. The labels in this option override inherited ones. Such objects never get the
+        labels that select the member pods.
     type: dict
     default: {}
   annotations:

@@ -44,9 +44,9 @@ options:
       - Path of a file with the key that signs and verifies backup manifests, on the host where the task runs.
         A key must be at least 16 bytes long. If the file has several lines, the first key signs, and all keys
         are accepted for verification.
-      - If unset, the key is in the Secret C(NAME-backup-key), which the first backup creates. A file is
-        safer, because anyone who can read that Secret can sign manifests, and the Secret is lost if the
-        namespace is deleted.
+      - If unset, the key is in the Secret C(NAME-backup-key), which the first backup creates.
+      - A file is safer than the Secret. Anyone who can read the Secret can sign manifests, and the Secret is
+        lost if the namespace is deleted.
     type: path
   step_timeout:
     description: Seconds that one step, such as a snapshot or a restic Job, may go without progress before the

@@ -82,9 +82,11 @@ options:
         description:
           - Name of the Secret with the administrator credentials. Use the same value as for
             O(statefulset.admin_secret).
-          - The configuration of a new cluster always reads the credentials from the members' environment. A
-            cluster that an older release of this collection created switches to this with its next
-            configuration change. Setting this option counts as such a change.
+          - In a new cluster, the server's configuration always takes the credentials from environment
+            variables of the member pods.
+          - A cluster that an older release of this collection created starts to use these environment
+            variables with its next configuration change. Setting this option counts as a configuration
+            change.
         type: str
         default: ""
   statefulset:
@@ -96,9 +98,9 @@ options:
         description:
           - Container image of the members, with a digest or a tag other than C(latest). If unset, an existing
             cluster keeps its image, and a new cluster gets C(robustmq/placement-center:0.3.0).
-          - If the cluster's PVCs exist without a StatefulSet, you must set the image, unless the default
-            image is the one that wrote their data. The module rejects an older image, and an image that skips
-            releases.
+          - If the cluster's PVCs exist without a StatefulSet, the image must be compatible with the image
+            that wrote their data. The module rejects an older image, and an image that skips releases. In
+            this case you must set the option, unless the default image wrote the data.
         type: str
       storage_class:
         description: Name of the StorageClass for the members' PVCs.
@@ -145,8 +147,10 @@ options:
       spread:
         description:
           - What the scheduler does if it cannot spread the members across nodes (C(whenUnsatisfiable)).
-          - V(auto) keeps the setting of an existing cluster. A new cluster is spread across nodes and zones,
-            with a hard constraint if there are more nodes, or zones, than members.
+          - V(auto) keeps the setting of an existing cluster.
+          - With V(auto), a new cluster is spread across nodes and across zones. The node constraint is hard
+            (V(DoNotSchedule)) if there are more nodes than members. The zone constraint is hard if there are
+            more zones than members.
         type: str
         choices: [auto, ScheduleAnyway, DoNotSchedule]
         default: auto

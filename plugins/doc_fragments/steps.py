@@ -23,18 +23,22 @@ options:
     default: 0
   pause_writes:
     description:
-      - Maximum number of seconds for which the module may pause writes while a member restarts.
-      - A pause is needed if clients would write more during the restart than the raft log retains, so that
-        the member would permanently miss records (C(log_window)). With V(0), the operation stops in that
-        case.
-      - To pause writes, the module restarts a second member at the same time. No client can write until one
-        of the two is back. The cluster must have three members.
+      - Maximum number of seconds for which the module may pause writes while a member restarts. V(0) allows
+        no pause.
+      - The raft log retains only a limited number of entries. If clients write more than that while a member
+        is down, the member permanently misses records. A pause prevents this. If a pause is needed but not
+        allowed, the operation stops with the reason code C(log_window).
+      - To pause writes, the module restarts a second member at the same time. With two of three members down,
+        raft has no majority, so no client can write until one of the two is back. The cluster must have three
+        members.
     type: int
     default: 0
   rest_partition:
-    description: Value of the StatefulSet's C(partition) after the operation. A value other than V(0) must be
-      at least the number of members. It keeps Kubernetes from restarting members when another tool changes
-      the pod template.
+    description:
+      - Value of the StatefulSet's C(partition) after the operation. It must be V(0), or at least the number
+        of members.
+      - A value other than V(0) keeps Kubernetes from restarting members when another tool changes the pod
+        template.
     type: int
     default: 0
 notes:

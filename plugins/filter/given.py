@@ -48,8 +48,8 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import i
 
 
 class FilterModule:
-    """Registers the filter with Ansible."""
+    """Registers the ``given`` filter with Ansible."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """Return the filter by name."""
+        """Return a mapping from the filter name ``given`` to its function."""
         return {"given": input_values.given}

@@ -48,7 +48,14 @@ import typing as t
 
 
 def kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:
-    """Return the modules' kubeconfig option. It is empty if the modules can find the file themselves."""
+    """Return the value for the modules' ``kubeconfig`` option, with relative paths made absolute.
+
+    The result is empty if the modules can find the file themselves.
+
+    :param given: the kubeconfig that the user set, or an empty string.
+    :param environment: the kubeconfig path from the environment, used if ``given`` is empty.
+    :param here: the user's working directory.
+    """
     if given and not isinstance(given, str):
         return given
     if given:
@@ -58,14 +65,14 @@ def kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:
 
 
 def _resolve_paths(folder: str, paths: str) -> str:
-    """Return the list of paths with each relative path resolved from the folder."""
+    """Resolve each relative path in a colon-separated list against ``folder``, and return the new list."""
     named = [os.path.expanduser(path) for path in paths.split(os.pathsep) if path]
     return os.pathsep.join(os.path.normpath(os.path.join(folder, path)) for path in named)
 
 
 class FilterModule:
-    """Registers the filter with Ansible."""
+    """Registers the ``kubeconfig`` filter with Ansible."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """Return the filter by name."""
+        """Return a mapping from the filter name ``kubeconfig`` to its function."""
         return {"kubeconfig": kubeconfig}

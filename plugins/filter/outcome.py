@@ -61,8 +61,8 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import o
 
 
 class FilterModule:
-    """Registers the filter with Ansible."""
+    """Registers the ``outcome`` filter with Ansible."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """Return the filter by name."""
+        """Return a mapping from the filter name ``outcome`` to its function."""
         return {"outcome": outcome.outcome}

@@ -47,8 +47,8 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import i
 
 
 class FilterModule:
-    """Registers the filter with Ansible."""
+    """Registers the ``structured`` filter with Ansible."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """Return the filter by name."""
+        """Return a mapping from the filter name ``structured`` to its function."""
         return {"structured": input_values.structured}

@@ -52,10 +52,10 @@ from ansible.plugins.lookup import LookupBase
 
 
 class LookupModule(LookupBase):
-    """The targets lookup."""
+    """The ``targets`` lookup, which fails a play that would match no host or run no task."""
 
     def run(self, terms: list[t.Any], variables: t.Any = None, **_kwargs: t.Any) -> list[t.Any]:
-        """Return the host patterns unchanged.
+        """Check that the play would do something, and return the host patterns unchanged.
 
         :raises AnsibleError: a pattern matches no host, or the tags exclude every task.
         """
@@ -86,20 +86,26 @@ UNTAGGED_SELECTORS = {"all", "untagged"}  # the tags that select untagged tasks
 
 
 def _check_tags(variables: t.Mapping[str, t.Any]) -> None:
-    """Raise AnsibleError if a collection playbook is run directly and the tags exclude all its tasks."""
+    """Raise AnsibleError if ``--tags`` or ``--skip-tags`` would skip every task.
+
+    This applies only if the command line names a playbook of this collection.
+    """
     run, skipped = (set(variables.get(f"ansible_{kind}_tags") or ()) for kind in ("run", "skip"))
     excludes_all = bool((run and not run & UNTAGGED_SELECTORS) or skipped & UNTAGGED_SELECTORS)
     # Check the command line, because ``playbook_dir`` is the same for an imported playbook.
     if excludes_all and any(map(_is_collection_playbook, context.CLIARGS.get("args") or ())):
         raise AnsibleError(
-            "The tags exclude every task, because this playbook's tasks have no tags. Nothing was changed."
-            " Remove --tags, --skip-tags, ANSIBLE_RUN_TAGS, ANSIBLE_SKIP_TAGS and the [tags] section of"
-            " ansible.cfg."
+            "The tag selection would skip every task, because this playbook's tasks have no tags."
+            " Nothing was changed. Run the playbook without --tags, --skip-tags, ANSIBLE_RUN_TAGS,"
+            " ANSIBLE_SKIP_TAGS and the [tags] section of ansible.cfg."
         )
 
 
 def _is_collection_playbook(playbook: str) -> bool:
-    """Return whether the name or path is a playbook of this collection, including AWX's project copy."""
+    """Return whether the name or path refers to a playbook of this collection.
+
+    A copy of the playbook in an AWX project directory counts too.
+    """
     folder = os.path.dirname(playbook)
     companion_files = ("tasks/first.yml", "vars/names.yml")
     return playbook.startswith(COLLECTION_PREFIX) or all(

@@ -49,8 +49,9 @@ options:
       - Whether to defer a change to the pod template of an existing StatefulSet. The module applies all other
         changes and returns the new template in RV(template), for M(robustmq.placement_center.pc_stage).
       - With V(false), a change to the pod template makes the task fail, because it would restart members.
-      - If the cluster has not finished its first start, the template is changed immediately with either
-        value. The profile of such a cluster can change only if no member has ever run on its volumes.
+      - If the cluster has not finished its first start, this option has no effect, and the template is
+        changed immediately. The O(profile) of such a cluster can change only if no member has ever run on its
+        volumes.
     type: bool
     default: false
   adopt:
@@ -75,14 +76,14 @@ options:
   record_claims:
     description:
       - Whether to record each member's PVC and PersistentVolume in an annotation on the StatefulSet.
-        Kubernetes recreates a deleted PVC with an empty volume, and only this record can distinguish the new
-        PVC from the original (C(claim_unknown)).
-      - To be recorded, all members must be running and contain the same data. A PVC that replaced a recorded
-        one is accepted on the same condition. The module queries the members only if there is something to
+      - Kubernetes recreates a deleted PVC with the same name and an empty volume. Only this annotation lets
+        the modules detect that the PVC is not the original (reason code C(claim_unknown)).
+      - PVCs are recorded only while all members are running and contain the same data. This also applies to a
+        new PVC that has replaced a recorded one. The module queries the members only if there is something to
         record.
       - The module also annotates each PVC with the image that wrote its data and with the number of members.
-        A later deployment that finds these PVCs without a StatefulSet fails if its image is not a valid
-        successor.
+        If a later deployment finds these PVCs without a StatefulSet, it fails unless its image is a valid
+        upgrade from the recorded image.
       - This option works with or without O(storage), O(config) and O(statefulset). PVCs that could not be
         recorded yet are listed in RV(unrecorded). Run the module again when the members are serving.
     type: bool

@@ -18,9 +18,10 @@ description:
     If a leader, a term or the set of voters changes while snapshots are being taken, the module deletes the
     snapshots and takes them again.
   - O(method=snapshot) keeps a VolumeSnapshot, with the deletion policy C(Retain) regardless of its
-    VolumeSnapshotClass. O(method=restic) stores the files in a restic repository. restic reads them from a
-    PVC created from a snapshot or, with O(source=cold), from the PVC of the highest ordinal while that member
-    is stopped.
+    VolumeSnapshotClass.
+  - O(method=restic) stores the files in a restic repository. By default, restic reads them from a PVC created
+    from a snapshot. With O(source=cold), it reads the PVC of the member with the highest ordinal while that
+    member is stopped.
   - The module hashes every file. With restic, it restores the files to a temporary volume and compares the
     hashes. The server then opens the copy in a pod that cannot reach any member. RV(level) reports which
     checks passed.
@@ -59,8 +60,10 @@ options:
     type: bool
     default: false
   ordinal:
-    description: Ordinal of the member that provides the main copy. If unset, the module uses the caught-up
-      follower with the highest ordinal.
+    description:
+      - Ordinal of the member that provides the main copy, which must contain every raft entry that was
+        committed when the backup started.
+      - If unset, the module uses the caught-up follower with the highest ordinal.
     type: int
   snapshot_class:
     description: Name of the VolumeSnapshotClass. If empty, the module uses the CSI driver's default

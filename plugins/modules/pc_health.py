@@ -45,10 +45,12 @@ options:
     default: 0
   content:
     description:
-      - When to compare the records that each member stores. If a server's raft snapshots omit some data,
-        matching raft indexes do not prove that members have the same records.
-      - V(auto) compares them if such a server may have sent a raft snapshot to a member. V(full) always
-        compares them, and V(off) never does.
+      - When to compare the records that the members store. Some server versions omit data from their raft
+        snapshots, so two members can have the same raft index but different records.
+      - V(auto) compares the records only if the server has this defect and a member may have received a raft
+        snapshot.
+      - V(full) always compares the records.
+      - V(off) never compares the records.
     type: str
     choices: [auto, full, "off"]
     default: auto

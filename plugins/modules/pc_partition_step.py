@@ -37,15 +37,19 @@ extends_documentation_fragment:
   - robustmq.placement_center.progress
 options:
   in_place:
-    description: Whether to resize pods without a restart if only CPU and memory change and O(to=all) is set.
-      Kubernetes must support in-place resizing, and the account must have permission for it. Lowering a
-      memory limit always restarts the pods.
+    description:
+      - Whether to resize pods without a restart. This applies only with O(to=all), and only if the update
+        changes nothing but CPU and memory.
+      - Kubernetes must support in-place resizing, and the account must have permission for it.
+      - Lowering a memory limit always restarts the pods.
     type: bool
     default: true
   to:
     description:
-      - How many members to update. V(next) updates one member, and V(all) updates every member. With an
-        ordinal, the module updates members until that member runs the staged revision.
+      - How far to take the update.
+      - V(next) updates one member.
+      - V(all) updates every member.
+      - An ordinal updates members until the member with that ordinal runs the staged revision.
       - V(canary) updates one member, but only if no member runs the staged revision yet.
     type: str
     default: next

@@ -43,8 +43,8 @@ options:
     description:
       - Whether to restart a member whose file system does not grow while it is mounted. The restart uses the
         same health checks as an update. With V(false), the operation stops with C(resize_offline) instead.
-      - The module first waits for O(wait_patience) seconds. If the kubelet has not started the resize, it
-        waits for at least 180 seconds.
+      - Before the restart, the module waits O(wait_patience) seconds for the file system to grow. If the
+        kubelet has not started the resize, the module waits at least 180 seconds.
     type: bool
     default: true
   measure:

@@ -15,9 +15,10 @@ description:
     still running. The module removes the member from every raft group, gives it an empty volume, adds it
     again and checks its health. Depending on O(fill), the member instead stays a voter and gets a copy of a
     healthy voter's volume.
-  - Fails unless the other members form a majority of caught-up voters. If the member must leave and rejoin,
-    one running member must also lead all raft groups. A server applies a membership change group by group, so
-    the change would stay incomplete with different leaders, and RobustMQ cannot transfer leadership.
+  - Fails unless the other members form a majority of caught-up voters.
+  - If the member must leave and rejoin, the task also fails unless one running member leads all raft groups.
+    The server applies a membership change to one group after another, and stops at the first group that it
+    does not lead. RobustMQ has no command to transfer leadership.
   - Fails if the member responds as a voter and has all records, unless O(discard) names its pod.
   - Fails with C(messages_at_risk) if the member has the only good copy of a message shard, unless
     O(discard_messages) names its pod. A member that leads replicated shards stays stopped until the server
@@ -60,10 +61,12 @@ options:
     default: ""
   node_off:
     description:
-      - Name of the member's node, as a confirmation that the node is powered off. Check this first. A node
-        that is only cut off from the network looks the same, and its member would then run twice.
-      - Unless the node's kubelet reports or a member on the node responds within 15 seconds, the module adds
-        the taint C(node.kubernetes.io/out-of-service). Kubernetes then removes all pods from the node.
+      - Name of the member's node, as a confirmation that the node is powered off. Verify that it really is.
+        To Kubernetes, a node that is only cut off from the network looks the same, and the member would then
+        run on two nodes at once.
+      - The module waits 15 seconds for a status report from the node's kubelet or a response from a member on
+        the node. If neither arrives, it adds the taint C(node.kubernetes.io/out-of-service). Kubernetes then
+        removes all pods from the node.
       - The member keeps its volume if another node can attach it. Otherwise, or with O(discard), it gets a
         new volume.
     type: str
@@ -71,12 +74,13 @@ options:
     description:
       - How the member's new volume gets its data.
       - V(join) gives the member an empty volume, which the other members fill through raft.
-      - V(seed) gives the member a copy of another voter's volume, from a VolumeSnapshot or copied file by
-        file while that voter is stopped. The membership does not change, so this also works if the raft
-        groups have different leaders.
-      - V(auto) uses V(seed) if the groups have different leaders. It also uses V(seed) if the start of the
-        raft log has been purged and raft snapshots cannot fill a member (profile C(v0_4), or C(v0_1) from 2
-        MB of data). Otherwise it uses V(join).
+      - V(seed) gives the member a copy of another voter's volume. The copy comes from a VolumeSnapshot, or is
+        made file by file while that voter is stopped. The raft membership does not change, so this also works
+        if the raft groups have different leaders.
+      - V(auto) uses V(join), with two exceptions. It uses V(seed) if the raft groups have different leaders,
+        because a member can then neither leave nor rejoin. It also uses V(seed) if old raft log entries have
+        been purged and the server's raft snapshots cannot fill an empty volume. The snapshots have this
+        defect with the profile C(v0_4), and with the profile C(v0_1) at 2 MB of data or more.
     type: str
     choices: [auto, seed, join]
     default: auto

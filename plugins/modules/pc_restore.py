@@ -79,9 +79,11 @@ options:
     type: bool
     default: false
   recovery:
-    description: Whether this restore is the last step of a recovery with
-      M(robustmq.placement_center.pc_recover). The module then accepts only a backup made from a surviving
-      volume, and undoes the restore if the members accept writes again before they are stopped.
+    description:
+      - Whether this restore is the last step of a recovery with M(robustmq.placement_center.pc_recover).
+      - With V(true), the module accepts only a backup that was made from a surviving volume.
+      - With V(true), the module also undoes the restore if the running members start to accept writes again
+        before it has stopped them.
     type: bool
     default: false
   clone:
@@ -103,9 +105,9 @@ options:
     description:
       - Whether to accept a backup whose manifest cannot be verified because the signing key is lost. A backup
         with a wrong signature is never accepted.
-      - This option also lets you continue or undo a restore whose journal (ConfigMap C(NAME-restore)) is
-        unsigned although a key exists, as earlier versions of this collection wrote it. Read the plan first;
-        it names every volume.
+      - This option also lets you continue or undo a restore whose journal is unsigned even though a signing
+        key exists. The journal is the progress record in the ConfigMap C(NAME-restore). Earlier versions of
+        this collection did not sign it. Read the plan first, because it names every volume.
     type: bool
     default: false
   stable_seconds:

@@ -37,9 +37,11 @@ options:
       unset, the module uses the revision from which the last update started.
     type: str
   unfinished_only:
-    description: Whether to act only if an update or a rollback is unfinished. If neither is, the module
-      changes nothing and returns V(nothing_unfinished). This keeps the last successful update in place after
-      a later update was rejected.
+    description:
+      - Whether to roll back only if an update or a rollback is unfinished. If neither is, the module changes
+        nothing and returns V(nothing_unfinished).
+      - Use this after a failed update. If that update was rejected before it started, the module then does
+        not undo the previous, successful update.
     type: bool
     default: false
 """

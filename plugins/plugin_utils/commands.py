@@ -49,7 +49,7 @@ SHELL_SYNTAX = re.compile(r"""[;&|$`<>()\\"'\n]""")
 
 @dataclasses.dataclass(frozen=True)
 class Target:
-    """The arguments with which ansible-playbook reaches one cluster."""
+    """The ansible-playbook arguments that select one cluster and connect to it."""
 
     variables: t.Mapping[str, str]  # pc_namespace, pc_name and the connection
     inventories: t.Sequence[str] = ()
@@ -68,7 +68,7 @@ def format_variable(name: str, value: str) -> str:
 def build_command(
     target: Target, playbook: str, settings: t.Mapping[str, str] | None = None, extra: t.Sequence[str] = ()
 ) -> str:
-    """Return the shell command that runs a playbook against the target."""
+    """Return an ansible-playbook command line that runs the playbook on the target cluster."""
     words = ["ansible-playbook", f"{COLLECTION}.{playbook}"]
     for inventory in target.inventories:
         words += ["-i", inventory]
@@ -80,7 +80,10 @@ def build_command(
 
 
 def build_rerun(target: Target, playbook: str, settings: t.Mapping[str, str]) -> str:
-    """Return the command that repeats this run with more variables, or an instruction if it is unknown."""
+    """Return the command line that repeats the current run with ``settings`` as additional variables.
+
+    If the run's own arguments are unknown or may contain a secret, return a sentence that says what to add.
+    """
     if target.rerun_arguments is not None:
         return build_command(target, playbook, settings, target.rerun_arguments)
     added = shlex.join(word for item in settings.items() for word in ("-e", format_variable(*item)))
@@ -112,12 +115,13 @@ def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) ->
 
 
 def derive_commands(hint: str, literals: t.Collection[str], target: Target, current: str) -> list[str]:
-    """Return the commands that a hint names, in the hint's order.
+    """Return ready-to-paste commands for the playbooks and kubectl calls in a hint, in the same order.
 
-    A variable belongs to the playbook that is named before it in the same sentence, or else to the first
-    playbook of that sentence. If the sentence names no playbook, the variable belongs to the current one.
+    A ``pc_x=value`` setting in the hint is passed to the last playbook named before it in the same sentence.
+    If none is named before it, the setting goes to the first playbook of that sentence. If the sentence names
+    no playbook, the setting goes to the running playbook.
 
-    :param literals: the parts of the hint that its source has in double backticks.
+    :param literals: the parts of the hint that were marked as code with double backticks.
     :param current: the playbook that is running.
     """
     positioned = []
@@ -140,7 +144,10 @@ def derive_commands(hint: str, literals: t.Collection[str], target: Target, curr
 
 
 def _build_other_run(target: Target, playbook: str, settings: t.Mapping[str, str]) -> str:
-    """Return the command for another playbook than the running one, with placeholders for what it needs."""
+    """Return the command line for a playbook other than the running one.
+
+    Required variables that are not in ``settings`` get placeholder values, such as ``ORDINAL``.
+    """
     placeholders = {} if "pc_restore_rollback" in settings else PLACEHOLDERS.get(playbook, {})
     needs_variables = playbook == "deploy" and not target.inventories
     extra = ["-e", DEPLOY_VARIABLES_PLACEHOLDER] if needs_variables else []
@@ -148,7 +155,7 @@ def _build_other_run(target: Target, playbook: str, settings: t.Mapping[str, str
 
 
 def _list_runs(sentence: str, literals: t.Collection[str], current: str) -> list[tuple[str, dict[str, str]]]:
-    """Return each playbook that the sentence asks to run, with its variables."""
+    """Return a (playbook, variables) pair for each playbook that one sentence of a hint says to run."""
     mentions = [
         match
         for match in PLAYBOOK_NAME.finditer(sentence)

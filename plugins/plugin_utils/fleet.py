@@ -16,7 +16,7 @@ NOT_REACHED = "not reached"
 
 
 class Line(t.NamedTuple):
-    """The latest result of one cluster."""
+    """One cluster's line in the table of results. It shows the cluster's latest task result."""
 
     host: str
     good: bool
@@ -27,7 +27,12 @@ class Line(t.NamedTuple):
 def update_line(
     host: str, action: str, result: t.Mapping[str, t.Any], failed: bool, before: Line | None
 ) -> Line | None:
-    """Return the cluster's line after another task result. A failure is never replaced."""
+    """Return the cluster's table line, updated with a new task result.
+
+    A line that already shows a failure stays unchanged.
+
+    :param before: the cluster's line so far, or None if it has none yet.
+    """
     if before is not None and not before.good:
         return before
     if (
@@ -58,9 +63,9 @@ def build_unreachable_line(host: str, text: str) -> Line:
 
 
 def format_table(lines: t.Collection[Line], play_hosts: t.Collection[str]) -> list[str]:
-    """Return the lines of the table.
+    """Return the table of results as lines of text, one per cluster, with failures first.
 
-    :param play_hosts: all hosts of the play, including those that it never reached.
+    :param play_hosts: all hosts of the play, including hosts that the play never reached.
     """
     reached = {line.host for line in lines}
     rows = list(lines)

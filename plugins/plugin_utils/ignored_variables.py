@@ -19,19 +19,23 @@ SUFFIXES = ("", ".yml", ".yaml", ".json")
 def check_host_selection(
     variables: t.Mapping[str, t.Any], early: t.Container[str], waves: bool
 ) -> list[Refused]:
-    """Return an error for each host selection variable that only an inventory sets.
+    """Return an error if ``pc_hosts`` or ``pc_serial`` is set only in an inventory.
 
-    Ansible reads inventory variables after it has selected the hosts.
+    Such a value has no effect, because Ansible reads inventory variables after it has selected the hosts.
 
-    :param early: the names of the extra variables and of the variables of an import.
+    :param early: the variables that Ansible knows before it selects hosts: extra variables and those set on
+        ``import_playbook``.
     :param waves: whether ``pc_serial`` affects this play.
     """
     errors = []
     for name in ("pc_hosts", *(["pc_serial"] if waves else [])):
         if name not in early and not is_unset(variables.get(name)):
-            text = f"{name} is set in an inventory, but Ansible selects the hosts before it reads that value."
+            text = (
+                f"{name} is set in an inventory, where it has no effect, because Ansible selects the hosts"
+                " before it reads inventory variables."
+            )
             errors.append(
-                Refused("variable_unread", text, f"Pass it as an extra variable: ``-e {name}=VALUE``.")
+                Refused("variable_unread", text, f"Set the value as an extra variable: ``-e {name}=VALUE``.")
             )
     return errors
 
@@ -39,10 +43,10 @@ def check_host_selection(
 def check_working_directory(
     folder: pathlib.Path, host: str, groups: t.Iterable[str], unset: t.Container[str]
 ) -> list[Refused]:
-    """Return an error for each ignored ``group_vars`` or ``host_vars`` file in the working directory.
+    """Return an error for each ``group_vars`` or ``host_vars`` file in ``folder`` that Ansible ignored.
 
-    Ansible reads these directories only next to the inventory and next to the playbook, which is in the
-    collection.
+    Ansible reads these directories only next to the inventory and next to the playbook. The playbooks are
+    inside the installed collection, so Ansible does not look in the user's working directory.
 
     :param unset: the playbook variables that have no value.
     """
@@ -54,12 +58,15 @@ def check_working_directory(
             names = ASSIGNMENT.findall(_read_text(file))
             ignored = [name for name in names if name in unset]
             if ignored:
-                text = f"{file} sets {', '.join(ignored)}, but Ansible ignores that file for this playbook."
+                text = (
+                    f"{file} sets {', '.join(ignored)}, but Ansible ignores that file, because it is not"
+                    " next to the inventory or the playbook."
+                )
                 errors.append(
                     Refused(
                         "variable_unread",
                         text,
-                        f"Pass it with ``-e @{file}``, or move it next to the inventory.",
+                        f"Pass the file with ``-e @{file}``, or move the file next to the inventory.",
                     )
                 )
     return errors

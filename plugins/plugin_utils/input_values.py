@@ -19,9 +19,11 @@ PLAIN_SCALAR = re.compile(r"[\w.+:-]+")
 
 
 def given(value: t.Any, otherwise: t.Any = "") -> t.Any:
-    """Return the value as a boolean if ``otherwise`` is a boolean, or else as a stripped string.
+    """Convert a variable to a boolean or to a string without surrounding whitespace.
 
-    :param otherwise: the result if the value is unset.
+    The result is a boolean if the default, ``otherwise``, is a boolean.
+
+    :param otherwise: the default, which is returned if the value is null or blank.
     :raises ValueError: the value cannot be converted.
     """
     if is_unset(value):
@@ -36,10 +38,12 @@ def given(value: t.Any, otherwise: t.Any = "") -> t.Any:
 
 
 def structured(value: t.Any, otherwise: t.Any = "") -> t.Any:
-    """Return the value, parsed into a list or dictionary if it is a string that contains one.
+    """Parse a string that contains a YAML or JSON list or dictionary.
 
-    Any other string is split at commas if ``otherwise`` is a list, and is returned unchanged if not.
+    Any other string is split at commas if ``otherwise`` is a list. All remaining values are returned
+    unchanged.
 
+    :param otherwise: the default, which is returned if the value is null or blank.
     :raises ValueError: the value is a boolean.
     """
     if is_unset(value):
@@ -59,19 +63,30 @@ def structured(value: t.Any, otherwise: t.Any = "") -> t.Any:
 
 
 def is_unset(value: object) -> bool:
-    """Return whether the value is null or blank, as an unanswered survey question is."""
+    """Return whether the value is null or blank. An unanswered AWX survey question is blank."""
     return value is None or (isinstance(value, str) and not value.strip())
 
 
 def reject_boolean(value: object) -> None:
-    """Raise ValueError for a boolean, because false could be mistaken for an unset value."""
+    """Raise ValueError if the value is a boolean.
+
+    YAML reads an unquoted ``no`` or ``off`` as false, which could be mistaken for an unset value.
+    """
     if isinstance(value, bool):
         word = str(value).lower()
-        raise ValueError(f"{word} is not a valid value here. In YAML, quote no, off, yes and on.")
+        raise ValueError(
+            f"The boolean {word} is not a valid value here. YAML reads no, off, yes and on as booleans,"
+            " so put these words in quotes."
+        )
 
 
 def is_changed_by_yaml(line: str, column: int, value: object) -> bool:
-    """Return whether YAML changed the number or date at this column, as it does with 0640, 1.10 and 22:30."""
+    """Return whether YAML parsing altered the number or date that starts at ``column`` of ``line``.
+
+    For example, YAML reads 0640 as 416, 1.10 as 1.1 and 22:30 as 1350.
+
+    :param value: the parsed value.
+    """
     found = PLAIN_SCALAR.match(line, column)
     if found is None or found[0] == str(value):
         return False
@@ -85,7 +100,7 @@ class _LosslessLoader(yaml.SafeLoader):
     """A YAML loader that keeps a date or number as a string if parsing would change its spelling."""
 
     def construct_number(self, node: t.Any) -> t.Any:
-        """Return the number, or its text if the number would be printed differently."""
+        """Return the parsed number, or the original text if the number would be spelled differently."""
         number = yaml.SafeLoader.yaml_constructors[node.tag](self, node)
         return number if str(number) == node.value else node.value
 

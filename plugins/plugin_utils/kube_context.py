@@ -21,9 +21,12 @@ CONTEXT_OVERRIDES = (
 
 
 def find_current_context(config: t.Any, env: t.Mapping[str, str]) -> str:
-    """Return the current context, or an empty string if none applies or none can be read.
+    """Return the name of the kubeconfig's current context.
 
-    :param config: the modules' kubeconfig option: a path, the content, or empty for the default.
+    The result is empty if no context can be read. It is also empty if the connection does not depend on the
+    current context of a file, as with in-cluster credentials.
+
+    :param config: the modules' ``kubeconfig`` option: a path, the file's content, or empty for the default.
     :raises Refused: several kubeconfig files name different current contexts.
     """
     named = config or env.get("K8S_AUTH_KUBECONFIG")
@@ -37,13 +40,19 @@ def find_current_context(config: t.Any, env: t.Mapping[str, str]) -> str:
     if len(found) > 1:
         listing = ", ".join(f"{context} ({path})" for path, context in context_by_path.items() if context)
         text = f"The kubeconfig files have different current contexts: {listing}."
-        hint = "Ansible uses the last file, and ``kubectl`` uses the first. Choose a context, for example"
+        hint = (
+            "Ansible would take the context from the last kubeconfig file, but ``kubectl`` takes it from"
+            " the first. Choose a context explicitly, for example with"
+        )
         raise Refused("bad_input", text, f"{hint} ``pc_context={found[0]}``.")
     return next(iter(found), "")
 
 
 def _read_file_context(path: str) -> str:
-    """Return the current context of one file, or an empty string. The modules report an invalid file."""
+    """Return the current context of one kubeconfig file, or an empty string if it has none.
+
+    An unreadable or invalid file also gives an empty string. The modules report that error later.
+    """
     try:
         with open(os.path.expanduser(path), encoding="utf-8") as file:
             found = yaml.load(file, getattr(yaml, "CSafeLoader", yaml.SafeLoader))

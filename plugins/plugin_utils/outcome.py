@@ -24,9 +24,10 @@ def outcome(
     way_back: Result | None = None,
     otherwise: str = "done",
 ) -> dict[str, t.Any]:
-    """Return the outcome of the first failed result, or else of the last result.
+    """Condense a role's task results into one small dictionary, for use as an AWX job artifact.
 
-    ``healthy`` and ``changed`` also reflect later results, including the rollback.
+    The dictionary describes the first failed task, or the last task if none failed. Only ``healthy`` and
+    ``changed`` take all tasks into account, including the rollback.
 
     :param results: the registered results in task order. A task that did not run has an empty result.
     :param evidence: the result of collecting the support bundle. It is used only after a failure.
@@ -61,7 +62,10 @@ def _get_failure_state(result: Result) -> str:
 
 
 def _get_state(result: Result) -> str:
-    """Return the operation's state. In a result with a path, Ansible sets ``state`` to the file type."""
+    """Return the operation's state from a task result, or an empty string if it has none.
+
+    A result with a ``path`` counts as having none, because Ansible sets its ``state`` to the file type.
+    """
     return "" if result.get("path") else str(result.get("state") or "")
 
 
@@ -73,7 +77,7 @@ def _get_first_reason(result: Result) -> str:
 
 
 def _get_receipt_name(result: Result) -> str:
-    """Return the receipt's key in the ConfigMap, which is also its file name."""
+    """Return the file name of the receipt (operation record), which is also its key in the ConfigMap."""
     receipt = result.get("receipt") or {}
     started = receipt.get("started")
     operation = receipt.get("operation")

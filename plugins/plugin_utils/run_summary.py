@@ -16,7 +16,8 @@ Result = t.Mapping[str, t.Any]
 NO_RESULT: Result = {"failed": True, "msg": "The run ended before its first step. See the error above."}
 WARNING_BY_BACKUP_LEVEL = {
     0: "The backup is not verified: its files were not read back. It does not count as a usable backup.",
-    1: "The backup is not fully verified: its files were read back, but no server has opened the copy.",
+    1: "The backup is not fully verified: its files were read back, but no RobustMQ server"
+    " has opened the copy.",
 }
 # After these failures, the status and evidence playbooks would fail in the same way.
 NO_CONNECTION = frozenset({"unreachable", "unauthorized", "missing_library", "api_failing"})
@@ -33,7 +34,7 @@ NEXT_BY_STATE = {
 NEXT_BY_OPERATION = {
     "backup": "To test that the backup can be restored, run the drill playbook.",
     "deploy": "Connect the brokers, then run the backup playbook.",
-    "evidence": "Review the archive before you share it.",
+    "evidence": "Review the support bundle before you share it.",
     "hibernate": "To start the members again, run the wake playbook.",
     "report": "Open the report in a browser.",
 }
@@ -50,7 +51,7 @@ class Row(t.NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class Run:
-    """What one role did to one cluster."""
+    """The input for a playbook's final summary: the task results of one role on one cluster."""
 
     operation: str  # the playbook's name; empty if it is unknown
     results: t.Sequence[Result]  # the registered results, with the main result last
@@ -60,7 +61,7 @@ class Run:
 
 
 def build_rows(run: Run) -> list[Row]:
-    """Return the rows of the summary."""
+    """Return the rows of a playbook's final summary: result, impact, warnings and next step."""
     results = [result for result in run.results if result and not result.get("skipped")] or [NO_RESULT]
     failure = next((result for result in results if result.get("failed")), None)
     warnings = list(dict.fromkeys(text for result in results for text in _list_warnings(result)))
@@ -161,7 +162,7 @@ def _describe_cost(result: Result, is_plan: bool) -> list[Row]:
     if gap_ms is not None:
         rows.append(Row("Write gap", f"{gap_ms:.0f} ms at most"))
     if lost_writes is not None:
-        rows.append(Row("Data lost", f"{lost_writes or 'none'} of the write probe's acknowledged writes"))
+        rows.append(Row("Data lost", f"{lost_writes or 'none'} of the acknowledged test writes"))
     if result.get("lost"):
         rows.append(Row("Would lose" if is_plan else "Data lost", _format_lost_entries(result["lost"])))
 
@@ -181,7 +182,7 @@ def _format_lost_entries(groups: t.Iterable[Result]) -> str:
 
 
 def _advise_after_failure(run: Run, failure: Result) -> tuple[str, list[str]]:
-    """Return the next step and its commands."""
+    """Return advice on what to do after a failed run, and the commands to paste for it."""
     hint, reason = failure.get("hint") or "", failure.get("reason")
     if reason in NO_CONNECTION or not run.operation:
         return hint or "Correct the error and run the playbook again.", []
@@ -197,7 +198,7 @@ def _advise_after_failure(run: Run, failure: Result) -> tuple[str, list[str]]:
 
 
 def _advise_after_success(run: Run, result: Result, has_warnings: bool) -> tuple[str, list[str]]:
-    """Return the next step and its commands."""
+    """Return advice on what to do after a successful run, and the commands to paste for it."""
     state = result.get("state")
     if run.check_mode and run.operation not in READ_ONLY:
         return "To apply the changes, run the playbook without check mode.", []
@@ -207,7 +208,7 @@ def _advise_after_success(run: Run, result: Result, has_warnings: bool) -> tuple
         if backup_id:
             confirmation |= {"pc_backup_id": backup_id, "pc_confirm_backup": backup_id}
         rerun = commands.build_rerun(run.target, run.operation, confirmation)
-        return "Review the plan above. To carry it out, confirm it:", [rerun]
+        return "Review the plan above. To confirm and apply the plan, run:", [rerun]
 
     if result.get("healthy") is False:
         steps = (reason.get("next") for reason in result.get("reasons") or ())

@@ -26,7 +26,7 @@ COLORS = {"Error": constants.COLOR_ERROR, "Also": constants.COLOR_ERROR, "Warnin
 
 
 def get_stdout_callback() -> str:
-    """Return the name of the stdout callback, without its collection."""
+    """Return the name of Ansible's stdout callback plugin, without the collection prefix."""
     return str(constants.DEFAULT_STDOUT_CALLBACK).rpartition(".")[2]
 
 
@@ -46,17 +46,21 @@ def print_summary(subject: str, rows: t.Iterable[run_summary.Row]) -> None:
 
 
 def is_in_collection_role(task: t.Any) -> bool:
-    """Return whether the task belongs to a role of this collection. All those roles end with a summary."""
+    """Return whether the task is in a role of this collection, which always prints a final summary."""
     return task._role is not None and task._role.get_name().startswith(f"{COLLECTION}.")
 
 
 def shorten_failure(task: t.Any, result: dict[str, t.Any], host: str) -> dict[str, t.Any]:
-    """Return the result, marked so that Ansible leaves the failure's message to the summary.
+    """Return a failed task result, changed so that Ansible prints only a short notice for it.
 
-    Ansible's default callback prints a failure twice: as an ``[ERROR]`` line and as a dump of the result.
-    It has no setting for either. The ``[ERROR]`` line is taken from ``exception``, and the dump is left out
-    for a loop with ``results``. No other key changes, so ``register``, ``rescue`` and other callbacks get the
-    full result. With ``-v`` or a JSON callback, the result is returned as it is.
+    The role's final summary shows the full message. Ansible's default callback would print it twice more, as
+    an ``[ERROR]`` line and as a dump of the result, and has no setting to turn off either.
+
+    Ansible takes the ``[ERROR]`` line from ``exception``, so this function puts the notice there. Ansible
+    omits the dump for a loop that has ``results``, so this function marks the task as a loop.
+
+    No other key changes, so ``register``, ``rescue`` and other callbacks get the full result. With ``-v`` or
+    a JSON callback, the result is returned unchanged.
     """
     is_expected_failure = result.get("failed") and result.get("reason")
     if not is_expected_failure or ErrorSummary is None or task.loop or task.no_log:

@@ -22,21 +22,31 @@ BOOLEAN_VARIABLE = re.compile(
 STRING_MAPS = ("pc_annotations", "pc_env", "pc_labels", "pc_node_selector", "pc_storage_parameters")
 
 DEFAULT_HINT = "Correct the value, or remove the variable."
-HINTS = {"dict": """Pass it as JSON with -e '{"NAME": {"KEY": "VALUE"}}', or in a file with -e @FILE."""}
+HINTS = {
+    "dict": """Pass the value as JSON with -e '{"NAME": {"KEY": "VALUE"}}', or in a file with -e @FILE."""
+}
 
 Values = t.Mapping[str, t.Any]
 Known = t.Mapping[str, bool]  # for each variable, whether it is a boolean
 
 
 def find_known_variables(texts: t.Iterable[str]) -> dict[str, bool]:
-    """Return the variables that the playbook sources use, each with whether it is a boolean."""
+    """Return the ``pc_`` variables that appear in the text of the playbooks.
+
+    Each name maps to True if the variable is a boolean.
+    """
     source = "\n".join(texts)
     flags = {*BOOLEAN_VARIABLE.findall(source)}
     return {name: name in flags for name in NAME.findall(source)}
 
 
 def select_variables_to_check(variables: Values, known: Known, own: t.Collection[str]) -> dict[str, t.Any]:
-    """Return the host's ``pc_`` variables, without internal ones, the user's own and registered results."""
+    """Return the host's ``pc_`` variables that need to be validated.
+
+    The collection's internal variables and registered task results are left out.
+
+    :param own: the user's own ``pc_`` variables, which are left out too.
+    """
     exempt = {*own, *(name for name in known if name.startswith(INTERNAL_PREFIX))}
     return {
         name: value
@@ -58,7 +68,7 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
                 Refused("variable_unknown", f"Unknown variable {label}.{_suggest_name(name, known)}")
             )
         elif _has_carriage_return(given[name]):
-            text = f"Variable {label} contains a carriage return. Its file has Windows line endings."
+            text = f"Variable {label} contains a carriage return, because its file has Windows line endings."
             invalid.append(Refused("line_end", text))
         elif problem := _describe_invalid_value(given[name], known[name]):
             invalid.append(Refused("bad_input", f"Invalid variable {label}: {problem}", DEFAULT_HINT))
@@ -67,7 +77,9 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
 
 
 def check_command_line_numbers(typed: t.Iterable[str], given: Values) -> list[Refused]:
-    """Return an error for each ``-e`` number that YAML changes in a string map, such as ``0022``.
+    """Return an error for each unquoted value in a ``-e`` argument that YAML alters, such as ``0022``.
+
+    Only dictionaries whose values must be strings, such as ``pc_env``, are checked.
 
     :param typed: the raw ``-e`` arguments.
     """
@@ -84,7 +96,10 @@ def check_command_line_numbers(typed: t.Iterable[str], given: Values) -> list[Re
                     and key in read
                     and input_values.is_changed_by_yaml(value, 0, read[key])
                 ):
-                    text = f"YAML changes the value of {name}.{key} (-e) by reading it as a number or date."
+                    text = (
+                        f"YAML reads the unquoted value of {name}.{key} (set with -e) as a number or date,"
+                        " which changes its text."
+                    )
                     found.append(Refused("bad_input", text, "Put the value in quotes."))
     return found
 
@@ -92,12 +107,13 @@ def check_command_line_numbers(typed: t.Iterable[str], given: Values) -> list[Re
 def check_types(
     given: Values, mapped: Values, option: t.Callable[[str], Values | None], origins: t.Mapping[str, str]
 ) -> list[Refused]:
-    """Return an error for each value whose type or choice the roles do not accept.
+    """Return an error for each variable whose value does not match its role's argument spec.
 
-    Ansible would reject such a value too, but under the role variable's name and without a reason code.
+    Ansible would reject such a value too. But its error would name the role variable instead of the ``pc_``
+    variable, and would have no reason code.
 
-    :param mapped: the role variables as ``names.yml`` defines them.
-    :param option: returns the argument spec of a role variable.
+    :param mapped: the template that sets each role variable from ``pc_`` variables (``names.yml``).
+    :param option: a function that returns the argument spec of a role variable.
     """
     role_variables: dict[str, str] = {}
     for name, expression in mapped.items():
@@ -142,7 +158,7 @@ def check_overrides(variables: Values, mapped: Values) -> list[Refused]:
     Such a value takes precedence over the ``pc_`` variable. For example, a ``backup_keep_last`` that is meant
     for another role would delete backups here.
 
-    :param mapped: the role variables as ``names.yml`` defines them.
+    :param mapped: the template that sets each role variable from ``pc_`` variables (``names.yml``).
     """
     found = []
     for name, expression in mapped.items():
@@ -154,18 +170,25 @@ def check_overrides(variables: Values, mapped: Values) -> list[Refused]:
         ):
             continue
         sources = " and ".join(sorted(_find_source_variables(expression, mapped)))
-        text = f"{name} is set by an extra variable or a fact, which overrides {sources}."
+        text = (
+            f"Role variable {name} is set directly, by an extra variable or a fact,"
+            f" so {sources} would be ignored."
+        )
         found.append(Refused("variable_overruled", text, f"Set {sources} instead of {name}."))
     return found
 
 
 def _is_playbook_template(value: object) -> bool:
-    """Return whether the value is a playbook's template, possibly from another release."""
+    """Return whether the value is a Jinja template that refers to a ``pc_`` variable.
+
+    The playbooks set role variables with such templates. The check is loose, because the template may come
+    from another release of the collection.
+    """
     return isinstance(value, str) and "{{" in value and bool(NAME.search(value))
 
 
 def _find_source_variables(expression: str, mapped: Values) -> set[str]:
-    """Return the user-facing variables that an expression depends on."""
+    """Return the ``pc_`` variables that a Jinja expression reads, directly or via internal variables."""
     found: set[str] = set()
     for name in NAME.findall(expression):
         found |= (

@@ -36,7 +36,10 @@ class Bar(t.NamedTuple):
 
 
 def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) -> tuple[list[Shape], float]:
-    """Return a heading and bars that share one scale, and the y coordinate of their bottom."""
+    """Draw a heading with bars below it, all on the same scale.
+
+    Return the shapes and the y coordinate of their bottom edge.
+    """
     shapes: list[Shape] = [draw_truncated_label(0, y + 15, heading, NORMAL_FONT_SIZE, "strong", width)]
     y += 24
     names = [ellipsize(bar.name, SMALL_FONT_SIZE, width - 8) for bar in bars]
@@ -68,7 +71,10 @@ def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) 
 
 
 def draw_forecast_comparison(operation: OperationReport, width: float) -> Picture | None:
-    """Return the chart of forecast and measured values, or None if all values are zero or unknown."""
+    """Return a bar chart that compares the predicted write downtime and elections with the measured ones.
+
+    Return None if all values are zero or unknown.
+    """
     comparisons = formatting.list_forecast_comparisons(operation)
     if not any(comparison.forecast or comparison.measured for comparison in comparisons):
         return None  # all bars would be empty; the table still shows the values

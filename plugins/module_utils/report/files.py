@@ -27,7 +27,7 @@ MAX_PAGE_BYTES = 1_000_000
 def read_stored_receipts(
     kube: Kube, namespace: str, name: str, requested: t.Sequence[str]
 ) -> list[OperationReport]:
-    """Return receipts from the cluster's receipts ConfigMap. Invalid receipts are skipped.
+    """Read the receipts (operation records) in the ConfigMap ``NAME-receipts``, skipping invalid ones.
 
     :param requested: operation IDs or ConfigMap keys; empty means all receipts.
     :raises Refused: a requested receipt does not exist.
@@ -43,8 +43,8 @@ def read_stored_receipts(
             stored_ids = ", ".join(sorted(report.id for report, _aliases in stored)) or "none"
             raise Refused(
                 "receipt_missing",
-                f"Cannot find receipt {requested_name} in ConfigMap {namespace}/{name}-receipts."
-                f" Stored receipts: {stored_ids}.",
+                f"Cannot find the receipt (operation record) {requested_name} in ConfigMap"
+                f" {namespace}/{name}-receipts. Stored receipts: {stored_ids}.",
             )
     return [report for report, aliases in stored if not requested or aliases.intersection(requested)]
 
@@ -56,7 +56,7 @@ def _list_receipt_aliases(receipt: t.Mapping[str, t.Any]) -> set[str]:
 
 
 def read_receipt_file(path: str) -> OperationReport:
-    """Read and parse one receipt file.
+    """Read and parse one receipt (operation record) from a JSON file.
 
     :raises BadInput: the file cannot be read, is too large, or is not a valid receipt.
     """
@@ -75,14 +75,17 @@ def read_receipt_file(path: str) -> OperationReport:
         report = None
 
     if report is None:
-        raise BadInput("files", path, "the file is not a valid receipt.", reason="receipt_unreadable")
+        raise BadInput(
+            "files", path, "the file is not a valid receipt (operation record).", reason="receipt_unreadable"
+        )
     return report
 
 
 def render_report(content: ReportContent) -> tuple[str, str]:
     """Return the HTML page and the SVG summary image.
 
-    If the page exceeds ``MAX_PAGE_BYTES``, the oldest receipts are omitted from it. The newest always stays.
+    If the page exceeds ``MAX_PAGE_BYTES``, the oldest operations are omitted from the page. The newest
+    operation is always shown.
     """
     picture = draw_summary_image(content.title, content.operations, content.backups, content.now)
     svg = render_svg(picture, style=SUMMARY_IMAGE_CSS)
@@ -98,7 +101,9 @@ def render_report(content: ReportContent) -> tuple[str, str]:
 
 
 def write_if_changed(path: str, text: str, check_mode: bool) -> bool:
-    """Write the file unless it already contains ``text``. Return whether it changed, or would in check mode.
+    """Write ``text`` to the file, unless the file already has that content.
+
+    Return whether the content differed. In check mode, nothing is written.
 
     :raises BadInput: the file cannot be written.
     """

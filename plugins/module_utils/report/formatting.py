@@ -19,7 +19,7 @@ OPERATION_TITLES = {
     "drain": "Drain",
     "expand": "Volume expansion",
     "replace_member": "Volume replacement",
-    "node_off": "Move off a dead node",
+    "node_off": "Member move from a dead node",
     "restore": "Restore",
     "scale": "Scaling",
     "gather": "Leadership transfer",
@@ -86,12 +86,12 @@ BYTE_UNITS = ("bytes", "KiB", "MiB", "GiB", "TiB")
 
 
 def get_state_badge(operation: OperationReport) -> tuple[str, str]:
-    """Return the label and the severity of the operation's state."""
+    """Return the label and severity for the operation's status badge, such as ("Done", "good")."""
     return STATE_BADGES.get(operation.state, (operation.state, "note"))
 
 
 def format_title(operation: OperationReport) -> str:
-    """Return the kind of operation with its target, new PVC size or version change."""
+    """Return a title such as "Update 0.3.0 → 0.4.0" or "Volume expansion to 40Gi"."""
     kind = OPERATION_TITLES.get(operation.kind, operation.kind)
     if operation.pvcs:
         size = operation.pvcs[0].size_after
@@ -144,7 +144,7 @@ def format_headline(operation: OperationReport) -> str:
 
 
 def _format_single_target_headline(operation: OperationReport) -> str:
-    """Return the headline of an operation that has a target instead of per-member steps."""
+    """Return how an operation ended that did not restart members one by one, such as a restore."""
     if operation.state == "done":
         return COMPLETION_MESSAGES.get(operation.kind, "The operation on {} is complete.").format(
             operation.target_name
@@ -195,7 +195,10 @@ def list_key_metrics(operation: OperationReport) -> list[tuple[str, str]]:
 
 
 def _format_lost_writes(operation: OperationReport) -> str:
-    """Return a suffix that says whether writes were lost, or "" if no read-back was attempted."""
+    """Return a suffix such as " (0 lost)" for the number of acknowledged test writes.
+
+    The suffix is empty if the operation did not try to read its test writes back.
+    """
     if operation.has_unverified_writes:
         return " (not checked for loss)"
     lost_key_count = operation.write_probe_stats.get("lost")
@@ -205,7 +208,10 @@ def _format_lost_writes(operation: OperationReport) -> str:
 
 
 class ForecastComparison(t.NamedTuple):
-    """The forecast and the measured value of one metric. ``unit`` is "s", or "" for a count."""
+    """The predicted and the measured value of one metric.
+
+    ``unit`` is "s" for a duration, and empty for a count.
+    """
 
     name: str
     forecast: float | None
@@ -239,7 +245,7 @@ def _format_amount(value: float | None, unit: str) -> str:
 
 
 def format_latency(latency_ms: t.Mapping[str, float]) -> str:
-    """Return the median, p99 and maximum latency where recorded, or "unknown" if none is."""
+    """Return the recorded median, p99 and maximum latency as text, or "unknown" if none is recorded."""
     parts = [
         f"{name} {format_milliseconds(latency_ms[name])}"
         for name in ("median", "p99", "max")
@@ -333,7 +339,10 @@ def format_count(count: int, singular: str, plural: str = "") -> str:
 
 
 def summarize_newest_backup(backups: t.Sequence[BackupSummary], now: float) -> tuple[str, str]:
-    """Return a summary of the newest usable backup and the last restore test, and its severity."""
+    """Return a line of text about the backups, and its severity ("good", "note" or "bad").
+
+    The text describes the newest usable backup and says when a restore was last tested.
+    """
     usable_backups = [backup for backup in backups if backup.is_usable]
     if not usable_backups:
         return "No usable backup was found.", "bad"

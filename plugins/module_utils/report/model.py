@@ -28,7 +28,7 @@ from .parse import (
 
 
 class HoldReason(t.NamedTuple):
-    """A reason why the operation stopped during a member's step."""
+    """A reason why the operation stopped while it was restarting a member."""
 
     code: str
     message: str
@@ -66,7 +66,10 @@ class BackupSummary(t.NamedTuple):
 
 @dataclass(frozen=True)
 class MemberStep:
-    """One member's restart. Start and end are seconds since the operation started."""
+    """The restart of one member, which is one step of a rolling operation.
+
+    Start and end are in seconds since the operation started.
+    """
 
     ordinal: int
     start_seconds: float
@@ -84,7 +87,7 @@ class MemberStep:
 
     @property
     def is_done(self) -> bool:
-        """Whether every phase of the step finished."""
+        """Whether every phase of the member's restart finished."""
         return not any(phase.kind == "stuck" for phase in self.phases)
 
     @property
@@ -95,7 +98,7 @@ class MemberStep:
 
 @dataclass(frozen=True)
 class OperationReport:
-    """Everything that the report shows about one receipt.
+    """Everything that the report shows about one operation, parsed from its receipt (operation record).
 
     ``started_at`` is a Unix time. An unknown value is None, or is absent from its mapping.
     """
@@ -134,17 +137,17 @@ class OperationReport:
 
     @property
     def completed_member_count(self) -> int:
-        """The number of members that finished a step."""
+        """The number of members whose restart finished."""
         return len({step.ordinal for step in self.steps if step.is_done})
 
     @property
     def hold_reasons(self) -> tuple[HoldReason, ...]:
-        """The stop reasons of all steps, in step order."""
+        """The reasons why the operation stopped, from all member restarts in order."""
         return tuple(hold for step in self.steps for hold in step.hold_reasons)
 
 
 def parse_receipt(value: t.Any) -> OperationReport | None:
-    """Return the report data of a receipt, or None if the value is not a valid receipt."""
+    """Parse a receipt (operation record) for the report. Return None if it is not a valid receipt."""
     receipt = parse_dict(value)
     operation_id = parse_text(receipt.get("operation"))
     state = parse_text(receipt.get("state"))
@@ -197,7 +200,10 @@ def parse_receipt(value: t.Any) -> OperationReport | None:
 def _collect_member_ordinals(
     receipt: ReadOnlyDict, steps: t.Sequence[MemberStep], periods: t.Sequence[LeadershipPeriod]
 ) -> tuple[int, ...]:
-    """Return the sorted ordinals from the receipt's member list, its steps and its raft leaders."""
+    """Return the sorted ordinals of all members that the receipt (operation record) mentions.
+
+    A member counts if it is in the member list, was restarted, or was a raft leader.
+    """
     candidates = {parse_int(ordinal) for ordinal in parse_list(receipt.get("members"))}
     candidates |= {step.ordinal for step in steps}
     candidates |= {period.member for period in periods}
@@ -208,9 +214,9 @@ def _collect_member_ordinals(
 def _parse_write_gaps(
     write_probe: ReadOnlyDict, probe_start_seconds: float
 ) -> tuple[tuple[float, float], ...]:
-    """Return the start and the duration of each write gap, in seconds.
+    """Return (start, duration) in seconds for each period in which no test write was acknowledged.
 
-    :param probe_start_seconds: the start of the first step, which is when the write probe starts.
+    :param probe_start_seconds: when the test writes began, which is the start of the first member restart.
     """
     gaps = []
     for gap in parse_dict_list(write_probe.get("stops")):
@@ -224,7 +230,9 @@ def _parse_write_gaps(
 def _parse_step(
     raw_step: ReadOnlyDict, operation_started_at: float, operation_seconds: float | None
 ) -> MemberStep:
-    """Parse one step of a receipt. An unfinished step lasts until the end of the operation.
+    """Parse the record of one member restart.
+
+    An unfinished restart is treated as lasting until the end of the operation.
 
     :param operation_started_at: the operation's start, as a Unix time.
     :param operation_seconds: the operation's duration, or None if it is unknown.
@@ -258,7 +266,10 @@ def _parse_step(
 
 
 def _parse_lag_samples(raw_step: ReadOnlyDict, step_start: float) -> tuple[tuple[float, int | None], ...]:
-    """Return (seconds since the operation started, lag in entries) pairs. A lag of None means no answer."""
+    """Return a member's raft lag over time, as (seconds, log entries) pairs.
+
+    Seconds count from the start of the operation. The lag is None if the member did not answer.
+    """
     samples = []
     for point in parse_list(raw_step.get("lag")):
         if not isinstance(point, (list, tuple)) or len(point) != 2:

@@ -119,13 +119,13 @@ PAGE_TEMPLATE = """\
 DESKTOP_CHART_WIDTH, MOBILE_CHART_WIDTH = 920.0, 352.0
 OVERVIEW_COLUMNS = ("Started", "Duration", "Longest write gap", "Leader elections", "Stop reasons")
 FOOTER_TEXT = (
-    "Times are in UTC. Backup ages are calculated at the last full hour and rounded down."
+    "Times are in UTC. Backup ages are measured as of the start of the current hour and rounded down."
     " This page needs no network and runs no scripts."
 )
 
 
 class ReportContent(t.NamedTuple):
-    """The input of a report.
+    """The title, operations and backups that a report shows.
 
     ``backups`` is None if the backups were not requested or could not be listed. In the second case,
     ``backups_error`` says why.
@@ -231,9 +231,9 @@ def _build_operation_section(
 
 
 def _list_chart_builders(operation: OperationReport) -> list[t.Callable[[float], Picture]]:
-    """Return a function for each of the operation's charts that draws the chart at a given width.
+    """Return one drawing function per chart. Each function takes the chart width.
 
-    An operation that has a target instead of per-member steps has no charts.
+    The list is empty for an operation on a single member, cluster or backup, such as a restore.
     """
     if operation.target_name:
         return []

@@ -19,7 +19,7 @@ MAX_NUMBER = 1e15  # a number of this magnitude or more is treated as unknown
 
 
 def parse_text(value: t.Any) -> str:
-    """Return a string as one printable line of limited length, or "" for any other type."""
+    """Return the value as one printable line of limited length, or "" if it is not a string."""
     if not isinstance(value, str):
         return ""
     return sanitize_line(" ".join(value[: 4 * MAX_TEXT_CHARS].split()), MAX_TEXT_CHARS)
@@ -38,7 +38,10 @@ def parse_int(value: t.Any) -> int | None:
 
 
 def parse_dict(value: t.Any) -> ReadOnlyDict:
-    """Return a dict's first ``MAX_ITEMS`` entries without non-string keys, or {} for any other type."""
+    """Return the first ``MAX_ITEMS`` entries of a dict, or {} if the value is not a dict.
+
+    Entries whose key is not a string are dropped.
+    """
     if not isinstance(value, dict):
         return {}
     entries = itertools.islice(value.items(), MAX_ITEMS)
@@ -46,7 +49,7 @@ def parse_dict(value: t.Any) -> ReadOnlyDict:
 
 
 def parse_list(value: t.Any) -> list[t.Any]:
-    """Return a list's first ``MAX_ITEMS`` items, or [] for any other type."""
+    """Return the first ``MAX_ITEMS`` items of a list, or [] if the value is not a list."""
     return list(value[:MAX_ITEMS]) if isinstance(value, (list, tuple)) else []
 
 
@@ -80,7 +83,7 @@ PHASE_ORDER = ("gate", "gone", "created", "joined", "caught_up", "ready", "stabl
 
 
 class Phase(t.NamedTuple):
-    """One part of a member's step, named after the event that ends it.
+    """One phase of a member's restart. It is named after the event that ends it, such as ``joined``.
 
     ``kind`` selects the style in the chart:
 
@@ -97,7 +100,10 @@ class Phase(t.NamedTuple):
 
 
 class LeadershipPeriod(t.NamedTuple):
-    """A period in which a member leads the same raft groups. ``groups`` has (name, term) pairs."""
+    """A time span in which one member is the leader of an unchanged set of raft groups.
+
+    ``groups`` has a (group name, raft term) pair for each group.
+    """
 
     member: int
     start_seconds: float
@@ -106,7 +112,10 @@ class LeadershipPeriod(t.NamedTuple):
 
 
 class LeaderChange(t.NamedTuple):
-    """A raft group's leader from ``at_seconds`` on. ``member`` is None if the group has no leader."""
+    """A change of a raft group's leader at the time ``at_seconds``.
+
+    ``member`` is the new leader, or None if the group has no leader.
+    """
 
     at_seconds: float
     group: str
@@ -115,9 +124,10 @@ class LeaderChange(t.NamedTuple):
 
 
 def parse_phase_end_times(step: ReadOnlyDict) -> dict[str, float]:
-    """Return when each phase ended, in seconds since the step started.
+    """Return when each phase of a member's restart ended, in seconds since the restart began.
 
-    Older receipts record only the duration of each phase, so their end times are derived.
+    Older receipts (operation records) have only the duration of each phase. For these, the end times are
+    calculated from the durations.
     """
     reached = parse_number_dict(step.get("reached"))
     end_times = {phase: reached[phase] for phase in STEP_PHASES if phase in reached and reached[phase] >= 0}
@@ -146,7 +156,9 @@ def _derive_end_times_from_durations(step: ReadOnlyDict) -> dict[str, float]:
 
 
 def split_into_phases(start: float, end: float, phase_ends: t.Mapping[str, float]) -> tuple[Phase, ...]:
-    """Split a step into phases. If the step did not finish, the last phase has the kind ``stuck``.
+    """Split a member's restart into consecutive phases.
+
+    If the restart did not finish, the last phase has the kind ``stuck``.
 
     :param phase_ends: when each phase ended, on the same time axis as ``start`` and ``end``.
     """
@@ -171,9 +183,9 @@ def split_into_phases(start: float, end: float, phase_ends: t.Mapping[str, float
 
 
 def parse_leader_changes(step: ReadOnlyDict, start: float, end: float) -> list[LeaderChange]:
-    """Return the raft leader changes during a step.
+    """Return the raft leader changes during one member's restart.
 
-    Older receipts record the leaders only at the start and at the end of the step.
+    Older receipts (operation records) have only the leaders before and after the restart.
     """
     raw_changes = parse_dict_list(step.get("leaders"))
     if not raw_changes:
@@ -190,7 +202,9 @@ def parse_leader_changes(step: ReadOnlyDict, start: float, end: float) -> list[L
 
 
 def _parse_legacy_leaders(step: ReadOnlyDict, side: str, at_seconds: float) -> t.Iterator[LeaderChange]:
-    """Yield the leaders from an older receipt's step, which identifies them by raft ID (ordinal + 1).
+    """Yield each raft group's leader from a receipt (operation record) in the older format.
+
+    That format identifies a leader by its raft ID, which is its ordinal + 1.
 
     :param side: ``before`` or ``after`` the member's restart.
     """
@@ -212,7 +226,10 @@ class GroupLeadership(t.NamedTuple):
 
 
 def build_leadership_periods(changes: t.Iterable[LeaderChange], end: float) -> tuple[LeadershipPeriod, ...]:
-    """Return the periods in which each member leads the same raft groups in the same terms."""
+    """Turn a list of leader changes into the time spans in which each member was a raft leader.
+
+    A new span starts whenever the groups that the member leads, or their raft terms, change.
+    """
     leaderships_by_member: dict[int, list[GroupLeadership]] = {}
     ordered = sorted(changes, key=lambda change: (change.group, change.at_seconds))
     for change, next_change in zip(ordered, [*ordered[1:], None]):
@@ -230,7 +247,10 @@ def build_leadership_periods(changes: t.Iterable[LeaderChange], end: float) -> t
 
 
 def _merge_group_leaderships(member: int, leaderships: t.Sequence[GroupLeadership]) -> list[LeadershipPeriod]:
-    """Combine a member's per-group leaderships into periods in which its groups and terms do not change."""
+    """Merge one member's leadership spans, which are per raft group, into a single timeline.
+
+    A new period starts whenever the groups that the member leads, or their raft terms, change.
+    """
     starts = {span.start_seconds for span in leaderships}
     ends = {span.end_seconds for span in leaderships}
     periods: list[LeadershipPeriod] = []

@@ -71,8 +71,8 @@ def _load_operations(ctx: ModuleContext) -> list[OperationReport]:
         raise BadInput(
             "files" if params["files"] else "receipts",
             len(params["files"] or params["receipts"]),
-            f"one report can show at most {files.MAX_RECEIPTS} receipts, counting both files and"
-            " stored receipts.",
+            f"one report can show at most {files.MAX_RECEIPTS} receipts (operation records), from files and"
+            " from the cluster together.",
             "Split the receipts in ``pc_receipt_files`` and ``pc_receipts`` across several reports.",
         )
     operations = [files.read_receipt_file(path) for path in params["files"]]

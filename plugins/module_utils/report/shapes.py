@@ -27,7 +27,7 @@ class Box(t.NamedTuple):
 
 
 class Label(t.NamedTuple):
-    """One line of text. ``anchor`` says whether its start, middle or end is at ``x``."""
+    """One line of text in a chart. ``anchor`` aligns the start, middle or end of the text with ``x``."""
 
     x: float
     y: float
@@ -98,7 +98,10 @@ def _get_char_width_em(char: str) -> float:
 
 
 def ellipsize(text: str, font_size: float, max_width: float) -> str:
-    """Return the text, shortened with "…" to fit ``max_width``, or "" if fewer than four characters fit."""
+    """Return the text, shortened with "…" if it is wider than ``max_width``.
+
+    Return "" if fewer than four characters would fit.
+    """
     if estimate_text_width(text, font_size) <= max_width:
         return text
     for length in range(len(text), 3, -1):
@@ -166,7 +169,7 @@ HATCH_SPACING = {"away": 6.0, "stuck": 12.0}  # pixels between the diagonal line
 
 
 def draw_diamond(x: float, y: float, tooltip: str = "") -> Curve:
-    """Return the marker for the start of a leadership period."""
+    """Return a diamond marker, which shows where a member became a raft leader."""
     top = (x, y - 5)
     right = (x + 5, y)
     bottom = (x, y + 5)
@@ -175,7 +178,10 @@ def draw_diamond(x: float, y: float, tooltip: str = "") -> Curve:
 
 
 def draw_legend(symbols: t.Iterable[str], width: float, y: float) -> tuple[list[Shape], float]:
-    """Return the legend's shapes, wrapped into rows, and the y coordinate of its bottom."""
+    """Draw the chart legend, wrapped into rows that fit ``width``.
+
+    Return the shapes and the y coordinate of their bottom edge.
+    """
     shapes: list[Shape] = []
     x = 0.0
     for symbol in symbols:

@@ -33,7 +33,10 @@ MAX_HINT_LINES = 6
 def draw_summary_image(
     title: str, operations: t.Sequence[OperationReport], backups: t.Sequence[BackupSummary] | None, now: float
 ) -> Picture:
-    """Return the complete image with its own background. If ``backups`` is None, that line is omitted."""
+    """Return the summary image of the operations and backups, including its background.
+
+    If ``backups`` is None, the image has no line about backups.
+    """
     shapes: list[Shape] = [draw_truncated_label(MARGIN, 50, title, 24, "strong", CONTENT_WIDTH)]
     y = 66.0
     if operations:
@@ -112,7 +115,10 @@ def _draw_newest_operation(operation: OperationReport, y: float) -> tuple[list[S
 
 
 def _draw_key_metrics(operation: OperationReport, y: float) -> tuple[list[Shape], float]:
-    """Return the key metrics in rows of four, and the y coordinate of their bottom."""
+    """Draw the operation's key metrics, four per row.
+
+    Return the shapes and the y coordinate of their bottom edge.
+    """
     shapes: list[Shape] = []
     metrics = formatting.list_key_metrics(operation)
     for index, (name, value) in enumerate(metrics):

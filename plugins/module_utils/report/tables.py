@@ -24,7 +24,10 @@ class Table(t.NamedTuple):
 
     @property
     def is_too_wide(self) -> bool:
-        """Whether the table fits only if words are broken. A row's header counts as one word."""
+        """Whether the table is wider than the page even if its cells wrap at every space.
+
+        The first cell of each row is assumed not to wrap.
+        """
         char_count = max((len(row[0]) for row in self.rows), default=0)
         columns = list(zip(*self.rows))
         for column in columns[1:]:
@@ -103,7 +106,7 @@ def _build_members_table(operation: OperationReport) -> Table:
 
 
 def _build_phases_table(operation: OperationReport) -> Table:
-    """Return a table of how long each member spent in each phase."""
+    """Return a table of how long each member spent in each phase of its restart."""
     phase_names = PHASE_ORDER[1:]
     columns = ["Member", "Started after"]
     for name in phase_names:
@@ -144,7 +147,7 @@ def _build_member_row(operation: OperationReport, step: MemberStep) -> tuple[str
 
 
 def build_backups_table(backups: t.Sequence[BackupSummary], now: float) -> Table:
-    """Return a table of all backups, with each backup's grade, verification level and usability."""
+    """Return a table with one row per backup, including its verification level and whether it is usable."""
     columns = (
         "Backup",
         "Created",

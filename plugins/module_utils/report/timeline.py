@@ -110,7 +110,10 @@ def format_tick_label(tick_seconds: float, total_seconds: float) -> str:
 
 
 def draw_timeline(operation: OperationReport, width: float) -> Picture:
-    """Return the chart with the time axis, a lane for each member and for the write probe, and a legend."""
+    """Return the operation's timeline chart.
+
+    The chart has a time axis, one horizontal lane for each member, a lane for the test writes, and a legend.
+    """
     axis = TimeAxis(width, operation.timeline_end_seconds)
     top = y = 26.0
     lanes: list[Shape] = []
@@ -131,7 +134,7 @@ def draw_timeline(operation: OperationReport, width: float) -> Picture:
         height=bottom,
         shapes=(*_draw_time_axis(axis, top, y), *lanes, *legend),
         title=f"{title}: timeline for each member",
-        description=f"{title}. {formatting.format_headline(operation)} The same data follows as tables.",
+        description=f"{title}. {formatting.format_headline(operation)} The tables below show the same data.",
     )
 
 
@@ -165,7 +168,10 @@ def _draw_time_axis(axis: TimeAxis, top: float, bottom: float) -> t.Iterator[Sha
 def _draw_member_lane(
     operation: OperationReport, ordinal: int, axis: TimeAxis, y: float
 ) -> tuple[list[Shape], float]:
-    """Return the shapes of a member's lane, and the y coordinate of the lane's bottom."""
+    """Draw one member's horizontal lane of the timeline.
+
+    Return the shapes and the y coordinate of their bottom edge.
+    """
     steps = [step for step in operation.steps if step.ordinal == ordinal]
     shapes, y = _draw_lane_heading(
         f"{operation.cluster_name}-{ordinal}", _format_member_subtitle(steps, axis), axis, y
@@ -203,7 +209,10 @@ def _format_member_subtitle(steps: t.Sequence[MemberStep], axis: TimeAxis) -> li
 def _draw_lane_heading(
     name: str, subtitle_lines: t.Sequence[str], axis: TimeAxis, y: float
 ) -> tuple[list[Shape], float]:
-    """Return the labels of a lane's heading, and the y coordinate of the lane's first row."""
+    """Draw the name and the subtitle lines of one timeline lane.
+
+    Return the labels and the y coordinate at which the lane's content starts.
+    """
     max_width = axis.width if axis.is_narrow else LABEL_COLUMN_WIDTH - 12
     labels: list[Shape] = [
         draw_truncated_label(0, y + 18, name, NORMAL_FONT_SIZE, "strong", max_width, tooltip=name)
@@ -220,7 +229,8 @@ def _draw_lane_heading(
 def _draw_leadership(operation: OperationReport, ordinal: int, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
     """Yield a line, a marker and a label for each period in which the member was a raft leader.
 
-    The label is to the right of the marker, unless it fits in full only on the left.
+    The label normally goes to the right of the marker. It goes to the left if only that side has enough
+    space.
     """
     periods = [period for period in operation.leadership_periods if period.member == ordinal]
     start_xs = [axis.seconds_to_x(period.start_seconds) for period in periods]
@@ -247,7 +257,10 @@ def _draw_leadership(operation: OperationReport, ordinal: int, axis: TimeAxis, y
 def _draw_step_bar(
     operation: OperationReport, step: MemberStep, axis: TimeAxis, y: float
 ) -> t.Iterator[Shape]:
-    """Yield the boxes of a step's phases, and a label with the step's duration or its stop reason."""
+    """Yield the bar for one member's restart: a box for each phase, and a label.
+
+    The label shows the duration of a finished restart, or the reason why the operation stopped.
+    """
     for phase in step.phases:
         yield from _draw_phase(phase, axis, y)
     if step.is_done:
@@ -288,7 +301,7 @@ def _draw_phase(phase: Phase, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
 def _draw_label_next_to_step(
     text: str, css_class: str, step: MemberStep, axis: TimeAxis, y: float
 ) -> t.Iterator[Shape]:
-    """Yield a label to the right of a step's bar, or to the left if it does not fit on the right."""
+    """Yield a label to the right of a restart's bar, or to the left if it does not fit on the right."""
     start_x = axis.seconds_to_x(step.start_seconds)
     end_x = axis.seconds_to_x(step.end_seconds)
     space_right = axis.right_x - end_x - 8
@@ -334,7 +347,7 @@ def _draw_lag_curve(step: MemberStep, peak_lag: int, axis: TimeAxis, y: float) -
 
 
 def _draw_peak_lag_label(step: MemberStep, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
-    """Yield a label with the peak lag, placed where the curve has dropped again."""
+    """Yield a label with the member's peak raft lag, placed after the peak, where the curve is low."""
     samples = [(seconds, entries) for seconds, entries in step.lag_samples if entries is not None]
     peak_seconds, peak_lag = max(samples, key=lambda point: point[1], default=(0.0, 0))
     if not peak_lag:
@@ -353,7 +366,10 @@ def _draw_peak_lag_label(step: MemberStep, axis: TimeAxis, y: float) -> t.Iterat
 
 
 def _draw_writes_lane(operation: OperationReport, axis: TimeAxis, y: float) -> tuple[list[Shape], float]:
-    """Return the write probe's lane with its gaps and latencies, and the y coordinate of its bottom."""
+    """Draw the timeline lane for the test writes, with their interruptions and latencies.
+
+    Return the shapes and the y coordinate of their bottom edge.
+    """
     longest_gap_ms = operation.write_probe_stats.get("longest_gap_ms")
     subtitle_lines = (
         [] if longest_gap_ms is None else [f"longest gap {formatting.format_milliseconds(longest_gap_ms)}"]
@@ -390,7 +406,7 @@ def _draw_write_gaps(operation: OperationReport, axis: TimeAxis, y: float) -> t.
 
 
 def _draw_latency_label(step: MemberStep, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
-    """Yield the median write latency below a step, with the p99 if that fits too."""
+    """Yield a label with the median write latency during one member's restart, and the p99 if it fits."""
     if "median" not in step.write_latency_ms:
         return
 
