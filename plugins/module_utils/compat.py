@@ -41,7 +41,7 @@ def build_missing_library_error(failure: str, exc: ImportError) -> MissingLibrar
 def _format_install_hint(package: str) -> str:
     """Return a hint that says how to install the package for the running Python.
 
-    A distribution's own Python does not allow installing packages, and some Pythons have no pip.
+    The command varies: a Linux distribution's system Python forbids pip installs, and some Pythons lack pip.
     """
     import importlib.util
     import sysconfig
@@ -89,14 +89,17 @@ class _FastZipImporter(zipimport.zipimporter):
 
 
 def avoid_double_compilation() -> None:
-    """Compile the module_utils files that are imported after this call once instead of twice."""
+    """Install a faster zip importer for the module_utils files that are imported after this call.
+
+    Python's standard zip importer compiles each source file twice. This one compiles each file once.
+    """
     package_path = os.path.dirname(__file__)
 
-    def create_importer(path: str) -> _FastZipImporter:
+    def create_zip_importer(path: str) -> _FastZipImporter:
         if not path.startswith(package_path):
             raise ImportError(path)
         return _FastZipImporter(path)
 
     if isinstance(sys.path_importer_cache.get(package_path), zipimport.zipimporter):
-        sys.path_importer_cache[package_path] = create_importer(package_path)
-        sys.path_hooks.insert(0, create_importer)
+        sys.path_importer_cache[package_path] = create_zip_importer(package_path)
+        sys.path_hooks.insert(0, create_zip_importer)

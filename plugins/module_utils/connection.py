@@ -40,19 +40,20 @@ AUTH_SPEC: dict[str, t.Any] = {
 
 
 def connect(params: Options, read_only: bool) -> Kube:
-    """Return a new API client.
+    """Return a new Kubernetes API client for the module's connection options.
 
-    :param read_only: if False, reading the StatefulSet raises Refused when another controller owns it. Every
-        module reads the StatefulSet before its first write.
+    :param read_only: the module changes nothing. If False, the client guards against changing a StatefulSet
+        that another controller owns: it raises Refused as soon as it reads that StatefulSet. This is early
+        enough, because every module reads the StatefulSet before its first write.
     """
     kube = Kube({name: params[name] for name in AUTH_SPEC}, params["request_timeout"])
     managed = ("StatefulSet", params["namespace"], params["name"])
 
-    def reject_controlled(kind: str, obj: Object) -> None:
+    def reject_statefulset_of_other_controller(kind: str, obj: Object) -> None:
         meta = obj["metadata"]
         if (kind, meta.get("namespace"), meta["name"]) == managed:
             raise_first(check_no_controller_owner(obj))
 
     if not read_only:
-        kube.on_object_read = reject_controlled
+        kube.on_object_read = reject_statefulset_of_other_controller
     return kube

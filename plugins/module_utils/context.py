@@ -29,7 +29,7 @@ CLUSTER_SPEC: dict[str, t.Any] = {
 
 @dataclass(frozen=True)
 class ModuleContext:
-    """A module's parameters, and lazy access to the cluster that they name."""
+    """A module's parameters, with the API client and other helpers that are created on first use."""
 
     params: dict[str, t.Any]
     check_mode: bool
@@ -72,9 +72,9 @@ class ModuleContext:
 
     @cached_property
     def profile(self) -> Profile:
-        """The server profile. Reads the StatefulSet once.
+        """The profile that describes the cluster's server version. The first access reads the StatefulSet.
 
-        :raises Refused: the StatefulSet records another profile than the option names.
+        :raises Refused: the ``profile`` option differs from the StatefulSet's profile annotation.
         """
         return self.profile_for_statefulset(self.kube.get("StatefulSet", self.name, self.namespace))
 
@@ -83,12 +83,18 @@ class ModuleContext:
         return choose_profile(statefulset, self.params["profile"])
 
     def new_observer(self, profile: Profile | None = None, **settings: t.Any) -> Observer:
-        """Return an observer of the cluster. It reads no volume statistics unless ``measure`` is set."""
+        """Return an Observer, which reads the current state of the cluster.
+
+        The observer reads the volumes' free space only if the caller passes ``measure=True``.
+        """
         settings.setdefault("measure", False)
         return Observer(self.kube, self.namespace, self.name, profile or self.profile, **settings)
 
     def health_limits(self, profile: Profile | None = None) -> HealthLimits:
-        """Return the limits from ``max_lag`` and ``min_free_percent``, if the module has them."""
+        """Return the thresholds for health checks, from the options ``max_lag`` and ``min_free_percent``.
+
+        A module that lacks one of these options gets the default threshold.
+        """
         max_lag = self.params.get("max_lag", HealthLimits.max_lag)
         min_free_percent = self.params.get("min_free_percent") or 0
         return HealthLimits(max_lag, (profile or self.profile).quorum_ack_stale_ms, min_free_percent)

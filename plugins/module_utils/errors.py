@@ -78,7 +78,9 @@ class Refused(PcError):
 
 
 def raise_first(refusals: t.Sequence[Refused]) -> None:
-    """Raise the first failed precondition, and list all of them under ``refusals`` in its result.
+    """Raise the first of the failed preconditions. Do nothing if there are none.
+
+    The error lists all failed preconditions under the result key ``refusals``.
 
     :raises Refused: ``refusals`` is not empty.
     """
@@ -98,14 +100,14 @@ def raise_first(refusals: t.Sequence[Refused]) -> None:
 
 
 class Unreachable(PcError):
-    """A request got no usable answer. The state is then unknown and never counts as healthy."""
+    """A request got no usable answer. Callers must treat the cluster's state as unknown, never as healthy."""
 
     reason = "unreachable"
     max_retry_seconds = float("inf")  # retries stop after this time, even if the timeout is longer
 
 
 class ApiServerFailing(Unreachable):
-    """The API server answers, but a webhook or its storage is failing.
+    """The API server answers, but an admission or conversion webhook, or etcd, is failing.
 
     The message contains the API server's error text.
     """
@@ -136,10 +138,11 @@ class Conflict(PcError):
 
 
 class FieldConflict(Conflict):
-    """Another field manager has set a field to a different value. The message names field and manager.
+    """A server-side apply failed because another field manager has set a field to a different value.
 
-    ``is_own_manager`` is True if that manager is this collection. This happens because the API server treats
-    a patch and an apply by the same manager as two owners.
+    The message names the field and the manager. ``is_own_manager`` is True if that manager is this
+    collection. The collection can conflict with itself, because the API server treats its patches and its
+    applies as two separate owners.
     """
 
     reason = "field_conflict"

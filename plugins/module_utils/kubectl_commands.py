@@ -36,10 +36,10 @@ def strip_markup(value: T) -> T:
 
 
 def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
-    """Return ``kubectl`` with the flags that select the cluster of the connection options and environment.
+    """Return ``kubectl`` with the flags that make it connect to the same cluster as the module.
 
-    A kubeconfig that is passed as content, such as a file decrypted by ansible-vault, has no path. The
-    command then names its server instead.
+    An inline kubeconfig, such as one decrypted by ansible-vault, has no path for ``--kubeconfig``. The
+    command then uses ``--server`` instead.
     """
 
     def get_option(name: str) -> t.Any:

@@ -27,11 +27,13 @@ MESSAGE_KEYS = frozenset(
 
 
 class Kubeconfig(str):
-    """The type converter of the kubeconfig option. Its name is ``raw``, as documented.
+    """An Ansible argument type that keeps the content of an inline kubeconfig out of logs and results.
 
-    Ansible logs and returns every parameter before a module can mark parts of it as secret. The converter
-    therefore keeps a kubeconfig's content and gives Ansible a placeholder. Content that is passed as a string
-    is invalid and is discarded.
+    Ansible logs and returns every parameter before a module can mark parts of it as secret. This converter
+    therefore stores the content and gives Ansible a placeholder. Content that is passed as a string is
+    invalid and is discarded.
+
+    The class is also a string with the value ``raw``, to match the option's documented type.
     """
 
     content: t.Any = None
@@ -70,7 +72,7 @@ class Module(AnsibleModule):
     params: dict[str, t.Any]
 
     def fail_json(self, *args: t.Any, **result: t.Any) -> None:
-        """Fail with the reason code ``bad_input`` by default, for options that Ansible itself rejects."""
+        """Fail the module. The reason code defaults to ``bad_input``, which covers Ansible's own checks."""
         super().fail_json(*args, **{"reason": "bad_input", **result})
 
     def _log_invocation(self) -> None:
@@ -86,7 +88,8 @@ def reject_negative_numbers(
 ) -> None:
     """Reject negative integer options.
 
-    Other tools read -1 as "all" or "unlimited". Here, ``keep_last: -1`` would keep only one backup.
+    Users may expect -1 to mean "unlimited", as it does in other tools. But ``keep_last: -1``, for example,
+    would keep only one backup.
 
     :raises BadInput: an integer option is below zero.
     """

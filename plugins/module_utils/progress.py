@@ -22,7 +22,7 @@ class Progress:
         self._lock_fd: int | None = None
 
     def log_changes(self, lines: t.Sequence[str]) -> None:
-        """Append each line that was not among the lines of the previous call."""
+        """Write only the new lines to the progress file. Skip lines that the previous call also had."""
         previous = self._previous_lines
         self._previous_lines = list(lines)
         for line in lines:

@@ -57,8 +57,8 @@ class Rule(t.NamedTuple):
 
 _REPLACE_FROM_COPY_HINT = (
     "Run the ``replace_member`` playbook with ``pc_ordinal`` set to the affected member, to give it a copy"
-    " of a healthy member's volume. On RobustMQ 0.4, every repair loses the message shards that only this"
-    " member stores; the playbook lists them and asks for confirmation first."
+    " of a healthy member's volume. On RobustMQ 0.4, any message shard that is stored only on the affected"
+    " member is lost, however you repair it. The playbook lists those shards and asks for confirmation first."
 )
 _TRY_OTHER_BACKUP_HINT = (
     "Roll back by running the ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different"
@@ -71,8 +71,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_own_variables``."
     ),
     "config_owned": Rule(
-        "Remove the setting. The collection derives its value from the cluster's name, number of members and"
-        " profile."
+        "Remove the setting, because the collection manages it. Its value is derived from the cluster's"
+        " name, number of members and server profile."
     ),
     "config_other_version": Rule(
         "Remove the key from ``pc_config``, use the key that replaces it in this release, or choose an image"
@@ -96,8 +96,8 @@ RULES: t.Mapping[str, Rule] = {
         " %s`` instead of ``echo``."
     ),
     "admin_secret_missing": Rule(
-        "Create the Secret with the keys username, password and jwt_secret. Or unset ``pc_admin_secret`` to"
-        " have the administrator credentials generated."
+        "Create the Secret with the keys username, password and jwt_secret. Or unset ``pc_admin_secret``, so"
+        " that the collection generates the administrator credentials."
     ),
     "admin_secret_incomplete": Rule(
         "Add the missing keys to the administrator's Secret. It needs username, password and jwt_secret."
@@ -119,15 +119,16 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "named_missing": Rule(
         "Recreate the missing ConfigMap or Secret. The ``deploy`` playbook recreates the members' ConfigMap."
-        " It also recreates the members' copy of the administrator credentials, if the source Secret has its"
-        " original values."
+        " It also recreates the Secret from which the members read the administrator credentials, provided"
+        " that the administrator's Secret still has its original values."
     ),
     "receipt_missing": Rule(
-        "Set ``pc_receipts`` to a receipt that the message lists, or pass the receipt's file in"
-        " ``pc_receipt_files``."
+        "Set ``pc_receipts`` to one of the receipts (operation records) that the message lists, or pass the"
+        " receipt's file in ``pc_receipt_files``."
     ),
     "receipt_unreadable": Rule(
-        "Set ``pc_receipt_files`` to receipt files (JSON) that an operation of this collection wrote."
+        "Set ``pc_receipt_files`` to the JSON files of receipts (operation records) that this collection"
+        " wrote."
     ),
     "unreachable": Rule("Check the kubeconfig and the address of the API server."),
     "api_failing": Rule(
@@ -153,8 +154,8 @@ RULES: t.Mapping[str, Rule] = {
         " any pod. All other playbooks work without this step."
     ),
     "set_controlled": Rule(
-        "Change the resource that owns the StatefulSet instead. To use this collection, stop that resource's"
-        " controller and remove the StatefulSet's ownerReference."
+        "Make your change in the resource that owns the StatefulSet. To manage the StatefulSet with this"
+        " collection instead, stop that resource's controller and remove the StatefulSet's ownerReference."
     ),
     "bootstrap_unfinished": Rule("Run the ``deploy`` playbook again to start the remaining members."),
     "profile_differs": Rule(
@@ -182,30 +183,32 @@ RULES: t.Mapping[str, Rule] = {
         " of its pod."
     ),
     "messages_at_risk": Rule(
-        "If a shard replica is catching up, wait and run the playbook again. Otherwise consume the messages"
-        " that you need, then accept the loss by setting ``pc_discard_messages`` to the pods that the error"
-        " names."
+        "If a replica of a message shard is still catching up, wait and run the playbook again. Otherwise"
+        " the messages will be lost, so first consume those that you need. Then confirm the loss by setting"
+        " ``pc_discard_messages`` to the pods that the error names."
     ),
     "single_copy_topics": Rule(
         "Run the ``backup`` playbook regularly. Configure the brokers to create new topics with two or more"
         " replicas; existing topics keep their number of replicas."
     ),
     "restart_unsafe": Rule(
-        "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. Run the ``deploy``"
-        " playbook and the ``restart`` playbook, then restart the brokers. This turns off the failover of"
-        ' shards; see the documentation page "Node addresses".'
+        "Turn off shard failover, so that a restarting node is not removed from its shards: set"
+        " meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. Run the ``deploy`` playbook"
+        ' and the ``restart`` playbook, then restart the brokers. See the documentation page "Node'
+        ' addresses".'
     ),
     "ordinal_unknown": Rule(
         "Set ``pc_ordinal`` to the ordinal of an existing member. The ordinal is the number at the end of"
         " the pod's name."
     ),
     "log_window": Rule(
-        "If the message gives a value for ``pc_pause_writes``, set it to allow a pause of writes. Otherwise"
-        " reduce the write rate, or try again at a quieter time."
+        "If the message suggests a value for ``pc_pause_writes``, set that variable to let the playbook"
+        " pause writes for that many seconds. Otherwise reduce the write rate, or try again at a quieter"
+        " time."
     ),
     "member_held": Rule(
-        "If no replacement is running, run the ``replace_member`` playbook now, with ``pc_ordinal`` set to"
-        " the member that receives the copy.",
+        "If no member replacement is running, finish the interrupted one now: run the ``replace_member``"
+        " playbook with ``pc_ordinal`` set to the member that is being replaced.",
         sort_rank=5,
     ),
     "pause_exceeded": Rule("Increase ``pc_pause_writes`` (in seconds) and run the playbook again."),
@@ -234,8 +237,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "node_missing": Rule("Set ``pc_node`` to the names of existing Kubernetes nodes."),
     "node_alive": Rule(
-        "Repair the node, or power it off and wait a minute. To move members off a node that still works,"
-        " use the ``robustmq.placement_center.drain`` playbook."
+        "Repair the node, or power it off and wait a minute for Kubernetes to notice. To move members off a"
+        " node that still works, use the ``robustmq.placement_center.drain`` playbook."
     ),
     "not_its_node": Rule(
         "Set ``pc_node_off`` to the node that the ``status`` playbook shows for the member. If that node was"
@@ -244,7 +247,8 @@ RULES: t.Mapping[str, Rule] = {
     "node_open": Rule("Cordon the node first, or set ``pc_cordon=true`` to have the playbook cordon it."),
     "node_without_member": Rule("No action is needed, because no member runs on these nodes."),
     "foreign_pod": Rule(
-        "This is usually a scale-in that is still in progress. Wait for the extra pod to be deleted."
+        "An extra pod usually means that the StatefulSet is still scaling down. Wait for that pod to be"
+        " deleted."
     ),
     "no_members": Rule(
         "Run the ``deploy`` playbook to scale the StatefulSet back to its previous number of members."
@@ -282,11 +286,12 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "pod_terminating": Rule("Wait for the pod to be deleted. If it stays in Terminating, check its node."),
     "pod_not_ready": Rule(
-        "The other reasons that are reported for this member explain why its pod is not Ready.",
+        "To find out why the pod is not Ready, see the other problems that are reported for this member.",
         fixable_by_new_pod=True,
     ),
     "not_started": Rule(
-        "The reason that is reported for the member's pod explains why its container is not running.",
+        "To find out why the container is not running, see the problem that is reported for the member's"
+        " pod.",
         fixable_by_new_pod=True,
     ),
     "not_stable": Rule(
@@ -305,13 +310,14 @@ RULES: t.Mapping[str, Rule] = {
     "no_answer": Rule(
         "If the pod is Ready, check the network and the NetworkPolicy first. If the API server reaches pods"
         " through a tunnel, as on GKE and AKS, set ``pc_api_server_cidrs`` to the addresses of the tunnel's"
-        " pods. A hung member is restarted automatically only if its profile has a liveness probe, as"
-        " ``contract`` does. Otherwise save the member's log, and delete its pod once ``restart_safe`` in"
-        " the result of ``pc_health`` shows that this is safe.",
+        " pods. Kubernetes restarts a hung member only if it has a liveness probe, as in the ``contract``"
+        " profile. If there is no such probe, save the member's log. Then delete its pod, but only when"
+        " ``restart_safe`` in the result of the ``pc_health`` module shows that this is safe.",
         fixable_by_new_pod=True,
     ),
     "connection_cut": Rule(
-        "Read the member's log. A service mesh that enforces strict mTLS also closes these connections.",
+        "Read the member's log. If you use a service mesh, check whether it enforces strict mTLS, which also"
+        " causes closed connections.",
         fixable_by_new_pod=True,
     ),
     "garbled": Rule(
@@ -320,7 +326,7 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "raft_not_ready": Rule(
-        "The raft problems that are reported with this one explain why the member is not ready.",
+        "To find out why the member is not ready, see the other raft problems in this result.",
         fixable_by_new_pod=True,
     ),
     "cluster_disconnected": Rule(
@@ -350,7 +356,8 @@ RULES: t.Mapping[str, Rule] = {
         " volume is empty."
     ),
     "two_of_one_id": Rule(
-        "Stop the newer of the two members before both vote with the same raft ID. Then check their PVCs.",
+        "Two members have the same raft ID. Stop the newer member before both vote with that ID. Then check"
+        " their PVCs.",
         sort_rank=3,
     ),
     "split_brain": Rule(
@@ -370,24 +377,25 @@ RULES: t.Mapping[str, Rule] = {
         needs_intervention=True,
     ),
     "leader_deposed": Rule(
-        "Check the former leader's network: the member is cut off or was frozen. It becomes a follower by"
-        " itself once it reaches the other members.",
+        "Check the former leader's network: that member is cut off from the others, or its process was"
+        " frozen. It becomes a follower by itself once it reaches the other members.",
         sort_rank=9,
         blocks_backup=True,
         is_transient=True,
     ),
     "leaders_differ": Rule(
-        "This is normal right after an election. If it persists, the member is cut off, so check its"
-        " network.",
+        "Members can briefly disagree about the leader after an election. If this persists, the member is"
+        " cut off from the others, so check its network.",
         fixable_by_new_pod=True,
     ),
     "term_behind": Rule(
-        "This ends when the member hears from the leader. If it persists, the member is cut off or its join"
-        " did not finish.",
+        "The member's raft term catches up when it hears from the leader. If this persists, the member is"
+        " cut off from the others, or it did not finish joining the cluster.",
         fixable_by_new_pod=True,
     ),
     "not_voter": Rule(
-        "Wait for the member to catch up. If it does not become a voter, its join was interrupted."
+        "Wait for the member to catch up. If it still does not become a raft voter, it was interrupted while"
+        " joining the cluster."
     ),
     "lagging": Rule(
         "Wait for the member to catch up. If its lag grows, check its disk and network.",
@@ -405,8 +413,8 @@ RULES: t.Mapping[str, Rule] = {
         is_transient=True,
     ),
     "membership_changing": Rule(
-        "A membership change normally ends within moments. If it persists, the old or the new set of voters"
-        " has no majority running.",
+        "A raft membership change normally ends within moments. It needs a majority of both the old and the"
+        " new voters. If it persists, too few of those members are running.",
         blocks_backup=True,
         is_transient=True,
     ),
@@ -419,16 +427,17 @@ RULES: t.Mapping[str, Rule] = {
         " group."
     ),
     "join_blocked": Rule(
-        "Set ``pc_gather=true`` to move all raft leaders to one member first. A replacement from a copy of a"
-        " healthy member's volume does not need this.",
+        "Set ``pc_gather=true`` to move all raft leaders to one member first. This is not needed if the"
+        " member is replaced with a copy of a healthy member's volume.",
         is_side_effect=True,
         needs_intervention=True,
     ),
     "content_missing": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=10, is_stuck=True, unsafe_for_writes=True),
     "content_surplus": Rule(
         "On RobustMQ 0.1, replace the affected member with the ``robustmq.placement_center.replace_member``"
-        " playbook. On 0.4, decide which member has the correct records, back that member up"
-        " (``pc_ordinal``) with the ``robustmq.placement_center.backup`` playbook, and restore that backup.",
+        " playbook. On RobustMQ 0.4, first decide which member has the correct records. Back up that member"
+        " with the ``robustmq.placement_center.backup`` playbook, with ``pc_ordinal`` set to it. Then restore"
+        " that backup.",
         sort_rank=11,
         is_stuck=True,
         unsafe_for_writes=True,
@@ -493,8 +502,8 @@ RULES: t.Mapping[str, Rule] = {
         "Free up the resource that the node is short of: disk space, memory or process IDs."
     ),
     "not_in_service": Rule(
-        "This is normal for a moment after a pod starts. If it persists, compare the Service's selector with"
-        " the pod's labels.",
+        "A pod is briefly missing from the Service's endpoints after it starts. If this persists, compare"
+        " the Service's selector with the pod's labels.",
         fixable_by_new_pod=True,
     ),
     "claim_shared": Rule(
@@ -512,9 +521,10 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "claim_terminating": Rule(
         "Keep the pod running, set the PersistentVolume's reclaim policy to ``Retain``, and take a backup."
-        " If the pod is gone and only this collection's guard finalizer keeps the PVC, leave the finalizer"
-        " in place. Then use the ``robustmq.placement_center.replace_member`` playbook if a majority of the"
-        " members is running, or else the ``robustmq.placement_center.restore`` playbook.",
+        " If the pod is already gone, this collection's finalizer may be all that keeps the PVC from being"
+        " deleted. In that case, do not remove the finalizer. Then use the"
+        " ``robustmq.placement_center.replace_member`` playbook if a majority of the members is running. If"
+        " not, use the ``robustmq.placement_center.restore`` playbook.",
         silent_in_operations=("restore",),
     ),
     "claim_resizing": Rule(
@@ -529,8 +539,8 @@ RULES: t.Mapping[str, Rule] = {
         unsafe_for_writes=True,
     ),
     "free_space_unknown": Rule(
-        "Grant your account get on nodes/proxy (see ``docs/permissions/node-statistics.yml``), or skip the"
-        " free space check with ``pc_min_free_percent=0``.",
+        "Grant your account the RBAC verb get on nodes/proxy (see ``docs/permissions/node-statistics.yml``),"
+        " or skip the free space check with ``pc_min_free_percent=0``.",
         unsafe_for_writes=True,
     ),
     "space_unread": Rule(
@@ -547,7 +557,7 @@ RULES: t.Mapping[str, Rule] = {
         unsafe_for_writes=True,
     ),
     "check_failed": Rule(
-        "A custom check from ``pc_checks`` failed. Follow the message that its author wrote."
+        "A custom check from ``pc_checks`` failed. See that check's own message for what to do."
     ),
     "budget_missing": Rule("Run the ``deploy`` playbook to create the PodDisruptionBudget."),
     "budget_exhausted": Rule(
@@ -556,8 +566,8 @@ RULES: t.Mapping[str, Rule] = {
         is_side_effect=True,
     ),
     "budget_closed": Rule(
-        "Wait for the running operation to end. If it was killed, run it again or run the ``deploy``"
-        " playbook; either one allows evictions again."
+        "Wait for the running operation to end; it blocks evictions until then. If the operation was killed,"
+        " run it again or run the ``deploy`` playbook. Either one allows evictions again."
     ),
     "voters_together": Rule(
         "Once another node or zone is available, move one member with the"
@@ -569,8 +579,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_spread=DoNotSchedule``. This restarts the members one at a time."
     ),
     "policies_unenforced": Rule(
-        "Use a network plugin that enforces NetworkPolicies. If yours already does and was not recognized by"
-        " its name, no action is needed."
+        "Use a network plugin that enforces NetworkPolicies. The collection recognizes such plugins only by"
+        " name, so no action is needed if you know that yours enforces them."
     ),
     "revisions_differ": Rule(
         "Finish the rolling update with the ``robustmq.placement_center.upgrade`` playbook, or undo it with"
@@ -578,8 +588,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "restarted": Rule("Read the previous container's log to find out why it exited."),
     "live_copy_refused": Rule(
-        "Set ``pc_backup_source`` to ``snapshot`` or ``cold``. To accept a live copy, which may not open or"
-        " may lack writes, set ``pc_grade_c`` to true."
+        "Set ``pc_backup_source`` to ``snapshot`` or ``cold``. A copy of a running member's files can be"
+        " unreadable or miss writes. To accept that risk, set ``pc_grade_c`` to true."
     ),
     "voter_not_fit": Rule(
         "Unset ``pc_ordinal`` so that a suitable member is chosen for you, or wait until the requested"
@@ -625,20 +635,20 @@ RULES: t.Mapping[str, Rule] = {
         " stopped. If the server cannot open that copy either, the member's volume is damaged."
     ),
     "copy_short": Rule(
-        "Run the playbook again to make a new copy. If that copy also lacks entries, do not trust this"
-        " storage's snapshots."
+        "Run the playbook again to make a new copy. If that copy is also missing raft entries, do not rely"
+        " on volume snapshots from this storage system."
     ),
     "not_opened": Rule(
-        "Make sure that the cluster has capacity for one more member pod, or fix the cause that the message"
-        " names."
+        "Verifying the copy needs a temporary server pod. Make sure that the cluster has capacity for one"
+        " more member pod, or fix the cause that the message names."
     ),
     "copies_inconsistent": Rule(
         "Make every member healthy. If the raft leaders are on different members, run the ``gather``"
         " playbook. Then take a new backup."
     ),
     "messages_not_covered": Rule(
-        "Back up the brokers' volumes with another tool. For messages that are stored on members, use a"
-        " backup that contains every member's volume."
+        "Back up the brokers' volumes with another tool. To protect the messages that the members store, use"
+        " a backup that contains every member's volume."
     ),
     "clock_off": Rule("Correct the clock of the host that runs the module."),
     "mover_stuck": Rule(
@@ -646,8 +656,8 @@ RULES: t.Mapping[str, Rule] = {
         " lack of node capacity."
     ),
     "mover_killed": Rule(
-        "Find out whether the pods were evicted, ran out of memory or were deleted by hand. To give the data"
-        " mover pods more memory, set ``pc_mover_resources``.",
+        "Find out whether the data mover pods (restic or rclone) were evicted, ran out of memory or were"
+        " deleted by hand. To give them more memory, set ``pc_mover_resources``.",
         retry_in_new_pod=True,
     ),
     "mover_failed": Rule(
@@ -676,15 +686,15 @@ RULES: t.Mapping[str, Rule] = {
         never_retry=True,
     ),
     "repository_unreachable": Rule(
-        "Correct the address in ``pc_backup_repository``, or allow the data mover pods to connect to it."
-        " Then run the playbook again."
+        "Correct the address in ``pc_backup_repository``, or allow the data mover pods (restic or rclone) to"
+        " connect to that address. Then run the playbook again."
     ),
     "repository_full": Rule(
         "Free up space in the backup repository or enlarge its storage, then run the playbook again."
     ),
     "backup_incomplete": Rule(
-        "Check the file permissions on the volume: the data mover pods run as the same user as the members."
-        " What restic stored in this run is not a usable backup."
+        "Check that the members' user can read every file on the volume, because restic runs as that user."
+        " The data that restic stored in this run is not a usable backup."
     ),
     "data_damaged": Rule(
         "Do not trust any backup in this repository until ``restic check`` passes. Take a new backup to"
@@ -696,8 +706,9 @@ RULES: t.Mapping[str, Rule] = {
         " verified."
     ),
     "manifest_damaged": Rule(
-        "Do not restore from this manifest. If a second copy of the manifest is stored with the backup's"
-        " data, delete the backup's ConfigMap and run the playbook again. Otherwise use a different backup.",
+        "Do not restore from this backup manifest. If a second copy of the manifest is stored with the"
+        " backup's data, delete the backup's ConfigMap and run the playbook again to use that copy. Otherwise"
+        " use a different backup.",
         manifest_untrusted=True,
     ),
     "manifest_unknown_schema": Rule(
@@ -726,8 +737,8 @@ RULES: t.Mapping[str, Rule] = {
         "Set ``pc_namespace`` and ``pc_name`` to the namespace and name of the cluster that was backed up."
     ),
     "other_cluster": Rule(
-        "If you intend to clone that cluster, and the original no longer runs at the same addresses, set"
-        " ``pc_restore_clone`` to true."
+        "To restore into a different Kubernetes cluster on purpose, set ``pc_restore_clone`` to true. Do"
+        " this only if the original members no longer run at the same addresses."
     ),
     "other_profile": Rule(
         "Unset ``pc_profile``. If the existing StatefulSet has a different profile than the backup, delete"
@@ -743,8 +754,8 @@ RULES: t.Mapping[str, Rule] = {
         " CSI driver that took the snapshot."
     ),
     "secret_missing": Rule(
-        "Create the Secret with the repository's password, and its namespace first if that is missing. Or"
-        " set ``pc_backup_secret`` to an existing Secret."
+        "Create the Secret that contains the backup repository's password. If its namespace is missing,"
+        " create the namespace first. Or set ``pc_backup_secret`` to an existing Secret."
     ),
     "restore_unfinished": Rule(
         "Run the ``restore`` playbook again with the same ``pc_backup_id`` as the unfinished run. To undo"
@@ -754,8 +765,8 @@ RULES: t.Mapping[str, Rule] = {
         "Run the ``restore`` playbook again with ``pc_restore_rollback=true`` to finish rolling back."
     ),
     "restore_opened": Rule(
-        "The volumes from before the restore are kept. If you must return to them anyway, back up the"
-        " current data first and ask for help."
+        "The volumes from before the restore still exist. If you must return to them and lose the newer"
+        " writes, back up the current data first and ask for help."
     ),
     "drill_failed": Rule(
         "Rely on a different backup until you know why this restore test failed. Take a new backup and test"
@@ -767,12 +778,12 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "nothing_to_roll_back": Rule("No action is needed, because no restore is in progress."),
     "journal_damaged": Rule(
-        "Put the original content back into the restore's journal, the ConfigMap NAME-restore. Without the"
-        " journal, you must bind the PVCs to their volumes by hand."
+        "Put the original content back into the ConfigMap NAME-restore, the journal in which the restore"
+        " records its progress. Without the journal, you must bind the PVCs to their volumes by hand."
     ),
     "volume_foreign": Rule(
-        "Find out which PVC, restore journal or backup manifest refers to this volume or snapshot, and who"
-        " wrote that reference."
+        "This volume or snapshot does not belong to the cluster. Find out which PVC, restore journal or"
+        " backup manifest refers to it, and who wrote that reference."
     ),
     "identity_unknown": Rule(
         "Report this as a bug, and include the file that the message names. No member was stopped."
@@ -820,8 +831,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "no_snapshot_class": Rule(
         "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass."
-        " Otherwise back up with another ``pc_backup_method``; for a member replacement, set"
-        " ``pc_pause_writes`` as the message says."
+        " Otherwise choose another ``pc_backup_method`` for backups. To replace a member without snapshots,"
+        " set ``pc_pause_writes`` as the message says."
     ),
     "retention_delete": Rule(
         "Set whenDeleted and whenScaled to ``Retain`` in the StatefulSet's"
@@ -858,11 +869,13 @@ RULES: t.Mapping[str, Rule] = {
         " name."
     ),
     "volume_left": Rule(
-        "If scaling has already started, first scale back to the previous ``pc_replicas``. Otherwise make"
-        " sure that the leftover PVC's volume is retained, then delete that PVC."
+        "If scaling has already started, first scale back to the previous value of ``pc_replicas``."
+        " Otherwise delete the leftover PVC, after making sure that its PersistentVolume's reclaim policy is"
+        " Retain."
     ),
     "volume_changed": Rule(
-        "Run the ``recover`` playbook, because the member no longer has the volume that it hibernated with."
+        "Run the ``recover`` playbook, because the member's volume is not the one that it had when the"
+        " cluster was hibernated."
     ),
     "woke_behind": Rule(
         "Run the ``restore`` playbook with ``pc_backup_id`` set to the backup that was taken before the"
@@ -886,8 +899,9 @@ RULES: t.Mapping[str, Rule] = {
         " backup."
     ),
     "quorum_lives": Rule(
-        "Run the ``replace_member`` playbook for each member that has lost its volume (``pc_ordinal``). Or"
-        " scale the StatefulSet to zero and run this playbook again."
+        "The cluster still has a quorum, so run the ``replace_member`` playbook for each member that has"
+        " lost its volume (``pc_ordinal``). To recover anyway, scale the StatefulSet to zero and run this"
+        " playbook again."
     ),
     "survivor_foreign": Rule(
         "Add the member's ordinal to ``pc_lost`` so that its volume is not used, or restore a backup instead."

@@ -171,7 +171,8 @@ class Redactor:
     def redact_object(self, value: t.Any, has_user_keys: bool = False) -> t.Any:
         """Return a copy of a Kubernetes object, or of a part of one, with its secrets hidden.
 
-        :param has_user_keys: a user chose the keys, so a key's name can mark its value as a secret.
+        :param has_user_keys: the keys are user-defined rather than Kubernetes field names. A value is then
+            hidden if its key looks secret, such as ``password``.
         """
         if isinstance(value, str):
             return self.redact_config(value) if has_user_keys and "\n" in value else self.redact_text(value)
@@ -220,7 +221,7 @@ class Redactor:
         }
 
     def _redact_value(self, value: t.Any, remember: bool) -> t.Any:
-        """Return the placeholder for a secret. If the secret is a dict or list, all of it is secret."""
+        """Return the placeholder that replaces a secret value. A dict or list is replaced as a whole."""
         if value is None or isinstance(value, bool):
             return value
         if isinstance(value, (dict, list)):
@@ -334,7 +335,10 @@ def _find_closing_delimiter(value: str) -> str:
 
 
 def _is_string_map(value: t.Any) -> bool:
-    """Return whether the value is a dict of strings, unlike the ``data`` of a ControllerRevision."""
+    """Return whether the value is a dict whose values are all strings.
+
+    This tells a ConfigMap's ``data`` from a ControllerRevision's ``data``, which contains nested objects.
+    """
     return isinstance(value, dict) and all(isinstance(inner, str) for inner in value.values())
 
 
@@ -382,7 +386,7 @@ def is_secret_name(name: str) -> bool:
 
 
 def is_secret_metadata_name(name: str) -> bool:
-    """Return whether the name only describes a secret, as ``token_file`` does."""
+    """Return whether a setting holds information about a secret, such as ``token_file``, not the secret."""
     return not _METADATA_NAME_SUFFIXES.isdisjoint(_split_into_words(name)[-1:])
 
 

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parses untrusted text: a member's response, a log, or a value in a ConfigMap or annotation. Pure.
 
-Such text can contain anything. Call ``parse_json``, check the result with ``has_typed_keys`` before using its
-keys, and catch ``ValueError``.
+Such text can contain anything. Call ``parse_json``, check the result with ``is_dict_with_value_types`` before
+using its keys, and catch ``ValueError``.
 """
 
 from __future__ import annotations

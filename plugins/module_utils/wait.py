@@ -15,7 +15,10 @@ T = t.TypeVar("T")
 
 @dataclass(frozen=True)
 class Clock:
-    """A source of time in seconds. ``pause`` may return early when something may have changed."""
+    """The time functions that a wait uses, in seconds. Tests can replace them.
+
+    ``pause`` is allowed to return early, for example when a watched object changes.
+    """
 
     now: t.Callable[[], float] = time.monotonic
     pause: t.Callable[[float], None] = time.sleep
@@ -44,7 +47,7 @@ def poll_until_timeout(
 
 @dataclass(frozen=True)
 class Waiter:
-    """How an operation waits: for a limited time, and only while the run may continue."""
+    """Polls, retries and sleeps with a timeout, and aborts the wait if the operation must stop."""
 
     timeout_seconds: float
     check: t.Callable[[], None] = lambda: None  # raises when the run must stop, as after a lost Lease
@@ -74,7 +77,7 @@ class Waiter:
             self.clock.pause(1.0)
 
     def sleep(self, seconds: float) -> None:
-        """Let time pass, and check once a second that the run may continue."""
+        """Sleep for ``seconds``. Call ``check`` once a second, which raises if the operation must stop."""
         end = self.clock.now() + seconds
         while (remaining := end - self.clock.now()) > 0:
             self.check()
@@ -83,11 +86,11 @@ class Waiter:
     def with_check(self, extra_check: t.Callable[[], object]) -> Waiter:
         """Return a waiter that also stops when ``extra_check`` raises."""
 
-        def check_both() -> None:
+        def run_both_checks() -> None:
             self.check()
             extra_check()
 
-        return replace(self, check=check_both)
+        return replace(self, check=run_both_checks)
 
     def without_check(self) -> Waiter:
         """Return a waiter for cleanup that must finish even after the run was told to stop."""
@@ -113,10 +116,10 @@ def observe_or_wait(
     log: t.Callable[[str], None],
     pause_seconds: float,
 ) -> T | None:
-    """Return one observation. While the API server is down, log that, sleep and return None.
+    """Call ``observe`` and return its result. If the API server is down, log that, sleep and return None.
 
-    :param last_success: the ``time.monotonic`` of the last successful observation. If None, an outage is not
-        tolerated.
+    :param last_success: the ``time.monotonic`` of the last successful observation. If None, an outage raises
+        immediately.
     :raises Unreachable: the last successful observation is more than ``timeout_seconds`` ago.
     """
     try:

@@ -22,7 +22,11 @@ KONNECTIVITY_PEERS: tuple[Object, ...] = tuple(
 
 
 def build_api_server_peers(server_cidrs: t.Iterable[str]) -> list[Object]:
-    """Return the NetworkPolicy peers for these API server CIDRs and Konnectivity; empty without CIDRs."""
+    """Return the NetworkPolicy peers that let the API server reach the pods.
+
+    The peers are the given CIDRs and the Konnectivity agents, which tunnel the API server's traffic on some
+    clusters. The list is empty if no CIDR is given.
+    """
     peers: list[Object] = [{"ipBlock": {"cidr": cidr}} for cidr in server_cidrs]
     return [*peers, *KONNECTIVITY_PEERS] if peers else []
 
@@ -30,11 +34,11 @@ def build_api_server_peers(server_cidrs: t.Iterable[str]) -> list[Object]:
 def find_api_server_peers(policy: Object, server_cidrs: t.Container[str]) -> list[Object]:
     """Return the ingress peers of a NetworkPolicy that admit the API server.
 
-    A peer counts if it selects Konnectivity agents, or if its CIDR is in ``server_cidrs`` or in the policy's
-    annotation. If no CIDR matches, all ``ipBlock`` peers count, because an API server that is locked out can
-    no longer reach any member.
+    These are the peers that select Konnectivity agents, and the peers whose CIDR is in ``server_cidrs`` or in
+    the policy's ``api-servers`` annotation. If no CIDR matches, all ``ipBlock`` peers are returned. That is
+    the safe choice, because omitting the API server's peer would cut it off from every member.
 
-    :param server_cidrs: the API server's addresses, as far as they are known.
+    :param server_cidrs: the known addresses of the API server.
     """
     annotation = (policy.get("metadata", {}).get("annotations") or {}).get(API_SERVERS_ANNOTATION, "")
     annotated_cidrs = str(annotation).split(",")

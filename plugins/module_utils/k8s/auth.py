@@ -55,7 +55,7 @@ _NON_SECRET_KEYS = ("client-key", "auth-provider")
 
 
 class ConnectionSettings(t.NamedTuple):
-    """Connection settings that are simple enough to use without the Kubernetes client."""
+    """The API server URL, TLS settings and credentials for connecting without the ``kubernetes`` library."""
 
     host: str
     token: str | None = None
@@ -72,7 +72,11 @@ class _UnsupportedSettings(Exception):
 
 
 def read_simple_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings | None:
-    """Return the connection settings, or None if kubernetes.core must interpret or reject them."""
+    """Return the host, TLS settings and credentials from the options, the environment or the kubeconfig.
+
+    Return None if the settings are invalid or use a feature that only kubernetes.core supports. The caller
+    then connects through kubernetes.core.
+    """
     try:
         return _build_settings(_merge_options_with_env(options, env), env)
     except Exception:
@@ -83,7 +87,8 @@ def find_option_overridden_by_env(options: ReadOnlyDict, env: ReadOnlyDict) -> t
     """Return the name and printable value of an option that ``K8S_AUTH_HOST`` would override, or None.
 
     kubernetes.core reads every unset option from the environment, and a host takes precedence over any
-    kubeconfig. A run over many clusters would therefore reach the environment's cluster every time.
+    kubeconfig. A playbook that loops over several clusters would then send every request to
+    ``K8S_AUTH_HOST``.
     """
     host = env.get("K8S_AUTH_HOST")
     option = next((name for name in ("context", "kubeconfig") if options.get(name)), None)
@@ -169,7 +174,7 @@ def _build_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSetti
 
 
 def _settings_from_kubeconfig(config: ReadOnlyDict, context: str | None, folder: str) -> ConnectionSettings:
-    def get_entry(kind: str, name: str) -> dict[str, t.Any]:
+    def get_kubeconfig_entry(kind: str, name: str) -> dict[str, t.Any]:
         (match,) = (entry[kind] for entry in config[f"{kind}s"] if entry["name"] == name)
         return match
 
@@ -184,10 +189,10 @@ def _settings_from_kubeconfig(config: ReadOnlyDict, context: str | None, folder:
             raise _UnsupportedSettings
         return data or path
 
-    context_entry = get_entry("context", config["current-context"] if context is None else context)
+    context_entry = get_kubeconfig_entry("context", config["current-context"] if context is None else context)
     cluster, user = (
-        get_entry("cluster", context_entry["cluster"]),
-        get_entry("user", context_entry["user"]) if context_entry.get("user") else {},
+        get_kubeconfig_entry("cluster", context_entry["cluster"]),
+        get_kubeconfig_entry("user", context_entry["user"]) if context_entry.get("user") else {},
     )
     unsupported_keys = [
         key
@@ -264,9 +269,10 @@ def _check_kubeconfig(options: ReadOnlyDict, env: ReadOnlyDict) -> None:
 
 
 def _check_host_has_credentials(options: ReadOnlyDict, env: ReadOnlyDict, config: str) -> None:
-    """Check that a connection by host has credentials, either from options or from a kubeconfig.
+    """Check that the options or a kubeconfig provide credentials when an API server host is set.
 
-    Without either, the Kubernetes client complains about a kubeconfig that the user never meant to use.
+    Without credentials, the Kubernetes client would report a misleading error about a kubeconfig that the
+    user never meant to use.
     """
     has_credential_option = any(
         _get_option_with_source(options, env, name)[0]

@@ -92,8 +92,9 @@ class Kube:
     def exists(self, kind: str, name: str, namespace: str, strict: bool = False) -> bool:
         """Return whether an object exists.
 
-        A Secret is not read. A dry-run create shows whether its name is taken. If that request is rejected,
-        the Secret is assumed to exist.
+        For a Secret, this method avoids reading the object. It sends a dry-run create instead, which fails
+        with a conflict if the Secret exists. If the dry run is rejected for another reason, the Secret is
+        assumed to exist.
 
         :raises PcError: ``strict`` is set and the Secret's existence cannot be determined.
         """
@@ -491,11 +492,11 @@ def check_references_exist(
     planned_objects: t.Iterable[Object] = (),
     referrer: str = "the pod template",
 ) -> list[Refused]:
-    """Return a refusal for each required ConfigMap or Secret that is missing and would block a pod.
+    """Return a failed precondition for each missing ConfigMap or Secret that a pod needs to start.
 
-    :param references: the result of ``pod_references.find_config_references``.
+    :param references: the result of ``pod_references.find_configmap_and_secret_references``.
     :param planned_objects: objects that are about to be created, and therefore count as existing.
-    :param referrer: how the message refers to the pod template.
+    :param referrer: the words that name the pod template in the error message.
     """
     planned = {(obj["kind"], obj["metadata"]["name"]) for obj in planned_objects}
     refusals = []

@@ -28,7 +28,7 @@ def describe_expired(pem: bytes, token: str, now: float) -> str:
 
 
 def describe_expiring_soon(pem: bytes, token: str, now: float) -> str:
-    """Return a sentence for each credential that expires within ``EXPIRY_WARNING_DAYS``, or nothing."""
+    """Return one sentence for each credential that expires within ``EXPIRY_WARNING_DAYS``; empty if none."""
     return " ".join(
         f"The Kubernetes {credential} expires on {expiry:%Y-%m-%d at %H:%M} UTC."
         for credential, expiry in _read_expiry_times(pem, token).items()

@@ -80,13 +80,13 @@ def authenticate_with_timeout(authenticate: t.Callable[[], T], timeout_seconds: 
     results: list[T] = []
     errors: list[Exception] = []
 
-    def run() -> None:
+    def authenticate_in_thread() -> None:
         try:
             results.append(authenticate())
         except Exception as exc:
             errors.append(exc)
 
-    thread = threading.Thread(target=run, name="login", daemon=True)
+    thread = threading.Thread(target=authenticate_in_thread, name="login", daemon=True)
     thread.start()
     thread.join(timeout_seconds)
     if errors:
@@ -97,6 +97,8 @@ def authenticate_with_timeout(authenticate: t.Callable[[], T], timeout_seconds: 
             " It may be waiting for interactive input."
         )
         raise Unauthorized(
-            message, "Log in manually first. ``kubectl config view --minify`` shows the plugin's command."
+            message,
+            "Log in manually first, by running the credential plugin yourself."
+            " ``kubectl config view --minify`` shows the plugin's command.",
         )
     return results[0]

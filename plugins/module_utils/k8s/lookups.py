@@ -16,7 +16,7 @@ from .client import Kube
 def list_api_server_cidrs(kube: Kube) -> tuple[str, ...]:
     """Return the CIDRs from which the API server's pod proxy connects, for use in a NetworkPolicy.
 
-    :raises Forbidden: the user may not list EndpointSlices in the ``default`` namespace.
+    :raises Forbidden: the user is not allowed to list EndpointSlices in the ``default`` namespace.
     """
     cidrs: set[str] = set()
     for endpoint_slice in kube.list_objects(
@@ -36,9 +36,9 @@ def list_api_server_cidrs_if_allowed(kube: Kube) -> tuple[str, ...] | None:
 
 
 def read_cluster_domain(kube: Kube, nodes: t.Sequence[Object]) -> str:
-    """Return the cluster's DNS domain, which the kubelet writes into each pod's resolv.conf.
+    """Return the cluster's DNS domain, from the kubelet configuration of the first node.
 
-    The result is empty if the user may not query the first node's kubelet, or if it does not respond.
+    Return an empty string if the kubelet does not respond, or the user is not allowed to query it.
     """
     for node in nodes[:1]:
         with contextlib.suppress(PcError):
@@ -54,7 +54,10 @@ NODE_AUTOSCALER_API_GROUPS = ("karpenter.sh", "auto.gke.io")
 
 
 def ignore_node_size_if_autoscaled(kube: Kube, refusals: list[Refused]) -> list[Refused]:
-    """Return the refusals, without ``node_too_small`` if an autoscaler can create larger nodes."""
+    """Remove ``node_too_small`` from the failed preconditions if the cluster has a node autoscaler.
+
+    The autoscaler can create a node that is large enough. Return the remaining failed preconditions.
+    """
     other_refusals = [refusal for refusal in refusals if refusal.reason != "node_too_small"]
     if len(other_refusals) == len(refusals):
         return refusals

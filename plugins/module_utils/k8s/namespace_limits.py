@@ -38,11 +38,15 @@ def fit_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> 
 
 
 def _clamp_resource(requests: Object, limits: Object, resource: str, item: Object) -> None:
-    def get_bound(kind: str) -> Fraction | None:
+    def get_limit_range_value(kind: str) -> Fraction | None:
         quantity = (item.get(kind) or {}).get(resource)
         return None if quantity is None else parse_quantity(quantity)
 
-    minimum, maximum, max_ratio = get_bound("min"), get_bound("max"), get_bound("maxLimitRequestRatio")
+    minimum, maximum, max_ratio = (
+        get_limit_range_value("min"),
+        get_limit_range_value("max"),
+        get_limit_range_value("maxLimitRequestRatio"),
+    )
     default_limit = (item.get("default") or {}).get(resource)  # applies to a container without a limit
     clamped = []
     for value in (requests.get(resource), limits.get(resource, default_limit)):
@@ -85,21 +89,21 @@ def compute_pvc_quota_demand(storage_class: str, size: str, count: int) -> Quota
 
 
 def filter_applicable_quotas(quotas: t.Iterable[Object], pod_spec: Object | None = None) -> list[Object]:
-    """Return the ResourceQuotas whose scopes cover this collection's PVCs or a pod with this spec.
+    """Return the ResourceQuotas that apply to this collection's PVCs, or to a pod with this spec.
 
-    A quota with an unknown scope is omitted and left for the API server to enforce.
+    A quota with an unknown scope is omitted. The API server still enforces that quota.
 
     :param pod_spec: the spec of a pod template, or None if no pod will be created.
     """
 
-    def is_applicable(quota: Object) -> bool:
+    def is_quota_applicable(quota: Object) -> bool:
         spec = quota.get("spec", {})
         rules = [{"scopeName": name, "operator": "Exists"} for name in spec.get("scopes") or ()]
         selector = spec.get("scopeSelector") or {}
         rules += selector.get("matchExpressions") or ()
         return all(_matches_quota_scope(rule, pod_spec) for rule in rules)
 
-    return [quota for quota in quotas if is_applicable(quota)]
+    return [quota for quota in quotas if is_quota_applicable(quota)]
 
 
 def _matches_quota_scope(rule: Object, pod_spec: Object | None) -> bool:
@@ -162,5 +166,5 @@ def find_exceeded_quotas(
 
 
 def is_quota_error(error: Exception) -> bool:
-    """Return whether a ResourceQuota rejected the request, or the pod of a Job."""
+    """Return whether the error says that a request, or a Job's pod, exceeded a ResourceQuota."""
     return "exceeded quota" in str(error)

@@ -41,7 +41,7 @@ def get_true_conditions(obj: Object) -> set[str]:
 
 
 def get_container_status(pod: Object, name: str) -> Object:
-    """Return the status of the named container, or an empty dict. Sidecars may be listed before it."""
+    """Return the status of the pod's container with this name, or an empty dict if there is none."""
     statuses = pod.get("status", {}).get("containerStatuses") or []
     container_status: Object = next((status for status in statuses if status["name"] == name), {})
     return container_status

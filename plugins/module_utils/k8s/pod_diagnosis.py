@@ -62,7 +62,10 @@ START_FAILURE_REASONS = ("StartError", "ContainerCannotRun")
 
 
 def describe_abnormal_termination(pod: Object, container_name: str) -> str:
-    """Return why Kubernetes killed or could not start a container or its pod; empty if neither happened."""
+    """Describe why a container was killed or failed to start, for example OOMKilled or an eviction.
+
+    Return an empty string if neither happened to the container or its pod.
+    """
     terminated = get_container_status(pod, container_name).get("state", {}).get("terminated") or {}
     if terminated.get("reason") == OOM_KILLED:
         return f"{OOM_KILLED}: the container exceeded its memory limit"

@@ -121,7 +121,10 @@ def build_path(
     query: t.Mapping[str, str] | None = None,
     subresource: str = "",
 ) -> str:
-    """Return the URL path of an object or its subresource or, without a name, of the kind's collection."""
+    """Return the API path of an object or of its subresource.
+
+    If ``name`` is empty, return the path that lists all objects of the kind.
+    """
     prefix, plural, namespaced = API_RESOURCE_BY_KIND[kind]
     parts = [prefix]
     if namespaced:

@@ -39,10 +39,10 @@ SELECTOR_FIELD_BY_KIND = {
 
 
 def selects_other_pods(obj: Object, labels: t.Mapping[str, str]) -> bool:
-    """Return whether the object has a pod selector that does not match these labels.
+    """Return whether a Service, PodDisruptionBudget or NetworkPolicy has a selector that misses the labels.
 
-    This happens in a migration: the user points the client Service at the new cluster, and then destroys the
-    old cluster.
+    For example, a user who migrates to a new cluster points the client Service at the new pods before
+    destroying the old cluster.
     """
     kind = obj["kind"]
     selector = (obj.get("spec") or {}).get(SELECTOR_FIELD_BY_KIND.get(kind, ""))

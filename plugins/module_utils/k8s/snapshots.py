@@ -37,7 +37,10 @@ class VolumeSnapshotClient:
     waiter: Waiter
 
     def choose_snapshot_class(self, driver: str, requested: str) -> str:
-        """Return the requested VolumeSnapshotClass, else the driver's default, else its first by name.
+        """Return the name of the VolumeSnapshotClass to use with this CSI driver.
+
+        Use the requested class if there is one. Otherwise use the driver's default class or, if it has no
+        default, its alphabetically first class.
 
         :raises Refused: the CSI driver has no class, or none with the requested name.
         """
@@ -67,7 +70,9 @@ class VolumeSnapshotClient:
     def create_and_wait_until_ready(
         self, name: str, pvc_name: str, snapshot_class: str, labels: t.Mapping[str, str]
     ) -> ReadySnapshot:
-        """Snapshot a PVC, wait until the snapshot is ready, and set it to outlive its namespace.
+        """Create a VolumeSnapshot of a PVC, and wait until it is ready to use.
+
+        The deletion policy is set to Retain, so the stored snapshot survives the deletion of the namespace.
 
         :raises Refused: the CSI driver reports an error, which the message quotes.
         :raises TimedOut: the snapshot does not become ready in time.
@@ -78,7 +83,10 @@ class VolumeSnapshotClient:
     def create_and_wait_until_taken(
         self, name: str, pvc_name: str, snapshot_class: str, labels: t.Mapping[str, str]
     ) -> None:
-        """Snapshot a PVC, and return once its content is fixed. It may need minutes more to get ready."""
+        """Create a VolumeSnapshot of a PVC, and wait until the CSI driver has taken the snapshot.
+
+        Later writes to the PVC are not in the snapshot. It can take minutes more to become ready to use.
+        """
         self.kube.create(self.build_snapshot_object(name, pvc_name, snapshot_class, labels))
         self._wait_for_status_field(name, "creationTime", "readyToUse")
 
@@ -93,7 +101,7 @@ class VolumeSnapshotClient:
     def import_snapshot(
         self, name: str, handle: str, driver: str, labels: t.Mapping[str, str]
     ) -> ReadySnapshot:
-        """Create a VolumeSnapshot and its content for a snapshot that exists in the storage backend.
+        """Create a VolumeSnapshot and a VolumeSnapshotContent for a snapshot in the storage backend.
 
         Objects that already exist are reused.
         """
@@ -124,7 +132,10 @@ class VolumeSnapshotClient:
         return self.wait_until_ready(name, labels)
 
     def wait_until_ready(self, name: str, labels: t.Mapping[str, str]) -> ReadySnapshot:
-        """Wait until a snapshot can be used, and set it to outlive its namespace."""
+        """Wait until a VolumeSnapshot is ready to use, then set its deletion policy to Retain.
+
+        The stored snapshot then survives the deletion of the namespace.
+        """
         snapshot = self._wait_for_status_field(name, "readyToUse")
         return self._retain_content(
             name, snapshot["status"]["boundVolumeSnapshotContentName"], snapshot, labels
@@ -200,7 +211,10 @@ class VolumeSnapshotClient:
     def _retain_content(
         self, name: str, content_name: str, snapshot: Object, labels: t.Mapping[str, str]
     ) -> ReadySnapshot:
-        """Label the VolumeSnapshotContent and set its deletion policy to Retain, regardless of its class."""
+        """Label the VolumeSnapshotContent and set its deletion policy to Retain.
+
+        This overrides the policy from the VolumeSnapshotClass.
+        """
         patch = {"metadata": {"labels": dict(labels)}, "spec": {"deletionPolicy": "Retain"}}
         content = self._patch_content_or_fail(content_name, name, patch)
         return ReadySnapshot(
@@ -224,7 +238,10 @@ class VolumeSnapshotClient:
         )
 
     def delete_snapshot(self, snapshot: Object, keep_data: bool = False) -> None:
-        """Delete a VolumeSnapshot, its content and, unless ``keep_data`` is set, the stored snapshot."""
+        """Delete a VolumeSnapshot and its VolumeSnapshotContent.
+
+        The snapshot in the storage backend is deleted too, unless ``keep_data`` is set.
+        """
         content_name = snapshot.get("status", {}).get("boundVolumeSnapshotContentName")
         if not content_name:
             content_name = f"snapcontent-{snapshot['metadata']['uid']}"
@@ -279,11 +296,11 @@ class VolumeSnapshotClient:
     ) -> Object | None:
         """Patch a VolumeSnapshotContent. Return None if it is gone or belongs to another VolumeSnapshot.
 
-        A content is cluster-scoped, so its owner is checked first. The resourceVersion that was checked is
-        the patch's precondition.
+        A VolumeSnapshotContent is cluster-scoped, so this method first checks which VolumeSnapshot it belongs
+        to. The patch applies only if the object has not changed since that check.
         """
 
-        def try_patch() -> Object | None:
+        def check_owner_and_patch() -> Object | None:
             content = self.kube.get("VolumeSnapshotContent", content_name) if content_name else None
             if content is None or not self._is_content_of_snapshot(content, snapshot_name, snapshot_uid):
                 return None
@@ -299,7 +316,7 @@ class VolumeSnapshotClient:
                     raise
                 return None  # the snapshot controller deleted the content in the meantime
 
-        return retry_on_conflict(try_patch)
+        return retry_on_conflict(check_owner_and_patch)
 
     def _is_content_of_snapshot(self, content: Object, snapshot_name: str, snapshot_uid: str) -> bool:
         ref = content["spec"].get("volumeSnapshotRef") or {}
@@ -313,6 +330,6 @@ def _build_deletion_policy_patch(keep_data: bool) -> Object:
 
 
 def get_snapshot_handle(content: Object) -> str | None:
-    """Return the storage backend's ID of a snapshot, or None if the content does not have one yet."""
+    """Return the storage backend's ID of a snapshot, or None if the VolumeSnapshotContent has no ID yet."""
     status, source = content.get("status", {}), content["spec"].get("source", {})
     return status.get("snapshotHandle") or source.get("snapshotHandle")

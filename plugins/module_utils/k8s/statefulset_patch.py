@@ -26,8 +26,8 @@ def patch_without_restart(kube: Kube, statefulset: Object, patch: Object) -> Obj
             " template on every write, so Kubernetes would restart all members."
         )
         hint = (
-            "Run the ``deploy`` playbook, which moves the members to the changed pod template one at a time"
-            " with health checks. Then try again."
+            "Run the ``deploy`` playbook, which applies the changed pod template to one member at a time"
+            " and checks its health. Then try again."
         )
         raise Refused("template_changed", message, hint)
     return kube.merge_patch(*patch_args)

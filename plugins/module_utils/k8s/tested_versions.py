@@ -10,9 +10,11 @@ OLDEST_TESTED, NEWEST_TESTED = (1, 29), (1, 37)
 
 
 def version_warnings(git_version: str) -> list[str]:
-    """Return a warning if the server is older than the tested range; empty if its version is unreadable.
+    """Return a warning if Kubernetes is older than every version that the collection is tested on.
 
-    :param git_version: as the API server reports it, for example ``v1.28.15-eks-d96d92f``.
+    The list is empty if the version is new enough or cannot be parsed.
+
+    :param git_version: the version that the API server reports, for example ``v1.28.15-eks-d96d92f``.
     """
     match = re.match(r"v?(\d+)\.(\d+)", git_version)
     if not match or (int(match[1]), int(match[2])) >= OLDEST_TESTED:

@@ -84,7 +84,10 @@ class Transport:
         )
 
     def describe_expiring_credentials(self) -> str:
-        """Return a warning about credentials that expire soon; empty if none do or they renew themselves."""
+        """Return a warning about credentials that expire soon.
+
+        Return an empty string if no credential expires soon, or if the credentials are renewed automatically.
+        """
         connection = self._connection
         return (
             ""
@@ -95,7 +98,7 @@ class Transport:
         )
 
     def _try_reauthenticate(self, rejected: Connection) -> bool:
-        """Reload the credentials from their source, and return whether there are new ones to retry with.
+        """Reload the credentials from their source. Return True if new credentials are available for a retry.
 
         :param rejected: the connection whose credentials were rejected.
         """
@@ -183,10 +186,11 @@ class Transport:
     def _wait_if_denial_is_transient(
         self, request_key: tuple[str, str], response: HttpResponse, deadline: float
     ) -> bool:
-        """Pause and return True if a request that was allowed earlier is now denied and worth retrying.
+        """Return True, after a short sleep, if the caller should retry a request that was denied.
 
-        An API server briefly denies all requests after it starts, or while it cannot verify tokens. Expired
-        credentials do not recover, so they are not retried.
+        A retry is worthwhile only if the same request was allowed earlier. An API server briefly denies all
+        requests after it starts, or while it cannot verify tokens. A request with expired credentials is
+        never retried.
         """
         if not rest.is_access_denied(response, request_key[1]):
             self._previously_allowed_requests.add(request_key)

@@ -22,7 +22,10 @@ def format_retain_pv_command(name: str) -> str:
 
 
 def format_unbind_pv_command(names: t.Iterable[str]) -> str:
-    """Return the kubectl command that lets PersistentVolumes bind to new PVCs with their old PVCs' names."""
+    """Return the kubectl command that removes the old PVC's UID from each PersistentVolume's ``claimRef``.
+
+    Each volume can then bind to a new PVC that has the same name as the old PVC.
+    """
     return _format_patch_pv_command(
         " ".join(names), {"spec": {"claimRef": {"uid": None, "resourceVersion": None}}}
     )

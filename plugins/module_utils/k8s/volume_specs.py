@@ -32,10 +32,11 @@ def build_reserve_for_pvc_patch(resource_version: str, namespace: str, pvc_name:
 
 
 def build_delete_with_pvc_patch(resource_version: str, pvc_uid: str) -> Object:
-    """Return a patch that makes Kubernetes delete a PersistentVolume together with its PVC.
+    """Return a patch that makes Kubernetes delete a PersistentVolume when its PVC is gone.
 
-    A volume that is only reserved (empty ``pvc_uid``) would never be released. The patch therefore gives its
-    ``claimRef`` the UID of a PVC that does not exist.
+    An empty ``pvc_uid`` means that the volume is reserved for a PVC but not bound. Kubernetes never releases
+    such a volume. The patch therefore puts a made-up UID into the ``claimRef``, so that the PVC appears to
+    have been deleted.
     """
     patch = build_reclaim_policy_patch("Delete", resource_version)
     if not pvc_uid:

@@ -33,23 +33,24 @@ def get_claim_ref(volume: Object) -> ClaimRef:
 def make_claim_ref_matcher(pvc: ClaimRef) -> t.Callable[[ClaimRef], bool]:
     """Return a predicate that checks whether a volume's ``claimRef`` refers to this PVC."""
 
-    def matches(ref: ClaimRef) -> bool:
+    def refers_to_pvc(ref: ClaimRef) -> bool:
         if ref[:2] != pvc[:2]:
             return False
         has_both_uids = ref.uid and pvc.uid
         return ref.uid == pvc.uid or not has_both_uids
 
-    return matches
+    return refers_to_pvc
 
 
 def patch_owned_pv(
     kube: Kube, name: str, patch: Object, is_own_pvc: t.Callable[[ClaimRef], bool], dry_run: bool = False
 ) -> None:
-    """Patch a PersistentVolume if ``is_own_pvc`` accepts its ``claimRef``.
+    """Patch a PersistentVolume after checking that it belongs to the expected PVC.
 
-    :param patch: a merge patch. If it has no resourceVersion, the version that was checked is the
-        precondition.
-    :raises Refused: the volume does not belong to an accepted PVC.
+    :param patch: a merge patch. If it has no resourceVersion, it applies only if the volume has not changed
+        since the check.
+    :param is_own_pvc: returns whether the volume's ``claimRef`` names an expected PVC.
+    :raises Refused: the volume does not belong to an expected PVC.
     :raises Conflict: the volume no longer exists, or has changed in the meantime.
     """
     volume = kube.get("PersistentVolume", name)
@@ -58,7 +59,10 @@ def patch_owned_pv(
     ref = get_claim_ref(volume)
     if not is_own_pvc(ref):
         owner = f"PVC {ref.namespace}/{ref.name}" if ref.name else "no PVC"
-        message = f"Cannot change PersistentVolume {name}: it belongs to {owner}, not to this operation."
+        message = (
+            f"Cannot change PersistentVolume {name}: it belongs to {owner}, so this operation is not allowed"
+            " to use it."
+        )
         raise Refused("volume_foreign", message)
     _merge_patch_pv(kube, volume, patch, dry_run)
 
@@ -70,9 +74,9 @@ def _merge_patch_pv(kube: Kube, volume: Object, patch: Object, dry_run: bool = F
 
 
 def set_pv_to_delete_with_pvc(kube: Kube, pvc: Object) -> None:
-    """Set the reclaim policy of a PVC's volume to Delete, regardless of its StorageClass.
+    """Set the reclaim policy of a PVC's PersistentVolume to Delete, regardless of its StorageClass.
 
-    A volume that the PVC names but is not bound to is left unchanged.
+    Do nothing unless the PVC and the volume are bound to each other.
     """
     volume_name = pvc["spec"].get("volumeName")
     if not volume_name or pvc.get("status", {}).get("phase") != "Bound":
@@ -80,9 +84,9 @@ def set_pv_to_delete_with_pvc(kube: Kube, pvc: Object) -> None:
     meta = pvc["metadata"]
     pvc_ref = ClaimRef(meta["namespace"], meta["name"], meta["uid"])
 
-    def try_patch() -> None:
+    def read_and_patch_pv() -> None:
         volume = kube.get("PersistentVolume", volume_name)
         if volume is not None and get_claim_ref(volume) == pvc_ref:
             _merge_patch_pv(kube, volume, build_reclaim_policy_patch("Delete"))
 
-    retry_on_conflict(try_patch)
+    retry_on_conflict(read_and_patch_pv)

@@ -157,7 +157,7 @@ class KeyValueClient:
 
         :raises Refused: no member acknowledged the write before the timeout.
         """
-        last_error = "There is no member pod to send it to."
+        last_error = "There is no member pod to send the write to."
         for _attempt in poll_until_timeout(self.write_timeout_seconds, WRITE_RETRY_INTERVAL_SECONDS):
             for pod in pods:
                 try:
@@ -260,7 +260,10 @@ DifferencesByList: t.TypeAlias = t.Mapping[str, RecordDifference]  # list name -
 
 
 class LeaderContents(t.NamedTuple):
-    """The leader's records and applied indexes, which are read before those of the other members."""
+    """The records that were read from the leader, and its last applied index in each raft group.
+
+    The other members are read afterwards and compared with these records.
+    """
 
     pod: str
     records: RecordLists
@@ -286,10 +289,11 @@ class RecordComparer:
     has_subscriptions: bool = False  # if True, duplicates among the server's internal records are ignored
 
     def compare(self, pods: t.Mapping[int, str], leader_id: int) -> dict[int, RecordComparison]:
-        """Return, by raft id, how each member differs from the leader and the leader from all the others.
+        """Compare the members' records, and return each member's result by raft id.
 
-        A difference counts only if a second comparison finds it too. A key that is deleted and then set
-        again is missing for a moment.
+        Each follower is compared with the leader, and the leader with all followers. A difference counts only
+        if a second comparison finds it too, because a key that a client deletes and sets again is missing for
+        a moment.
 
         :param pods: raft id -> pod name, for the members that have caught up.
         """
@@ -333,7 +337,10 @@ class RecordComparer:
 
     @property
     def snapshots_keep_deleted_records(self) -> bool:
-        """Whether a member that installs a raft snapshot keeps the records deleted while it was away."""
+        """Whether this server version fails to delete records when it installs a raft snapshot.
+
+        If so, a member that catches up from a snapshot keeps records that were deleted while it was down.
+        """
         return self.profile.raft_snapshots.completeness == SNAPSHOT_KEEPS_DELETED
 
     def count_member_records(self, pod: str) -> RecordComparison:
@@ -346,7 +353,7 @@ class RecordComparer:
             return RecordComparison(error=str(exc))
 
     def _with_consumer_groups_of(self, pod: str) -> RecordComparer:
-        """Return a comparer that asks every member about the same consumer groups."""
+        """Return a copy of this comparer that uses the consumer groups found on ``pod`` for every member."""
         groups = self._find_consumer_groups(pod)
         selected_groups = tuple(itertools.islice(groups, MAX_CONSUMER_GROUPS))
         return replace(self, consumer_groups=selected_groups, has_subscriptions=groups.has_subscriptions)
@@ -354,7 +361,11 @@ class RecordComparer:
     def _compare_once(
         self, leader_pod: str, other_pods: t.Mapping[int, str], names: t.Collection[str]
     ) -> tuple[int, dict[int, DifferencesByList | str]]:
-        """Return the leader's record count and, by raft id, each other member's differences or read error."""
+        """Compare each follower's records with the leader's, in a single pass.
+
+        :returns: the leader's record count, and a dict by raft id. Each value is the follower's differences,
+            or the error text if its records could not be read.
+        """
         leader_lists = self.read_record_lists(leader_pod, names)
         # A key that the leader is missing or has deleted can have any prefix. Skip the prefixes that are
         # empty on the leader only if neither case can cause a difference.
@@ -372,9 +383,10 @@ class RecordComparer:
         return count_records(leader_lists), results
 
     def _compare_member_with_leader(self, leader: LeaderContents, pod: str) -> DifferencesByList | str:
-        """Return the member's missing and surplus records, or the error text if a request failed.
+        """Return the member's missing and extra records, or the error text if a request failed.
 
-        The leader is read before and after the member. Only differences from both readings count.
+        The leader's records are read both before and after the member's. A difference counts only if it
+        appears against both reads, so concurrent writes are not reported as differences.
         """
         try:
             self._wait_until_applied(pod, leader)
@@ -396,7 +408,7 @@ class RecordComparer:
             return str(exc)
 
     def _wait_until_applied(self, pod: str, target: LeaderContents) -> None:
-        """Wait until the pod has applied the indexes of ``target`` in every raft group.
+        """Wait until the pod has applied at least the same raft entries as ``target``, in every raft group.
 
         :raises MalformedReply: the pod is still lagging after ``CATCH_UP_TIMEOUT_SECONDS``.
         """
@@ -427,9 +439,10 @@ class RecordComparer:
         return {name: view.applied or 0 for name, view in raft_status.items()}
 
     def read_record_lists(self, pod: str, names: t.Iterable[str]) -> RecordLists:
-        """Return the requested record lists of one member. Empty lists are omitted.
+        """Return one member's record hashes, as one list per name in ``names``. Empty lists are omitted.
 
-        :param names: one-character key prefixes, record kinds, and ``APPLIED_ENTRIES_KEY``.
+        :param names: each is a one-character key prefix, a record kind such as ``topics``, or
+            ``APPLIED_ENTRIES_KEY`` for the number of applied raft entries.
         :raises PcError: a request failed.
         :raises MalformedReply: a reply is not a list of records.
         """
@@ -523,10 +536,12 @@ LONG_LIST_TIMEOUT_SECONDS = 60.0  # for each list request, when no user is waiti
 def read_member_records(
     kube: Kube, namespace: str, pod: str, profile: Profile, names: t.Iterable[str] = ""
 ) -> RecordLists | str:
-    """Return a member's record lists, or the error text if they cannot be read.
+    """Return the hashes of a member's records, grouped by key prefix or record kind.
 
-    :param names: the lists to read, as named in an earlier reading or in a digest. An empty value, or
-        ``profile.compared_key_prefixes``, requests all keys and all record kinds.
+    Return the error text instead if the records cannot be read.
+
+    :param names: the key prefixes and record kinds to read, usually the keys of an earlier result or of a
+        digest. An empty value, or ``profile.compared_key_prefixes``, requests all of them.
     """
     if not names or names == profile.compared_key_prefixes:
         kinds = records.list_record_kinds(profile)
@@ -551,7 +566,7 @@ def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile)
     path = f"{profile.kv_service}/GetPrefix"
     chunk_sizes: list[int] = []
 
-    def measure_prefix(prefix: str) -> None:
+    def measure_bytes_under_prefix(prefix: str) -> None:
         request_body = protocol.encode_string_request(prefix)
         proxy_options: dict[str, t.Any] = {
             "max_bytes": MAX_RECORD_LIST_BYTES,
@@ -562,13 +577,13 @@ def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile)
 
     try:
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            list(pool.map(measure_prefix, profile.listable_key_prefixes))
+            list(pool.map(measure_bytes_under_prefix, profile.listable_key_prefixes))
     except PcError:
         return None
     return sum(chunk_sizes)
 
 
 def _intersect_differences_by_list(first: DifferencesByList, second: DifferencesByList) -> DifferencesByList:
-    """Return the differences that two readings agree on, for the lists that have any."""
+    """Return the record differences that both comparisons found, by list name. Omit lists without any."""
     common = {name: intersect_differences(first[name], second[name]) for name in first.keys() & second.keys()}
     return {name: difference for name, difference in common.items() if difference}

@@ -51,7 +51,10 @@ def format_version(version: Version) -> str:
 
 
 def to_config_key(entry: t.Any) -> ConfigKey:
-    """Return an entry of a key table as a ConfigKey. A bare type or table is supported by every release."""
+    """Return the entry as a ConfigKey.
+
+    An entry that is only a type or a dict has no version limits, so every release supports that key.
+    """
     return entry if isinstance(entry, ConfigKey) else ConfigKey(entry)
 
 

@@ -161,10 +161,10 @@ def _parse_varint_length(data: bytes, offset: int, end: int) -> tuple[int, int]:
 
 
 class RecordDifference(t.NamedTuple):
-    """The records that a member is missing, or has in surplus, compared with another member.
+    """The missing and extra records of a member, compared with another member.
 
-    An instance is true if there is any difference. If ``stale`` is True, both members have the same records,
-    and ``missing`` and ``surplus`` are the records whose content differs.
+    An instance is truthy if there is any difference. If ``stale`` is True, both members have the same records
+    but with different content. ``missing`` and ``surplus`` then list the records whose content differs.
     """
 
     missing: HashCounts
@@ -186,10 +186,11 @@ def count_records(lists: RecordLists) -> int:
 
 
 def deduplicate_hashes(hashes: RecordHashes) -> RecordHashes:
-    """Return each hash once.
+    """Return the hashes without duplicates.
 
-    ``GetPrefix`` shows an MQTT subscription as the name of its tenant. The number of those duplicates changes
-    whenever a client connects, so it cannot be compared while there are subscriptions.
+    The server's ``GetPrefix`` call returns only the tenant's name for each MQTT subscription, so many records
+    look identical. Their number changes whenever a client connects, and therefore cannot be compared between
+    members.
     """
     return array("Q", dict.fromkeys(hashes))
 
@@ -223,9 +224,10 @@ def diff_record_lists(
 
 
 def merge_differences(differences: t.Mapping[str, RecordDifference]) -> RecordDifference:
-    """Combine the differences of several lists into one.
+    """Combine the differences of several record lists into one RecordDifference.
 
-    Records with outdated content count only if no record is missing or in surplus.
+    Missing and extra records take precedence. Records with outdated content are reported only if there are no
+    missing or extra records.
     """
     differing_names = [name for name in differences if differences[name]]
     record_list_names = [name for name in differing_names if not name.endswith(VERSIONS_LIST_SUFFIX)]
@@ -246,7 +248,10 @@ def merge_differences(differences: t.Mapping[str, RecordDifference]) -> RecordDi
 def _strip_common_prefix_and_suffix(
     first: RecordHashes, second: RecordHashes
 ) -> tuple[RecordHashes, RecordHashes]:
-    """Return both lists without the blocks that are equal at their start and end. Order is not guaranteed."""
+    """Remove the leading and trailing blocks of hashes that both lists share, and return the rest of each.
+
+    The remaining hashes can be in any order.
+    """
     for _direction in range(2):
         common_length = 0
         while (
@@ -267,7 +272,7 @@ def _split_into_buckets(hashes: RecordHashes) -> list[RecordHashes]:
 
 
 def intersect_record_lists(first: RecordLists, second: RecordLists) -> dict[str, RecordHashes]:
-    """Return the records that are in both readings, by list name."""
+    """Return the record hashes that are in both ``first`` and ``second``, by list name."""
     common_lists = {}
     for name, hashes in first.items():
         common: RecordHashes = array("Q")
@@ -281,10 +286,10 @@ def intersect_record_lists(first: RecordLists, second: RecordLists) -> dict[str,
 
 
 def count_missing_records(expected: RecordLists, actual: RecordLists) -> int:
-    """Return how many of the expected records are not in ``actual``, the records of a copy.
+    """Return how many of the ``expected`` records are missing from ``actual``.
 
-    The server's internal records are compared only by number, because each member can store its own
-    timestamp in them.
+    For the server's internal records, only the counts are compared. Their hashes can differ, because each
+    member can store its own timestamp in them.
     """
     missing = 0
     for name, expected_hashes in expected.items():
@@ -318,12 +323,13 @@ def count_records_in_digest(digest: RecordDigest) -> int:
 
 
 def count_missing_keys(expected: RecordDigest, actual: RecordDigest, no_writes_since: bool) -> int:
-    """Return a lower bound for the number of expected keys that a member is missing.
+    """Return the minimum number of expected key-value records that a member is missing.
 
-    Broker records expire without any client action, so ``count_lost_broker_records`` checks them instead.
+    Broker records, such as sessions, are skipped because they can expire on their own.
+    ``count_lost_broker_records`` checks those.
 
-    :param no_writes_since: no client can have written since the expected digest was taken. A different hash
-        sum then also counts as a missing key.
+    :param no_writes_since: True if no client can have written since ``expected`` was computed. The content
+        must then be identical, so a different checksum counts as one missing record.
     """
     missing = 0
     for name, (expected_count, expected_sum) in expected.items():
@@ -338,15 +344,15 @@ def count_missing_keys(expected: RecordDigest, actual: RecordDigest, no_writes_s
 def count_lost_broker_records(
     backup: RecordDigest, restored: RecordDigest, peers: t.Sequence[RecordDigest], slack_entries: int = 0
 ) -> dict[str, int]:
-    """Return, by kind, a lower bound for the backup's broker records that a restored member is missing.
+    """Return the minimum number of broker records that a member lost in a restore, by record kind.
 
-    A server that starts on an old backup removes expired sessions, mailboxes and offsets through raft. A
-    record therefore counts as lost only if another member still has it, or if too few raft entries were
-    written to have removed it.
+    A missing record is not always lost: after a restore, the server deletes expired sessions, mailboxes and
+    offsets through raft. A record therefore counts as lost only in two cases. Either another member still has
+    the record, or too few raft entries were written since the backup to explain its deletion.
 
-    :param peers: the current digests of the restored members.
-    :param slack_entries: raft entries by which the restored state may differ from the backup's digest from
-        the start.
+    :param peers: the current record digests (counts and checksums) of the restored members.
+    :param slack_entries: how many raft entries may separate the backup's data from its digest. These entries
+        can also explain deletions.
     """
     if APPLIED_ENTRIES_KEY not in backup or APPLIED_ENTRIES_KEY not in restored:
         return {}  # the backup has no such records
@@ -354,22 +360,27 @@ def count_lost_broker_records(
         0, int(restored[APPLIED_ENTRIES_KEY][1], 16) - int(backup[APPLIED_ENTRIES_KEY][1], 16)
     )
 
-    def count_kind(digest: RecordDigest, name: str) -> int:
+    def count_records_of_kind(digest: RecordDigest, name: str) -> int:
         return int(digest[name][0]) if name in digest else 0
 
     lost = {}
     for name in RECORD_KIND_NAMES:
-        backup_count = count_kind(backup, name)
-        expected_count = min(backup_count, max((count_kind(peer, name) for peer in peers), default=0))
+        backup_count = count_records_of_kind(backup, name)
+        expected_count = min(
+            backup_count, max((count_records_of_kind(peer, name) for peer in peers), default=0)
+        )
         if name not in KINDS_DELETED_IN_BULK:
             expected_count = max(expected_count, backup_count - entries_since_backup)
-        if expected_count > count_kind(restored, name):
-            lost[name] = expected_count - count_kind(restored, name)
+        if expected_count > count_records_of_kind(restored, name):
+            lost[name] = expected_count - count_records_of_kind(restored, name)
     return lost
 
 
 def intersect_differences(first: RecordDifference, second: RecordDifference) -> RecordDifference:
-    """Return the differences that both comparisons found. The others come from writes between the two."""
+    """Return the differences that both comparisons found.
+
+    A difference that only one comparison found was caused by a concurrent write.
+    """
     return RecordDifference(
         missing=first.missing & second.missing,
         surplus=first.surplus & second.surplus,
@@ -379,7 +390,10 @@ def intersect_differences(first: RecordDifference, second: RecordDifference) -> 
 
 
 class RecordComparison(t.NamedTuple):
-    """The result of comparing a member's records with the leader's, or the leader's with all the others'."""
+    """How many records one member is missing, has in addition, or has with outdated content.
+
+    A follower is compared with the leader. The leader is compared with all followers.
+    """
 
     record_count: int = 0  # how many records the member should have
     missing: int = 0
@@ -398,14 +412,14 @@ def build_member_comparisons(
 ) -> dict[int, RecordComparison]:
     """Return the comparison result of each member, including the leader, by raft id.
 
-    The leader is not assumed to be correct. A record that only the leader does not have counts as missing on
-    the leader. Such a leader has missed updates and deletions too, so the records that only it has count as
-    its surplus.
+    The leader is not assumed to be correct. If all followers have a record that the leader lacks, the leader
+    is reported as missing it. Such a leader has also missed updates and deletions. Records that exist only on
+    that leader are therefore reported as its extra records.
 
     :param record_count: the number of records on the leader.
-    :param differences: by raft id, how each other member differs from the leader, or its read error.
-    :param keeps_deleted: the server's raft snapshots lose no records but keep deleted ones. A record that
-        only the leader has was then deleted on the other members.
+    :param differences: each follower's differences from the leader, or its read error, by raft id.
+    :param keeps_deleted: True if installing a raft snapshot loses no records, but leaves deleted records in
+        place. A record that exists only on the leader then always counts as its extra record.
     """
     known_differences = [
         difference for difference in differences.values() if isinstance(difference, RecordDifference)

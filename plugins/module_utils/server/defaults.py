@@ -32,9 +32,11 @@ DISABLED_NODE_TIMEOUT_MS = 10**12  # 31 years; the server has no value that turn
 
 
 def build_new_cluster_settings(profile: Profile, user_config: Config | None = None) -> Settings:
-    """Return the values that a new cluster gets; empty for a server without a storage engine.
+    """Return the storage, topic and raft settings for a new cluster.
 
-    With one replica, no other node can take over a shard, so nodes do not time out (``deploy/node_address``).
+    The result is empty if the server has no message storage engine. If topics have only one replica, the node
+    heartbeat timeout is disabled, because no other node could take over a shard (see
+    ``deploy/node_address``).
 
     :param user_config: the configuration that the user supplied, if any.
     """
@@ -86,7 +88,7 @@ def resolve_effective_settings(
 
 
 def read_explicit_settings(profile: Profile, config: Config) -> Settings:
-    """Return the settings that the configuration itself contains."""
+    """Return the storage, topic and raft settings that are set in ``config``, without any defaults."""
     settings = {}
     for path in build_new_cluster_settings(profile):
         table_name, key = path.split(".")
@@ -106,7 +108,7 @@ def to_toml_tables(settings: Settings) -> dict[str, t.Any]:
 
 
 def omit_settings(config: Config, paths: t.Container[str]) -> dict[str, t.Any]:
-    """Return the configuration without these settings; their tables stay."""
+    """Return a copy of the configuration without the given ``table.key`` settings. Empty tables are kept."""
     return {
         name: {key: value for key, value in table.items() if f"{name}.{key}" not in paths}
         if isinstance(table, t.Mapping)

@@ -17,7 +17,7 @@ from .protocol import MalformedReply, decode_first_string_field, extract_first_m
 
 
 class ProbeResult(t.NamedTuple):
-    """The result of one request to a member. ``ok`` is None if the profile has no such endpoint."""
+    """The result of one request to a member. ``ok`` is None if this server version lacks the endpoint."""
 
     ok: bool | None
     reason: str = ""  # the reason code, if ok is False
@@ -52,12 +52,18 @@ RAFT_STATES = {"Leader", "Follower", "Learner", "Candidate", "Shutdown"}
 
 
 def parse_readiness_reply(status: int, body: bytes) -> ProbeResult:
-    """Parse the reply to ``GET /health/ready``: 200 with status ready, or 503 with one of three reasons."""
+    """Parse the reply to ``GET /health/ready``.
+
+    A ready member answers HTTP 200. An unready member answers HTTP 503 with one of ``NOT_READY_REASONS``.
+    """
     return _parse_health_reply(status, body, "ready", 503, NOT_READY_REASONS)
 
 
 def parse_liveness_reply(status: int, body: bytes) -> ProbeResult:
-    """Parse the reply to ``GET /health/alive``: 200 with status alive, or 500 with one of two reasons."""
+    """Parse the reply to ``GET /health/alive``.
+
+    A live member answers HTTP 200. A failing member answers HTTP 500 with one of ``NOT_ALIVE_REASONS``.
+    """
     return _parse_health_reply(status, body, "alive", 500, NOT_ALIVE_REASONS)
 
 

@@ -21,7 +21,11 @@ SNAPSHOT_COMPLETE, SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED = "complete", "empty",
 
 
 class RaftSnapshotBehavior(t.NamedTuple):
-    """How complete a server's raft snapshots are, and the lag at which the leader sends a member one."""
+    """How a server version handles raft snapshots.
+
+    ``completeness`` says which records a member has after it installs a snapshot. ``lag_threshold_entries``
+    is how far a member must lag before the leader sends it a snapshot.
+    """
 
     completeness: str = SNAPSHOT_COMPLETE
     lag_threshold_entries: int = 0
@@ -123,7 +127,7 @@ class Profile:
 
     @property
     def compared_key_prefixes(self) -> str:
-        """The first characters of the keys whose records are compared between members."""
+        """The key prefixes, one character each, whose records are compared between members."""
         return self.listable_key_prefixes + (INTERNAL_KEY_PREFIX if self.unlistable_internal_prefixes else "")
 
     def member_id(self, ordinal: int) -> int:
@@ -138,7 +142,7 @@ class Profile:
 
     @property
     def log_dir(self) -> str:
-        """The server's log directory, on the data volume: the only place that its user is sure to own."""
+        """The server's log directory. It is on the data volume, because other paths may be read-only."""
         return f"{self.data_dir}/logs"
 
     def find_readiness_path(self, version: Version | None) -> str | None:
@@ -149,9 +153,10 @@ class Profile:
         return path if version >= first_version else None
 
     def build_log_config(self) -> dict[str, t.Any]:
-        """Return the ``[log]`` table, or an empty dict if the server has no logger file.
+        """Return the ``[log]`` section of the server's configuration.
 
-        A server with a logger file does not start as an unprivileged user without this table.
+        Without this section, the server fails to start as an unprivileged user. The result is empty if this
+        server version has no separate logging configuration file.
         """
         if not self.logger_config_file:
             return {}
@@ -169,10 +174,11 @@ class Profile:
         return self.build_env_var_name(self.advertised_address_key)
 
     def build_admin_config(self) -> dict[str, t.Any]:
-        """Return the ``[admin]`` table with placeholders that the credential environment variables override.
+        """Return the ``[admin]`` section of the server's configuration, with placeholder credentials.
 
-        The placeholders are deliberately not strings, so the server does not start without the variables.
-        Any string would work as a credential.
+        Environment variables override the placeholders with the real credentials. The placeholders are
+        booleans, so the server fails to start if the variables are missing. A string placeholder would be
+        accepted as a real password.
         """
         return (
             {"admin": dict.fromkeys(self.admin_credential_env_vars, False)}
@@ -181,9 +187,9 @@ class Profile:
         )
 
     def build_logger_file_config(self, level: str) -> dict[str, t.Any]:
-        """Return the tables of the logger file, or an empty dict if the server needs no such file.
+        """Return the content of the logging configuration file; empty if the server needs no such file.
 
-        The server logs only to the console, which is where Kubernetes reads logs.
+        The file sends all logs to the console, where Kubernetes collects them.
         """
         if not self.logger_config_file:
             return {}
@@ -366,8 +372,8 @@ PROFILES: dict[str, Profile] = {
         # v0.4.11 and on the main branch after it).
         raft_snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000),
         client_impact_warning=(
-            "Restarting the leader affects MQTT clients for longer than writes pause. New topics are slow for"
-            " about a minute afterwards, and for longer on busy nodes."
+            "After the leader restarts, MQTT clients are still affected when writes have resumed. New topics"
+            " are slow for about a minute, and for longer on busy nodes."
         ),
         uncompared_data_description=(
             "messages; transient sessions; offsets, except those of the first 200 share groups and MQTT"
@@ -414,7 +420,7 @@ def detect_profile_from_container(container: t.Mapping[str, t.Any]) -> Profile |
     env_names = {variable["name"] for variable in container.get("env") or ()}
     binary = _basename(command[0]) if command else ""
 
-    def matches_rendered_container(profile: Profile) -> bool:
+    def is_container_of_profile(profile: Profile) -> bool:
         if profile.node_id_env_var:
             return profile.node_id_env_var in env_names
         return profile.build_command() == command
@@ -422,7 +428,7 @@ def detect_profile_from_container(container: t.Mapping[str, t.Any]) -> Profile |
     candidates = [profile for profile in PROFILES.values() if _basename(profile.binary_path) == binary]
     # Two servers share a binary name. The variables and arguments that this collection sets distinguish them.
     if len(candidates) > 1:
-        candidates = [profile for profile in candidates if matches_rendered_container(profile)]
+        candidates = [profile for profile in candidates if is_container_of_profile(profile)]
     return candidates[0] if len(candidates) == 1 else None
 
 

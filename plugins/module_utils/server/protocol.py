@@ -22,7 +22,7 @@ GRPC_UNIMPLEMENTED = 12  # a gRPC status code
 
 
 class MalformedReply(ValueError):
-    """A member's reply is not what this profile's server should send. The message says what is wrong."""
+    """A member's reply does not have the expected format. The message says what is wrong."""
 
 
 class NotImplementedByServer(MalformedReply):
@@ -220,9 +220,10 @@ def build_leave_call(profile: Profile, member_id: int, voters: t.Iterable[int]) 
 
 
 def build_join_call(profile: Profile, member_id: int, address: str, voters: t.Iterable[int]) -> GrpcCall:
-    """Return the request that completes the join of a member that some raft group knows at this address.
+    """Return the request that finishes adding a member to the cluster.
 
-    On RobustMQ 0.1, the request promotes a learner to a voter.
+    At least one raft group must already list the member at ``address``. On RobustMQ 0.1, the request promotes
+    a learner to a voter.
     """
     if profile.change_membership_path:
         return GrpcCall(
@@ -238,7 +239,7 @@ def build_join_call(profile: Profile, member_id: int, address: str, voters: t.It
 def build_add_learner_call(profile: Profile, member_id: int, address: str) -> GrpcCall:
     """Return the request that adds a new member as a learner, which receives the data but does not vote.
 
-    This is needed on servers where a member that no raft group knows does not ask to join by itself.
+    Some server versions need this request, because their new members do not ask to join on their own.
     """
     node = encode_string_field(1, address) + encode_uint_field(2, member_id)
     learner = encode_uint_field(1, member_id) + encode_message_field(2, node) + encode_uint_field(3, 0)

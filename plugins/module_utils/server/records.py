@@ -62,23 +62,23 @@ def _slice_leading_strings(record: bytes, count: int) -> bytes:
 
 
 def _identify_by_name(record: bytes) -> bytes:
-    """Return the tenant and the name."""
+    """Return the record's tenant and name fields, which together identify the record."""
     return _slice_leading_strings(record, 2)
 
 
 def _identify_by_id(record: bytes) -> bytes:
-    """Return the unique id, the tenant and the name."""
+    """Return the record's id, tenant and name fields, which together identify the record."""
     return _slice_leading_strings(record, 3)
 
 
 def _identify_topic(record: bytes) -> bytes | None:
-    """Return the topic's identity, or None if it is marked for deletion and the server will remove it."""
+    """Return the fields that identify a topic record, or None if the topic is marked for deletion."""
     identity = _identify_by_id(record)
     return None if record[-_TIMESTAMP_BYTES - 1] else identity
 
 
 def _identify_subscription(record: bytes) -> bytes:
-    """Return the tenant, the client id, the topic filter and the creation time."""
+    """Return the fields that identify an MQTT subscription: tenant, client id, filter and creation time."""
     return _slice_leading_strings(record, 3) + record[-_TIMESTAMP_BYTES:]
 
 
@@ -98,7 +98,7 @@ def _identify_session(record: bytes) -> bytes | None:
 
 
 def _identify_nats_subscription(record: bytes) -> bytes:
-    """Return the broker, the tenant, the connection, the subscription id and the subject."""
+    """Return the fields that identify a NATS subscription: broker, tenant, connection, id and subject."""
     reader = _RecordReader(record)
     reader.read_bytes(8)
     reader.read_strings(1)
@@ -108,7 +108,10 @@ def _identify_nats_subscription(record: bytes) -> bytes:
 
 
 def _sort_bytes(record: bytes) -> bytes:
-    """Return a version that ignores order: the server lists a topic's partitions in a new order each time."""
+    """Return the record's bytes in sorted order, so that a comparison ignores the order of its parts.
+
+    The server lists a topic's partitions in a different order each time.
+    """
     return bytes(sorted(record))
 
 
@@ -143,25 +146,35 @@ KINDS_DELETED_IN_BULK = frozenset({SUBSCRIPTIONS, NATS_SUBSCRIPTIONS, OFFSETS})
 
 
 def list_record_kinds(profile: Profile) -> tuple[str, ...]:
-    """Return the kinds of records that members of this profile list; none for a server before 0.4."""
+    """Return the kinds of broker records, such as topics and users, that this server version can list.
+
+    The result is empty before RobustMQ 0.4.
+    """
     return RECORD_KIND_NAMES if "data_0" in profile.raft_groups else ()
 
 
 class ConsumerGroup(t.NamedTuple):
-    """A prefix of consumer group names, up to a slash or the end. ``GetOffsetData`` matches by prefix."""
+    """One or more consumer groups, identified by a tenant and the start of their names.
+
+    A prefix is enough, because the server's ``GetOffsetData`` call matches group names by prefix. The prefix
+    extends to a slash or to the end of the name.
+    """
 
     tenant: bytes
     name_prefix: bytes
     owner_id: bytes  # identifies the share group or the subscription that the offsets belong to
 
     def build_offsets_request(self) -> bytes:
-        """Return the body of ``GetOffsetData``."""
+        """Return the body of the ``GetOffsetData`` request that reads this group's committed offsets."""
         return protocol.encode_frame(
             protocol.encode_message_field(1, self.tenant) + protocol.encode_message_field(2, self.name_prefix)
         )
 
     def extract_identity_and_version(self, offset: bytes) -> tuple[bytes, bytes]:
-        """Return the identity and the version of one offset of the reply."""
+        """Return two byte strings for comparing one committed offset between members.
+
+        The first identifies the offset by its group and shard. The second also contains the offset's value.
+        """
         # The shard name is field 2, which comes first. Replace its tag to decode it as field 1.
         shard = protocol.decode_first_string_field(b"\x0a" + offset[1:]).encode()
         group = b"\0".join(self)
@@ -169,9 +182,9 @@ class ConsumerGroup(t.NamedTuple):
 
 
 class ConsumerGroupCollector:
-    """Derives the names of consumer groups from other records, because no call lists them.
+    """Derives consumer group names from other records, because the server has no call that lists the groups.
 
-    A share group commits offsets under its own name. An MQTT subscription commits them under
+    A share group's consumer group has the share group's name. An MQTT subscription's consumer group is named
     ``directly_sub_CLIENT_FILTER_TOPIC``.
     """
 
@@ -211,7 +224,11 @@ class ConsumerGroupCollector:
             self._add_prefix(tenant, name + b"_" + topic_filter, owner_id)
 
     def _add_prefix(self, tenant: bytes, prefix: bytes, owner_id: bytes) -> None:
-        """Add a group prefix. Its oldest subscription stays its owner, so newer ones change no identities."""
+        """Remember a consumer group name prefix and the subscription or share group that it belongs to.
+
+        If several subscriptions share a prefix, the oldest is kept. The owner is part of each offset's
+        identity, so a new subscription must not change the owner.
+        """
         if tenant and prefix:
             self._owner_ids_by_prefix[tenant, prefix] = min(
                 owner_id, self._owner_ids_by_prefix.get((tenant, prefix), owner_id)

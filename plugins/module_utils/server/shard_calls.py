@@ -15,9 +15,9 @@ MAX_REPLY_BYTES = 1 << 27  # about half a million shards
 
 
 def read_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[Shard] | None:
-    """Return every shard of the cluster as this member knows it, or None if the member cannot list them.
+    """Return the cluster's message shards as listed by one member, or None if the request fails.
 
-    The member answers from its own store, so ask a member that has all raft records.
+    The member answers from its local data, so the caller should choose a member that has all raft records.
     """
     if not shards.stores_messages(profile):
         return []

@@ -38,7 +38,10 @@ _STORAGE_MEMORY, _STORAGE_FILES = 0, 1
 
 
 class Shard(t.NamedTuple):
-    """One segment of a shard, and the ids of the nodes that store it. Names are untrusted text."""
+    """One segment of a message shard, with the ids of the nodes that store the segment.
+
+    ``name`` and ``topic`` come from the server, and must be sanitized before they are shown.
+    """
 
     name: str
     topic: str
@@ -53,7 +56,7 @@ class Shard(t.NamedTuple):
 
 
 class Offsets(t.NamedTuple):
-    """The messages in one node's copy of a shard: from ``start`` up to, but not including, ``end``."""
+    """The range of message offsets in one node's copy of a shard. ``end`` is exclusive."""
 
     start: int
     end: int
@@ -72,7 +75,10 @@ def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str
 
 
 def build_offsets_call(shard: Shard) -> protocol.GrpcCall:
-    """Return the request for the offsets of a node's own copy. Servers before 0.4.5 reject it."""
+    """Return the request that asks a node for the offset range of its copy of the shard.
+
+    Servers before 0.4.5 reject this request.
+    """
     message = protocol.encode_string_field(1, shard.name) + protocol.encode_uint_field(2, shard.segment)
     return protocol.GrpcCall("/broker.BrokerService/QueryReplicaLeo", protocol.encode_frame(message))
 
@@ -125,10 +131,10 @@ def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list
 
 
 def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterable[bytes]) -> list[Shard]:
-    """Return the segments of ``ListSegment`` with their topics from ``ListShard``, sorted by name.
+    """Decode the ``ListSegment`` and ``ListShard`` replies into one Shard per segment, sorted by name.
 
-    Segments that the server is deleting are omitted. A shard whose topic is unknown gets its own name as the
-    topic.
+    Segments that the server is deleting are omitted. If a shard's topic is unknown, the shard's name is used
+    as its topic.
 
     :raises MalformedReply: a record has no known layout.
     """
@@ -196,7 +202,7 @@ class _ByteReader:
 
 
 def _decode_protobuf_fields(message: bytes) -> dict[int, int | bytes]:
-    """Return the numbers and byte strings of a protobuf message by field number."""
+    """Decode a protobuf message into a dict of field number -> value (an integer or bytes)."""
     reader = _ByteReader(message)
     fields: dict[int, int | bytes] = {}
     while not reader.is_at_end():
@@ -272,7 +278,7 @@ def _decode_segment(record: bytes) -> _Segment:
 
 
 def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, int]]:
-    """Return the shard's name, with its topic and the number of its storage type."""
+    """Decode a shard record into ``(name, (topic, storage type code))``."""
     reader = _ByteReader(record)
     reader.read_string()  # unique id
     name = reader.read_string()

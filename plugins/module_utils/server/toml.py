@@ -36,7 +36,7 @@ def render(table: t.Mapping[str, t.Any]) -> str:
 
 
 def _render_sections(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.Iterator[str]:
-    """Yield the section with the table's header and own values, then the sections of its subtables."""
+    """Yield the TOML text of the table (its header and values), then the text of each subtable."""
     header = []
     if path:
         name = ".".join(map(_format_key, path))
@@ -55,7 +55,10 @@ def _render_sections(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.I
 
 
 def _needs_own_section(value: object) -> bool:
-    """Return whether the value is a table with named keys. A table with numeric keys (peers) stays inline."""
+    """Return whether the value is a dict that is written under its own ``[header]``.
+
+    A dict with numeric keys, such as the list of raft peers, is written as an inline table instead.
+    """
     if not isinstance(value, t.Mapping):
         return False
     return not all(str(key).isdigit() for key in value)

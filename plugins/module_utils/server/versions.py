@@ -33,9 +33,9 @@ def parse_image_version(image: str) -> Version | None:
 
 
 def detect_profile_from_image(image: str) -> str:
-    """Return the profile that an image's name identifies; empty if the name is unknown or ambiguous.
+    """Return the name of the server profile for an image; empty if the image is unknown or ambiguous.
 
-    Only the last part of the repository counts, because a mirror has its own host and path.
+    Only the last part of the repository name is checked, because a mirror has its own host and path.
     """
     name, version = _parse_repository_name(image), parse_image_version(image)
     if _OFFICIAL_IMAGE_PATTERN.fullmatch(name):
@@ -119,9 +119,10 @@ def check_version_change(
 
 
 def check_data_version(profile: Profile, data_image: str, server_image: str) -> list[Refused]:
-    """Return why a server of ``server_image`` may not start on data that ``data_image`` wrote.
+    """Check that ``server_image`` can start on data written by ``data_image``.
 
-    Unlike an upgrade, a restore or a recovery has no option that overrides these checks.
+    Return the failed preconditions, or an empty list if there are none. Restores and recoveries use this
+    check. Unlike upgrades, they have no option to override it.
     """
     hint = f"Set the StatefulSet's image to {data_image}, which wrote the data. Then try again."
     refusals = check_version_change(profile, [data_image], server_image, False, False)
