@@ -281,8 +281,8 @@ def _build_orphaned_pods_error(cluster: ClusterSpec, facts: DeployFacts, fields:
     return Refused(
         "members_orphaned",
         text,
-        f"{advice} You can instead run the ``destroy`` playbook, which keeps the PVCs, and then"
-        " deploy again.",
+        f"{advice} You can instead use ``robustmq.placement_center.destroy``, which keeps the PVCs, and"
+        " then deploy again.",
     )
 
 
