@@ -33,7 +33,7 @@ def update_page() -> None:
 def read_next_steps() -> dict[str, str]:
     """Map each reason code that has a hint to that hint, without importing the collection."""
     rules = runpy.run_path(str(REASONS_FILE))["RULES"]
-    return {code: rule.next for code, rule in rules.items() if rule.next}
+    return {code: rule.hint for code, rule in rules.items() if rule.hint}
 
 
 def replace_next_steps(page: str, steps: Mapping[str, str]) -> str:

@@ -22,7 +22,7 @@ class Rule(t.NamedTuple):
     """The hint for one reason code, and how operations treat that code."""
 
     # What the operator should do. Empty if each error with this code brings its own hint.
-    next: str = ""
+    hint: str = ""
     # Lower ranks are reported first: possible data loss, then problems that block writes.
     sort_rank: int = 50
     # Recreating the pod may fix it. Never set if the member's data, identity or node is in doubt.
@@ -941,4 +941,4 @@ def get_rule(code: str) -> Rule:
 
 def get_hint(code: str) -> str:
     """Return the hint for a reason code, or a pointer to the documentation if the table has none."""
-    return get_rule(code).next or DEFAULT_HINT
+    return get_rule(code).hint or DEFAULT_HINT

@@ -165,7 +165,7 @@ TEXTS_WITH_COMMANDS = [said for said in ALL_TEXTS if "kubectl " in said.text]
 
 def test_the_texts_are_found() -> None:
     """The scan of the source must find every hint of the table."""
-    assert {rule.next for rule in RULES.values() if " " in rule.next} <= {said.text for said in ALL_TEXTS}
+    assert {rule.hint for rule in RULES.values() if " " in rule.hint} <= {said.text for said in ALL_TEXTS}
     assert (
         len(DOCUMENTED_ONLY) > 50
         and len(TEXTS_WITH_NAMES) > 80
@@ -211,7 +211,7 @@ def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:
         code
         for code, rule in RULES.items()
         for command in commands.derive_commands(
-            rule.next.replace("``", ""), QUOTED.findall(rule.next), target, "status"
+            rule.hint.replace("``", ""), QUOTED.findall(rule.hint), target, "status"
         )
         if risky.search(command)
     }
@@ -221,7 +221,7 @@ def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:
 
 def find_command(code: str, program: str) -> str:
     """Return the command in a reason code's hint that starts with this program."""
-    return next(literal for literal in QUOTED.findall(RULES[code].next) if literal.startswith(program))
+    return next(literal for literal in QUOTED.findall(RULES[code].hint) if literal.startswith(program))
 
 
 def run_shell(command: str) -> str:

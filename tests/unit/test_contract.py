@@ -228,7 +228,7 @@ def test_the_next_step_on_the_screen_is_the_one_of_the_page() -> None:
     page = dict(
         re.findall(r"^``([a-z_]+)``\n.*?\*What to do:\* (.*?)\n", PAGE.read_text(), re.MULTILINE | re.DOTALL)
     )
-    table = {code: rule.next for code, rule in reasons.RULES.items() if rule.next}
+    table = {code: rule.hint for code, rule in reasons.RULES.items() if rule.hint}
     assert {code: page[code] for code in table} == table
 
 
@@ -245,7 +245,7 @@ def looked_up() -> t.Iterator[str]:
 def test_a_refusal_without_a_hint_finds_its_next_step_in_the_table() -> None:
     codes = set(looked_up())
     assert len(codes) > 30
-    assert {code for code in codes if not reasons.get_rule(code).next} == set()
+    assert {code for code in codes if not reasons.get_rule(code).hint} == set()
 
 
 def test_every_code_of_the_table_is_one_that_the_source_says() -> None:

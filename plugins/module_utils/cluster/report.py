@@ -179,7 +179,7 @@ def format_reasons_with_hints(reasons: tuple[Reason, ...]) -> list[str]:
     lines: list[str] = []
     for code in dict.fromkeys(reason.code for reason in reasons):
         lines += [f"{code}: {reason.message}" for reason in reasons if reason.code == code]
-        hint = get_rule(code).next
+        hint = get_rule(code).hint
         if hint:
             lines.append(f"    next: {hint}")
     return lines
@@ -247,7 +247,7 @@ def _build_content_result(comparison: RecordComparison | None) -> dict[str, t.An
 
 def build_reason_result(reason: Reason) -> dict[str, t.Any]:
     """Return a finding for a module result, with its hint under the key ``next``."""
-    return {**reason.to_dict(), "next": get_rule(reason.code).next}
+    return {**reason.to_dict(), "next": get_rule(reason.code).hint}
 
 
 def _build_event_result(event: Event) -> dict[str, t.Any]:

@@ -157,7 +157,7 @@ def _format_single_target_headline(operation: OperationReport) -> str:
 
 def get_hint(code: str) -> str:
     """Return the hint for a reason code as plain text, or "" if the code has no hint."""
-    return get_rule(code).next.replace("``", "")
+    return get_rule(code).hint.replace("``", "")
 
 
 def list_key_metrics(operation: OperationReport) -> list[tuple[str, str]]:

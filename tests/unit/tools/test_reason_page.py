@@ -36,7 +36,7 @@ def test_reason_code_page_is_up_to_date() -> None:
 
 def test_next_steps_match_the_imported_reason_table() -> None:
     assert reason_page.read_next_steps() == {
-        code: rule.next for code, rule in reasons.RULES.items() if rule.next
+        code: rule.hint for code, rule in reasons.RULES.items() if rule.hint
     }
 
 

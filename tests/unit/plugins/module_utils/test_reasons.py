@@ -94,16 +94,16 @@ def test_an_operation_is_quiet_about_these_codes_and_no_others(operation: str) -
 
 
 def test_every_rule_property_is_tested() -> None:
-    assert set(reasons.Rule._fields) == {"next", "sort_rank", "silent_in_operations", *CODES}
+    assert set(reasons.Rule._fields) == {"hint", "sort_rank", "silent_in_operations", *CODES}
     assert {o for rule in reasons.RULES.values() for o in rule.silent_in_operations} == QUIET.keys()
 
 
 def test_an_error_without_a_hint_takes_it_from_the_table() -> None:
-    assert Refused("no_leader", "words").hint == reasons.RULES["no_leader"].next
+    assert Refused("no_leader", "words").hint == reasons.RULES["no_leader"].hint
     assert Refused("of_no_row", "words").hint == reasons.DEFAULT_HINT
     assert Refused("claim_size", "words").hint == reasons.DEFAULT_HINT  # its rule has no hint
     unreadable = BadInput("files", "x", "is no receipt", reason="receipt_unreadable")
-    assert unreadable.hint == reasons.RULES["receipt_unreadable"].next
+    assert unreadable.hint == reasons.RULES["receipt_unreadable"].hint
 
 
 @pytest.mark.parametrize("words", ["in other words", ""])

@@ -247,7 +247,7 @@ def test_every_refusal_of_a_broken_cluster_names_a_way_out() -> None:
         "claim_missing",
         "resize_failed",
         "resize_pending",
-    } <= {code for code, rule in RULES.items() if rule.next}
+    } <= {code for code, rule in RULES.items() if rule.hint}
 
 
 # Whether the copy looks like one

@@ -61,7 +61,7 @@ def test_the_screen_says_what_is_wrong_and_once_for_each_code_what_to_do_next() 
         for line in report.build_status_screen(seen, cluster_verdict.evaluate_health(seen, LIMITS))
     ]
     assert sum(line.startswith("no_leader: ") for line in lines) == 3
-    assert sum(line.startswith("    ") and line.endswith(RULES["no_leader"].next) for line in lines) == 1
+    assert sum(line.startswith("    ") and line.endswith(RULES["no_leader"].hint) for line in lines) == 1
 
 
 def test_an_empty_set_has_no_rows() -> None:

@@ -333,7 +333,7 @@ def test_every_code_of_a_failure_has_a_way_out() -> None:
         *(code for code, _mark in mover_output.RESTIC_ERROR_PATTERNS),
         "mover_failed",
     }
-    assert {code for code in codes if not reasons.get_rule(code).next} == set()
+    assert {code for code in codes if not reasons.get_rule(code).hint} == set()
 
 
 @given(st.text(max_size=400), st.one_of(st.none(), st.integers(0, 255)))

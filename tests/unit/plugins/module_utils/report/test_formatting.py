@@ -109,7 +109,7 @@ def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
 
 def test_advice_is_plain_text() -> None:
     assert (
-        formatting.get_hint("pod_crashing") == RULES["pod_crashing"].next
+        formatting.get_hint("pod_crashing") == RULES["pod_crashing"].hint
         and formatting.get_hint("unheard_of") == ""
     )
     assert "`" not in formatting.get_hint("claim_lost")
