@@ -63,7 +63,7 @@ class ModuleContext:
         return kube
 
     def _inject_defaults(self, obj: Object) -> Object:
-        return self.object_defaults.inject(obj)
+        return self.object_defaults.add_defaults(obj)
 
     @cached_property
     def object_defaults(self) -> DefaultsInjector:

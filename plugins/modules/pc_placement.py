@@ -89,7 +89,7 @@ compat.avoid_double_compilation()  # imports take most of this module's run time
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.status.placement import (
-    check_placement,
+    report_member_placement,
 )
 
 SPEC: dict[str, t.Any] = {
@@ -101,7 +101,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(check_placement, SPEC, read_only=True)
+    run(report_member_placement, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

@@ -232,7 +232,9 @@ def test_the_receipt_of_a_rollback(release):
 
 
 def test_the_statefulset_records_the_pvc_of_each_member():
-    recorded = pvc_findings.read_pvc_record(annotations_of(load(SECOND, "deploy", "StatefulSet")[-1]))
+    recorded = pvc_findings.parse_pvc_bindings_annotation(
+        annotations_of(load(SECOND, "deploy", "StatefulSet")[-1])
+    )
     pvcs = load(SECOND, "deploy", "PersistentVolumeClaim")
     assert sorted(recorded) == PVC_NAMES
     assert recorded == {p["metadata"]["name"]: (p["metadata"]["uid"], p["spec"]["volumeName"]) for p in pvcs}
@@ -282,7 +284,7 @@ def test_every_state_of_a_restore_journal(release, newest_index):
     assert progress[-3:] == [(3, True, False, ""), (3, True, True, ""), (3, True, True, journal.DONE)]
     assert {(each.backup, each.replicas, each.before) for each in journals} == {(BACKUP_IDS[release], 3, 3)}
     assert journals[-1].newest == {"metadata_0": newest_index}
-    unfinished = [names.get_unfinished_restore_backup(config_map) for config_map in config_maps]
+    unfinished = [names.get_backup_id_of_unfinished_restore(config_map) for config_map in config_maps]
     assert unfinished == [BACKUP_IDS[release]] * (len(config_maps) - 1) + [""]
 
 
@@ -331,7 +333,7 @@ def test_an_unsigned_journal_needs_confirmation_only_while_it_is_unfinished():
 )
 def test_every_phase_of_a_replacement(release, old_volume):
     versions = [annotations_of(statefulset) for statefulset in load(release, "replace", "StatefulSet")]
-    loaded = [names.read_replacement(annotations) for annotations in versions]
+    loaded = [names.parse_replacement_annotation(annotations) for annotations in versions]
     assert [each.phase for each in loaded] == [
         names.PHASE_HELD,
         names.PHASE_LEFT,

@@ -31,6 +31,8 @@ def test_argo_cd_does_not_take_a_pod_of_ours_for_one_that_left_its_repository() 
     like: dict[str, t.Any] = {"metadata": {"labels": labels}, "spec": spec}
     pod = {"kind": "Pod", "metadata": {"name": "copy"}, "spec": {"containers": [{"name": "pc"}]}}
     found = object_defaults.apply_defaults(
-        pod, object_defaults.inherit_from_statefulset(like, object_defaults.defaults_from_options({})), "n"
+        pod,
+        object_defaults.inherit_from_statefulset(like, object_defaults.parse_object_default_options({})),
+        "n",
     )
     assert "app.kubernetes.io/instance" not in found["metadata"].get("labels", {})

@@ -15,7 +15,7 @@ def test_a_toleration_is_what_the_taint_is(value: t.Any, text: str) -> None:
     """https://github.com/istio/istio/issues/16661: ``kubectl taint`` takes ``dedicated=true``, and Kubernetes
     refuses the truth value that YAML makes of the same words.
     """
-    told = object_defaults.defaults_from_options(
+    told = object_defaults.parse_object_default_options(
         {"tolerations": [{"key": "dedicated", "value": value}, {"operator": "Exists"}]}
     )
     assert told.configured_pod_spec["tolerations"] == [

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import KEY_PREFIX, PROFILE_ANNOTATION, WHEN_SCALED_IN
-from ..cluster.pvc_findings import check_resize
+from ..cluster.pvc_findings import check_pvc_resize_finished
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
 from ..copies.mover_output import HashedFile
@@ -130,7 +130,7 @@ def _check_no_rolling_update(observation: Observation) -> t.Iterator[Refused]:
 
 
 def _check_no_pvc_expansion(pvc: Pvc) -> t.Iterator[Refused]:
-    for finding in check_resize(pvc):
+    for finding in check_pvc_resize_finished(pvc):
         yield Refused(finding.code, finding.message)
 
 

@@ -26,7 +26,7 @@ from ..server.profiles import (
 from ..untrusted import parse_json_object
 from .model import Health, Member, Observation, Reason
 from .names import KEY_PREFIX
-from .raft import compute_lag, get_leader_views, is_following_leader
+from .raft import compute_lag, get_leader_status_by_group, is_following_leader
 
 # On the StatefulSet: the raft groups in which a member installed an empty snapshot, by the UID of its PVC.
 SNAPSHOT_INSTALLS_ANNOTATION = f"{KEY_PREFIX}snapshot-installs"
@@ -82,7 +82,7 @@ def find_comparable_members(
     return ComparableMembers(leader_id, tuple(comparable), leader_view.term == 1)
 
 
-def has_separate_clusters(members: t.Sequence[Member], group: str) -> bool:
+def is_each_member_its_own_cluster(members: t.Sequence[Member], group: str) -> bool:
     """Return whether each member has bootstrapped its own single-member cluster.
 
     Return False if a member does not respond, because it may belong to another member's cluster.
@@ -96,24 +96,24 @@ def has_separate_clusters(members: t.Sequence[Member], group: str) -> bool:
     return len(existing) > 1
 
 
-def has_only_empty_separate_clusters(observation: Observation) -> bool:
+def is_each_member_its_own_empty_cluster(observation: Observation) -> bool:
     """Return whether every member has formed a cluster of its own, and all those clusters are empty."""
     existing = [member for member in observation.members if member.pod is not None or member.pvc is not None]
     groups = {group for member in existing for group in member.raft or {}}
-    if not any(has_separate_clusters(existing, group) for group in groups):
+    if not any(is_each_member_its_own_cluster(existing, group) for group in groups):
         return False
 
     comparisons = observation.content_comparisons or {}
     return all(comparisons.get(member.ordinal) == RecordComparison() for member in existing)
 
 
-def find_content_differences(observation: Observation) -> t.Iterator[Reason]:
+def find_record_differences(observation: Observation) -> t.Iterator[Reason]:
     """Yield a finding for each member with missing, extra or stale records. Raft lag does not show these."""
     for member in observation.members:
         comparison = (observation.content_comparisons or {}).get(member.ordinal)
         if comparison is None or member.pod is None:
             continue
-        location = _format_difference_location(comparison, observation)
+        location = _describe_differing_records(comparison, observation)
         if comparison.missing:
             text = (
                 f"Pod {member.pod.name} is missing {comparison.missing} of the {comparison.record_count}"
@@ -136,7 +136,7 @@ def find_content_differences(observation: Observation) -> t.Iterator[Reason]:
             yield Reason("content_stale", text, member.ordinal)
 
 
-def _format_difference_location(comparison: RecordComparison, observation: Observation) -> str:
+def _describe_differing_records(comparison: RecordComparison, observation: Observation) -> str:
     """Return a note in parentheses that says which records differ, or an empty string if that is unknown.
 
     The note lists record kinds and key prefixes. It cannot list exact keys, because the server returns only
@@ -162,7 +162,7 @@ def _is_kv_group_leader(member: Member, observation: Observation) -> bool:
     return view is not None and view.state == "Leader"
 
 
-def find_unverified_content(observation: Observation) -> t.Iterator[Reason]:
+def find_members_with_unverified_records(observation: Observation) -> t.Iterator[Reason]:
     """Yield a finding for each member whose records cannot be verified.
 
     Either the comparison with the other members failed, or the member installed an empty raft snapshot.
@@ -203,7 +203,7 @@ def has_all_records(member: Member, observation: Observation) -> bool | None:
     return not _list_groups_missing_records(member, observation)
 
 
-def find_ambiguous_surplus(observation: Observation) -> Reason | None:
+def find_unexplained_extra_records(observation: Observation) -> Reason | None:
     """Return the finding for a member that has extra records and no missing ones; otherwise None.
 
     This only applies to server versions that send empty raft snapshots. On those, either the member's records
@@ -219,16 +219,16 @@ def find_ambiguous_surplus(observation: Observation) -> Reason | None:
         if comparison.surplus and not comparison.missing
     }
     return next(
-        (reason for reason in find_content_differences(observation) if reason.member in ordinals), None
+        (reason for reason in find_record_differences(observation) if reason.member in ordinals), None
     )
 
 
-def check_content_identical(observation: Observation) -> tuple[Reason, ...]:
+def check_members_have_same_records(observation: Observation) -> tuple[Reason, ...]:
     """Check that all members are known to have the same records, and return the problems found.
 
     A cluster with a single member needs no comparison.
     """
-    reasons = [*find_content_differences(observation), *find_unverified_content(observation)]
+    reasons = [*find_record_differences(observation), *find_members_with_unverified_records(observation)]
     if reasons or len(observation.members) < 2:
         return tuple(reasons)
     if observation.content_comparisons is None and not has_purged_log(observation.members):
@@ -245,7 +245,7 @@ def check_content_identical(observation: Observation) -> tuple[Reason, ...]:
     )
 
 
-def warn_if_content_not_compared(observation: Observation) -> t.Iterator[Reason]:
+def warn_if_records_not_compared(observation: Observation) -> t.Iterator[Reason]:
     """Yield a warning if the members' records were not compared although they may differ.
 
     Records may differ if the server version sends incomplete raft snapshots and a raft log has been purged.
@@ -288,7 +288,7 @@ def needs_leader_snapshot(view: RaftGroupView, leader_view: RaftGroupView) -> bo
     return view.applied == view.snapshot or (view.last_log or 0) < (leader_view.purged or 0)
 
 
-def build_content_cache_key(member: Member, snapshots: RaftSnapshotBehavior) -> tuple[object, ...]:
+def build_comparison_cache_key(member: Member, snapshots: RaftSnapshotBehavior) -> tuple[object, ...]:
     """Return a key that changes when the member restarts or installs a snapshot.
 
     While the key stays the same, the member's records change only through its raft log.
@@ -316,11 +316,11 @@ def _list_groups_missing_records(member: Member, observation: Observation) -> li
     """
     if observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return []
-    recorded = _read_recorded_snapshot_installs(observation).get(member.pvc.uid, []) if member.pvc else []
+    recorded = _parse_snapshot_installs_annotation(observation).get(member.pvc.uid, []) if member.pvc else []
     return sorted({*_list_groups_with_installed_snapshot(member, observation.snapshot_behavior), *recorded})
 
 
-def _read_recorded_snapshot_installs(observation: Observation) -> dict[str, list[str]]:
+def _parse_snapshot_installs_annotation(observation: Observation) -> dict[str, list[str]]:
     """Read the StatefulSet annotation that lists which members have installed an empty raft snapshot.
 
     Return the affected raft groups by the UID of the member's PVC. Invalid entries are ignored.
@@ -349,7 +349,7 @@ def build_snapshot_installs_annotation(observation: Observation) -> str | None:
     """
     if observation.sts is None or observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return None
-    recorded = _read_recorded_snapshot_installs(observation)
+    recorded = _parse_snapshot_installs_annotation(observation)
     current = {}
     for member in observation.members:
         if member.pvc is None or member.pvc.terminating:
@@ -372,7 +372,7 @@ def has_purged_log(members: t.Iterable[Member]) -> bool:
     return any(view.purged is not None for member in members for view in (member.raft or {}).values())
 
 
-def format_log_window_warning(snapshots: RaftSnapshotBehavior, downtime_ms: int) -> list[str]:
+def format_write_rate_warning(snapshots: RaftSnapshotBehavior, downtime_ms: int) -> list[str]:
     """Return a warning for the plan that says which write rate makes a member's restart unsafe.
 
     At that rate, the leader purges log entries that the member needs before the member is back. The member
@@ -411,7 +411,7 @@ class WriteRate(t.NamedTuple):
 
 def get_leader_log_indexes(observation: Observation, health: Health) -> dict[str, int]:
     """Return the last log index of each raft group's leader, by group."""
-    leader_views = get_leader_views(observation, health)
+    leader_views = get_leader_status_by_group(observation, health)
     return {group: view.last_log for group, view in leader_views.items() if view.last_log is not None}
 
 
@@ -475,7 +475,7 @@ def is_write_rate_persistently_high(
     return missed_entries >= snapshots.lag_threshold_entries
 
 
-def would_miss_log_window(
+def would_fall_behind_log_retention(
     observation: Observation,
     health: Health,
     write_rate: WriteRate,
@@ -493,7 +493,7 @@ def would_miss_log_window(
         return False
 
     expected_entries = max(write_rate.entries_per_second, default=0.0) * start_seconds
-    for group, leader_view in get_leader_views(observation, health).items():
+    for group, leader_view in get_leader_status_by_group(observation, health).items():
         last_index = member_log_indexes.get(group)
         if last_index is None or leader_view.last_log is None:
             continue

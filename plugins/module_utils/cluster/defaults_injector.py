@@ -27,7 +27,7 @@ class DefaultsInjector:
         """The cluster's StatefulSet. It is read once, when the first object is created."""
         return self._kube.get("StatefulSet", self._name, self._namespace)
 
-    def inherit_from(self, statefulset: Object | None) -> None:
+    def inherit_from_statefulset(self, statefulset: Object | None) -> None:
         """Inherit the defaults from this StatefulSet instead of reading the StatefulSet from Kubernetes.
 
         With None, nothing is inherited, and the defaults come only from the module options.
@@ -35,7 +35,7 @@ class DefaultsInjector:
         self._statefulset = statefulset
         self._defaults = self._build_defaults()
 
-    def inject(self, obj: Object) -> Object:
+    def add_defaults(self, obj: Object) -> Object:
         """Return a copy of the object with the default labels, annotations and pod settings added."""
         defaults = self._defaults
         # Without a StatefulSet, a pod is only created as a dry run that tests admission for a member.
@@ -51,7 +51,7 @@ class DefaultsInjector:
     def _build_defaults(self) -> object_defaults.ObjectDefaults:
         return object_defaults.inherit_from_statefulset(
             self._statefulset,
-            object_defaults.defaults_from_options(self._params),
+            object_defaults.parse_object_default_options(self._params),
             self._read_service_selectors(),
         )
 

@@ -14,11 +14,11 @@ from ..reasons import get_rule
 from ..server.metrics import RaftGroupView
 from ..server.profiles import PROFILES, SNAPSHOT_KEEPS_DELETED
 from .content import (
-    find_content_differences,
-    find_unverified_content,
-    has_only_empty_separate_clusters,
+    find_members_with_unverified_records,
+    find_record_differences,
+    is_each_member_its_own_empty_cluster,
     needs_leader_snapshot,
-    warn_if_content_not_compared,
+    warn_if_records_not_compared,
 )
 from .findings import find_health_problems, find_health_warnings
 from .model import GroupHealth, Health, Member, Observation, Reason, RestartSafety
@@ -27,8 +27,8 @@ from .raft import (
     HealthLimits,
     compute_lag,
     evaluate_group_health,
-    format_member,
-    get_leader_views,
+    format_member_with_raft_id,
+    get_leader_status_by_group,
     has_quorum,
     is_caught_up,
     is_following_leader,
@@ -45,7 +45,9 @@ def evaluate_health(observation: Observation, limits: HealthLimits) -> Health:
 
     ordinals = {member.id: member.ordinal for member in observation.members}
     groups = tuple(
-        evaluate_group_health(name, _get_group_views(observation, name), set(ordinals), limits, ordinals)
+        evaluate_group_health(
+            name, _get_raft_status_by_member(observation, name), set(ordinals), limits, ordinals
+        )
         for name in _list_group_names(observation)
     )
 
@@ -54,28 +56,28 @@ def evaluate_health(observation: Observation, limits: HealthLimits) -> Health:
         for reason in group.reasons:
             ordinal = ordinals.get(reason.member or 0)
             reasons.append(replace(reason, member=ordinal))
-    reasons += _check_group_consistency(observation, groups)
-    reasons += find_content_differences(observation)
-    reasons += _check_unfinished_snapshots(observation, groups, limits)
+    reasons += _check_raft_groups_agree(observation, groups)
+    reasons += find_record_differences(observation)
+    reasons += _check_stalled_snapshot_transfers(observation, groups, limits)
 
     warnings = [
         *find_health_warnings(observation),
         *_warn_about_different_leaders(observation, groups),
-        *warn_if_content_not_compared(observation),
+        *warn_if_records_not_compared(observation),
     ]
-    unverified = find_unverified_content(observation)
+    unverified = find_members_with_unverified_records(observation)
     if limits.require_verified_content:
         reasons += unverified
     else:
         warnings += unverified
 
-    if has_only_empty_separate_clusters(observation):
+    if is_each_member_its_own_empty_cluster(observation):
         text = "Each member has bootstrapped a separate cluster. No data has been written to any of them."
         other_reasons = [reason for reason in reasons if reason.code != "split_brain"]
         reasons = [Reason("founded_apart", text), *other_reasons]
 
     reasons.sort(key=lambda reason: get_rule(reason.code).sort_rank)
-    unreliable = _find_unreliable_ordinals(observation, reasons)
+    unreliable = _find_members_unfit_for_quorum(observation, reasons)
     restart_safety = tuple(
         _evaluate_restart_safety(member, observation, groups, limits, unreliable)
         for member in observation.members
@@ -95,19 +97,19 @@ def _list_group_names(observation: Observation) -> list[str]:
     return sorted(names)
 
 
-def _find_unreliable_ordinals(observation: Observation, reasons: list[Reason]) -> set[int | None]:
+def _find_members_unfit_for_quorum(observation: Observation, reasons: list[Reason]) -> set[int | None]:
     """Return the ordinals that must not count toward the quorum while another member restarts."""
     unsafe_for_writes = {reason.member for reason in reasons if get_rule(reason.code).unsafe_for_writes}
     without_pvc = {member.ordinal for member in observation.members if member.pvc is None}
     return unsafe_for_writes | without_pvc
 
 
-def with_reasons(health: Health, reasons: t.Sequence[Reason]) -> Health:
+def add_health_problems(health: Health, reasons: t.Sequence[Reason]) -> Health:
     """Return a copy of the health result with these problems added."""
     return replace(health, healthy=health.healthy and not reasons, reasons=health.reasons + tuple(reasons))
 
 
-def without_reasons(health: Health, codes: t.Container[str]) -> Health:
+def remove_health_problems(health: Health, codes: t.Container[str]) -> Health:
     """Return a copy of the health result without the problems that have these reason codes.
 
     An operation uses this to ignore the problems that it causes itself.
@@ -116,17 +118,17 @@ def without_reasons(health: Health, codes: t.Container[str]) -> Health:
     return replace(health, reasons=remaining, healthy=not remaining)
 
 
-def with_concern(health: Health, warning: Reason) -> Health:
+def add_health_warning(health: Health, warning: Reason) -> Health:
     """Return a copy of the health result with this warning added."""
     return replace(health, concerns=(*health.concerns, warning))
 
 
-def without_concern(health: Health, code: str) -> Health:
+def remove_health_warning(health: Health, code: str) -> Health:
     """Return a copy of the health result without the warnings that have this code."""
     return replace(health, concerns=tuple(warning for warning in health.concerns if warning.code != code))
 
 
-def find_stuck_reason_code(health: Health) -> str:
+def find_persistent_problem_code(health: Health) -> str:
     """Return the code of a problem that rarely resolves on its own, or an empty string if there is none.
 
     A provisioning failure comes first, because it also explains why the PVC's pod is unschedulable.
@@ -154,7 +156,7 @@ def compute_max_lag(member: Member, observation: Observation, health: Health) ->
     """Return the member's highest lag in any raft group, in log entries, or None if no lag is known."""
     views = member.raft or {}
     lags = []
-    for group, leader_view in get_leader_views(observation, health).items():
+    for group, leader_view in get_leader_status_by_group(observation, health).items():
         lag = compute_lag(views.get(group), leader_view)
         if lag is not None:
             lags.append(lag)
@@ -184,7 +186,9 @@ def _evaluate_restart_safety(
         and _is_ready_and_alive(member)
     ]
     for group in groups:
-        problem = _explain_quorum_loss(group, _get_group_views(observation, group.name), remaining, limits)
+        problem = _explain_quorum_loss(
+            group, _get_raft_status_by_member(observation, group.name), remaining, limits
+        )
         if problem:
             return RestartSafety(target.ordinal, False, problem)
 
@@ -235,7 +239,7 @@ def _is_ready_and_alive(member: Member) -> bool:
     return member.ready.ok is not False and member.alive.ok is not False
 
 
-def _get_group_views(observation: Observation, group: str) -> dict[int, RaftGroupView]:
+def _get_raft_status_by_member(observation: Observation, group: str) -> dict[int, RaftGroupView]:
     return {
         member.id: member.raft[group]
         for member in observation.members
@@ -243,7 +247,7 @@ def _get_group_views(observation: Observation, group: str) -> dict[int, RaftGrou
     }
 
 
-def _check_group_consistency(observation: Observation, groups: tuple[GroupHealth, ...]) -> t.Iterator[Reason]:
+def _check_raft_groups_agree(observation: Observation, groups: tuple[GroupHealth, ...]) -> t.Iterator[Reason]:
     for member in observation.members:
         if member.raft is None:
             continue
@@ -263,14 +267,14 @@ def _check_group_consistency(observation: Observation, groups: tuple[GroupHealth
         details = "; ".join(
             f"{group.name} has no leader"
             if group.leader is None
-            else f"{group.name} is led by {format_member(group.leader, ordinals)}"
+            else f"{group.name} is led by {format_member_with_raft_id(group.leader, ordinals)}"
             for group in groups
         )
         text = f"A member can only join while all raft groups have the same leader, but {details}."
         yield Reason("join_blocked", text)
 
 
-def _check_unfinished_snapshots(
+def _check_stalled_snapshot_transfers(
     observation: Observation, groups: tuple[GroupHealth, ...], limits: HealthLimits
 ) -> t.Iterator[Reason]:
     """Report members that need a raft snapshot, on a server that never finishes sending a large one.
@@ -280,7 +284,7 @@ def _check_unfinished_snapshots(
     if observation.snapshot_behavior.completeness != SNAPSHOT_KEEPS_DELETED:
         return
     for group in groups:
-        views = _get_group_views(observation, group.name)
+        views = _get_raft_status_by_member(observation, group.name)
         leader_view = views.get(group.leader or 0)
         if leader_view is None:
             continue

@@ -37,7 +37,7 @@ def find_health_problems(
         yield from _check_pod(member, observation.events)
         yield from _check_member_responses(member, observation)
         yield from _check_node(member, observation)
-        yield from _check_member_in_services(member, observation, sts.name)
+        yield from _check_member_receives_service_traffic(member, observation, sts.name)
         yield from _check_pvc(member, observation, sts, min_free_percent)
 
 
@@ -74,16 +74,16 @@ def find_health_warnings(observation: Observation) -> t.Iterator[Reason]:
 
     yield from _check_pdbs(observation)
     yield from _check_members_reschedulable(observation)
-    yield from _check_revisions(observation)
-    yield from _check_foreign_endpoints(observation)
+    yield from _check_members_run_latest_revision(observation)
+    yield from _check_service_routes_only_to_members(observation)
     for member in observation.members:
-        yield from _check_recent_restart(member, observation.timestamp)
+        yield from _warn_about_recent_restart(member, observation.timestamp)
         yield from _check_image_matches_template(member, observation.sts)
         if member.pvc is not None:
             yield from pvc_findings.check_space_measurable(member.pvc)
 
     annotations = observation.sts.annotations if observation.sts else {}
-    yield from pvc_findings.check_pvc_record_readable(annotations)
+    yield from pvc_findings.check_pvc_annotation_is_valid(annotations)
     for member in observation.members:
         if member.pvc is not None:
             yield from pvc_findings.check_pvc_not_recreated(member.pvc, annotations)
@@ -102,7 +102,7 @@ def _check_members_reschedulable(observation: Observation) -> t.Iterator[Reason]
             yield Reason("nowhere_to_go", text, member.ordinal)
 
 
-def _check_revisions(observation: Observation) -> t.Iterator[Reason]:
+def _check_members_run_latest_revision(observation: Observation) -> t.Iterator[Reason]:
     """Warn if the members run different revisions, or if none runs the StatefulSet's update revision."""
     sts = observation.sts
     running = sorted({member.pod.revision for member in observation.members if member.pod})
@@ -117,7 +117,7 @@ def _check_revisions(observation: Observation) -> t.Iterator[Reason]:
         yield Reason("revisions_differ", text)
 
 
-def _check_foreign_endpoints(observation: Observation) -> t.Iterator[Reason]:
+def _check_service_routes_only_to_members(observation: Observation) -> t.Iterator[Reason]:
     """Warn if the client Service also routes to other pods, such as pods from a copied manifest."""
     if observation.sts is None or not observation.ready_endpoints:
         return
@@ -159,7 +159,7 @@ def _check_pdbs(observation: Observation) -> t.Iterator[Reason]:
             )
 
 
-def _check_recent_restart(member: Member, now: float) -> t.Iterator[Reason]:
+def _warn_about_recent_restart(member: Member, now: float) -> t.Iterator[Reason]:
     if member.pod is None or not member.pod.restart_count:
         return
 
@@ -214,11 +214,11 @@ def _check_statefulset(observation: Observation, sts: StatefulSetView) -> t.Iter
             " range of ordinals.",
         )
     for pod_name, ordinal in observation.foreign_pvc_writers:
-        yield pvc_findings.build_shared_pvc_reason(sts.pvc_name(ordinal), ordinal, pod_name)
+        yield pvc_findings.build_shared_pvc_finding(sts.pvc_name(ordinal), ordinal, pod_name)
     replacement = names.read_unfinished_replacement(sts.annotations)
     if replacement:
-        yield pvc_findings.build_unfinished_replacement_reason(replacement)
-        yield from _check_seed_source_stopped(observation, replacement)
+        yield pvc_findings.build_unfinished_replacement_finding(replacement)
+        yield from _report_member_stopped_for_cloning(observation, replacement)
     if sts.pod_create_error:
         yield Reason(
             "pod_cannot_be_created",
@@ -226,7 +226,7 @@ def _check_statefulset(observation: Observation, sts: StatefulSetView) -> t.Iter
         )
 
 
-def _check_seed_source_stopped(
+def _report_member_stopped_for_cloning(
     observation: Observation, replacement: names.ReplacementRecord
 ) -> t.Iterator[Reason]:
     for member in observation.members:
@@ -380,11 +380,11 @@ def _check_member_responses(member: Member, observation: Observation) -> t.Itera
         return
     if not member.raft:
         yield Reason("no_answer", f"Could not read the raft metrics of pod {pod.name}.", member.ordinal)
-    elif _has_unqueried_endpoint(member, PROFILES.get(observation.profile)):
+    elif _has_unqueried_health_endpoint(member, PROFILES.get(observation.profile)):
         yield Reason("no_answer", f"A health endpoint of pod {pod.name} was not queried.", member.ordinal)
 
 
-def _has_unqueried_endpoint(member: Member, profile: Profile | None) -> bool:
+def _has_unqueried_health_endpoint(member: Member, profile: Profile | None) -> bool:
     """Return whether the server has a readiness or liveness endpoint that was not queried."""
     if profile is None:
         return False
@@ -427,7 +427,7 @@ def _check_node(member: Member, observation: Observation) -> t.Iterator[Reason]:
         )
 
 
-def _check_member_in_services(
+def _check_member_receives_service_traffic(
     member: Member, observation: Observation, client_service: str
 ) -> t.Iterator[Reason]:
     """Check that a Ready member receives traffic from the Services that should route to it.
@@ -467,7 +467,7 @@ def _check_pvc(
         if not sts.has_pvc_template:  # _check_statefulset reports this
             return
         if observation.pvcs_readable:
-            yield pvc_findings.build_missing_pvc_reason(sts.pvc_name(member.ordinal), member.ordinal)
+            yield pvc_findings.build_missing_pvc_finding(sts.pvc_name(member.ordinal), member.ordinal)
         elif not observation.read_errors:
             yield Reason(
                 "unknown_fact", f"Could not read the PVC of member {member.ordinal}.", member.ordinal
@@ -475,19 +475,19 @@ def _check_pvc(
         return
 
     replacement = names.read_unfinished_replacement(sts.annotations)
-    yield from pvc_findings.check_not_terminating(pvc, replacement)
+    yield from pvc_findings.check_pvc_not_terminating(pvc, replacement)
     # Events that are older than the pod may be about an earlier PVC with the same name.
     since = member.pod.created_at if member.pod else ""
     error = _find_latest_event_message(
         f"PersistentVolumeClaim/{pvc.name}", since, observation.events, (pvc_findings.PROVISIONING_FAILED,)
     )
-    yield from pvc_findings.check_bound(
+    yield from pvc_findings.check_pvc_is_bound(
         pvc, f"{pvc_findings.PROVISIONING_FAILED}: {error}" if error else "it is not bound to a volume"
     )
-    yield from pvc_findings.check_volume_matches_record(pvc, sts.annotations)
+    yield from pvc_findings.check_pvc_volume_unchanged(pvc, sts.annotations)
     # Pending and failed resizes share one code here. ``pc_pvc_check`` tells them apart.
-    for resize in pvc_findings.check_resize(pvc):
-        yield pvc_findings.build_pvc_reason(pvc, "claim_resizing", resize.message)
+    for resize in pvc_findings.check_pvc_resize_finished(pvc):
+        yield pvc_findings.build_pvc_finding(pvc, "claim_resizing", resize.message)
     # The kubelet only measures mounted volumes, and other findings report a container that is not running.
     if member.pod is not None and member.pod.container_running:
         yield from pvc_findings.check_free_space(pvc, observation.timestamp, min_free_percent)

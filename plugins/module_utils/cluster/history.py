@@ -31,7 +31,7 @@ def has_unfinished_rollout(statefulset: Object) -> bool:
     )
 
 
-def get_partition(statefulset: Object) -> int:
+def get_update_partition(statefulset: Object) -> int:
     """Return the rolling update's partition: how many members, from the lowest ordinal, are not updated."""
     strategy = statefulset["spec"].get("updateStrategy") or {}
     rolling_update = strategy.get("rollingUpdate") or {}
@@ -54,16 +54,16 @@ def get_revision_template(controller_revision: Object) -> Object:
     }
 
 
-def drop_fields_with_values(tree: t.Any, empty_values: t.Container[t.Any]) -> t.Any:
+def drop_empty_fields(tree: t.Any, empty_values: t.Container[t.Any]) -> t.Any:
     """Return a copy of nested data without the fields that have one of these values.
 
     This makes pod templates comparable, because a serializer may omit empty fields.
     """
     if isinstance(tree, list):
-        return [drop_fields_with_values(item, empty_values) for item in tree]
+        return [drop_empty_fields(item, empty_values) for item in tree]
     if not isinstance(tree, dict):
         return tree
-    cleaned = {key: drop_fields_with_values(value, empty_values) for key, value in tree.items()}
+    cleaned = {key: drop_empty_fields(value, empty_values) for key, value in tree.items()}
     return {key: value for key, value in cleaned.items() if value not in empty_values}
 
 
@@ -84,7 +84,9 @@ def find_previous_revision(revisions: t.Iterable[Object], statefulset: Object) -
     candidates.pop(_get_status_field(statefulset, "updateRevision"), None)
 
     # The revision that an upgrade recorded is outdated if someone else has changed the template since.
-    is_record_current = not get_annotation(statefulset, "staged") or views.is_template_staged(statefulset)
+    is_record_current = not get_annotation(statefulset, "staged") or views.is_template_from_last_rollout(
+        statefulset
+    )
     recorded = (
         get_annotation(statefulset, "previous")
         if is_record_current or has_unfinished_rollout(statefulset)
@@ -138,7 +140,7 @@ def build_history_result(
     result: Object = {
         "revisions": rows,
         "members": members,
-        "partition": get_partition(statefulset),
+        "partition": get_update_partition(statefulset),
         "state": get_annotation(statefulset, "state"),
         "reason": get_annotation(statefulset, "reason"),
         "paused": get_annotation(statefulset, "paused") == "true",
@@ -194,7 +196,7 @@ def _build_revision_row(
         else [],
         "current": is_current,
         "target": is_target,
-        "staged": is_target and not is_current and get_partition(statefulset) > 0,
+        "staged": is_target and not is_current and get_update_partition(statefulset) > 0,
         "members": [member["ordinal"] for member in members if member["revision"] == name],
     }
 

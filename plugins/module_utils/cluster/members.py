@@ -13,7 +13,7 @@ from .model import Member, Observation, Pod, Reason, StatefulSetView
 from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
 
 
-def get_partition_index(member: Member, sts: StatefulSetView) -> int:
+def get_zero_based_ordinal(member: Member, sts: StatefulSetView) -> int:
     """Return the member's zero-based position, which Kubernetes compares with the update partition."""
     return member.ordinal - sts.first_ordinal
 
@@ -23,7 +23,7 @@ def is_serving(member: Member) -> bool:
     return member.pod is not None and member.pod.ready and not member.pod.terminating
 
 
-def describe_pod_stage(member: Member) -> str:
+def get_pod_lifecycle_stage(member: Member) -> str:
     """Return one word for the lifecycle stage of the member's pod, such as ``gone`` or ``ready``.
 
     An operation counts it as progress when the pod reaches a stage that it has not been in before.
@@ -37,7 +37,7 @@ def describe_pod_stage(member: Member) -> str:
     return "answers" if member.raft else "runs" if member.pod.container_running else "waits"
 
 
-def targets_current_revision(sts: StatefulSetView) -> bool:
+def is_update_revision_current(sts: StatefulSetView) -> bool:
     """Return whether the update revision equals the current revision, as it does during a rollback.
 
     Recreated pods then get that revision regardless of the partition.
@@ -47,7 +47,7 @@ def targets_current_revision(sts: StatefulSetView) -> bool:
 
 def can_update_in_any_order(sts: StatefulSetView) -> bool:
     """Return whether a deleted pod is recreated on the update revision regardless of its ordinal."""
-    return sts.strategy != "RollingUpdate" or targets_current_revision(sts)
+    return sts.strategy != "RollingUpdate" or is_update_revision_current(sts)
 
 
 def is_up_to_date(member: Member, sts: StatefulSetView) -> bool:
@@ -70,7 +70,7 @@ def list_outdated_members(observation: Observation, sts: StatefulSetView) -> lis
     ]
 
 
-def is_released_for_update(member: Member, sts: StatefulSetView) -> bool:
+def can_controller_update_member(member: Member, sts: StatefulSetView) -> bool:
     """Return whether the StatefulSet controller is allowed to update this member now.
 
     That is the case if the member has an old revision and its ordinal is at or above the update partition.
@@ -120,13 +120,13 @@ def find_member(observation: Observation, ordinal: int) -> Member | None:
     return next((member for member in observation.members if member.ordinal == ordinal), None)
 
 
-def is_ordinal_serving(observation: Observation, ordinal: int) -> bool:
+def is_pod_ready_at_ordinal(observation: Observation, ordinal: int) -> bool:
     """Return whether the pod with this ordinal is Ready and not terminating."""
     member = find_member(observation, ordinal)
     return member is not None and is_serving(member)
 
 
-def is_ordinal_running(observation: Observation, ordinal: int) -> bool:
+def is_pod_running_at_ordinal(observation: Observation, ordinal: int) -> bool:
     """Return whether the pod with this ordinal has a running server container and is not terminating."""
     member = find_member(observation, ordinal)
     return (

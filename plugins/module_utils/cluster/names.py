@@ -59,7 +59,7 @@ def get_annotation(statefulset: Object, name: str) -> str:
     return str((statefulset["metadata"].get("annotations") or {}).get(KEY_PREFIX + name, ""))
 
 
-def get_bootstrap_replicas(statefulset: Object) -> int:
+def get_bootstrap_replica_count(statefulset: Object) -> int:
     """Return how many members the first deployment will start, or 0 if no first deployment is in progress."""
     return (
         parse_non_negative_int(
@@ -86,7 +86,7 @@ def check_no_controller_owner(statefulset: Object) -> list[Refused]:
     ]
 
 
-def recreate_config_map_name(name: str) -> str:
+def get_recreation_state_config_map_name(name: str) -> str:
     """Return the name of the ConfigMap that stores state while the StatefulSet is being recreated."""
     return f"{name}-recreate"
 
@@ -95,12 +95,12 @@ JOURNAL_KEY = "journal.json"
 UNREADABLE_RESTORE = "(unknown: unreadable journal)"  # shown in place of a backup id
 
 
-def restore_config_map_name(name: str) -> str:
+def get_restore_journal_config_map_name(name: str) -> str:
     """Return the name of the ConfigMap in which a restore saves its progress (the restore journal)."""
     return f"{name}-restore"
 
 
-def get_unfinished_restore_backup(config_map: Object | None) -> str:
+def get_backup_id_of_unfinished_restore(config_map: Object | None) -> str:
     """Return the id of the backup that an unfinished restore is using, or an empty string if there is none.
 
     Return ``UNREADABLE_RESTORE`` if the restore journal in the ConfigMap cannot be parsed, because that
@@ -217,7 +217,7 @@ def split_pvc_name(pvc_name: str, name: str) -> tuple[str, str]:
 ADMIN_HASH_LENGTH = 10  # hexadecimal digits
 
 
-def admin_secret_name(cluster: str, configured_name: str = "") -> str:
+def get_admin_secret_name(cluster: str, configured_name: str = "") -> str:
     """Return the name of the Secret in which the user maintains the administrator credentials."""
     return configured_name or f"{cluster}-admin"
 
@@ -227,7 +227,7 @@ def is_admin_secret_copy(name: str, cluster: str) -> bool:
     return bool(re.fullmatch(rf"{re.escape(cluster)}-admin-[0-9a-f]{{{ADMIN_HASH_LENGTH}}}", name))
 
 
-def is_revision_config_copy(obj: Object, cluster: str) -> bool:
+def is_per_revision_secret_or_config_map(obj: Object, cluster: str) -> bool:
     """Return whether the Secret or ConfigMap is a copy that was created for one pod template revision."""
     name = obj["metadata"]["name"]
     if obj["kind"] == "Secret":
@@ -250,7 +250,7 @@ LEFT_RAFT_ANNOTATION = f"{KEY_PREFIX}left"
 COPY_OF_LABEL = f"{KEY_PREFIX}copy-of"
 
 
-def copy_network_policy_name(name: str) -> str:
+def get_network_policy_name_for_copies(name: str) -> str:
     """Return the name of the NetworkPolicy for helper pods that run the server on a copy of a volume."""
     return f"{name}-copies"
 
@@ -261,12 +261,12 @@ SEED_LABEL = f"{KEY_PREFIX}seed"
 SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in deletion order
 
 
-def seed_blocker_pod_name(name: str) -> str:
+def get_clone_blocker_pod_name(name: str) -> str:
     """Return the name of the pod that keeps a member from starting while its volume is cloned."""
     return f"{name}-seed-hold"
 
 
-def fence_pod_name(name: str) -> str:
+def get_fencing_pod_name(name: str) -> str:
     """Return the name of the pod that keeps a fenced (deliberately stopped) member from starting.
 
     That pod also reads the member's volume.
@@ -274,7 +274,7 @@ def fence_pod_name(name: str) -> str:
     return f"{name}-fence"
 
 
-def is_seed_object(obj: Object, name: str) -> bool:
+def is_volume_clone_object(obj: Object, name: str) -> bool:
     """Return whether the object was created to clone a member's volume.
 
     Both the object's seed label and its name prefix must match, because anyone can set the label.
@@ -305,7 +305,7 @@ def build_guard_finalizer_patch(pvc: Object, enabled: bool) -> Object | None:
     return _build_finalizers_patch(pvc, (GUARD_FINALIZER,), enabled)
 
 
-def has_collection_finalizer(finalizers: t.Container[str]) -> bool:
+def has_guard_or_replacement_finalizer(finalizers: t.Container[str]) -> bool:
     """Return whether any of these finalizers belongs to this Ansible collection, which alone removes them.
 
     There are two: one guards a PVC against deletion, and the other is set while a member's volume is being
@@ -319,7 +319,7 @@ def build_finalizer_removal_patch(pvc: Object) -> Object | None:
 
     Use it when a PVC is deleted on purpose.
     """
-    needs_patch = has_collection_finalizer(pvc["metadata"].get("finalizers", ()))
+    needs_patch = has_guard_or_replacement_finalizer(pvc["metadata"].get("finalizers", ()))
     return (
         _build_finalizers_patch(pvc, (GUARD_FINALIZER, REPLACING_FINALIZER), False) if needs_patch else None
     )
@@ -375,7 +375,7 @@ class ReplacementRecord(t.NamedTuple):
 UNREADABLE_REPLACEMENT = ReplacementRecord(-1)  # no member has this ordinal, so no run resumes it
 
 
-def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
+def parse_replacement_annotation(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
     """Return the progress of a member's volume replacement from the StatefulSet's annotations.
 
     Return None if the annotation is missing, and ``UNREADABLE_REPLACEMENT`` if it is invalid.
@@ -404,7 +404,9 @@ def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | No
     return record if record.phase in REPLACEMENT_PHASES else UNREADABLE_REPLACEMENT
 
 
-def build_replacement_patch(resource_version: str, record: ReplacementRecord | None) -> dict[str, t.Any]:
+def build_replacement_annotation_patch(
+    resource_version: str, record: ReplacementRecord | None
+) -> dict[str, t.Any]:
     """Return the merge patch that saves a volume replacement's progress in a StatefulSet annotation.
 
     If ``record`` is None, the patch removes the annotation.
@@ -415,7 +417,7 @@ def build_replacement_patch(resource_version: str, record: ReplacementRecord | N
 
 def read_unfinished_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
     """Return the saved progress of an unfinished volume replacement, or None if there is none."""
-    record = read_replacement(annotations)
+    record = parse_replacement_annotation(annotations)
     return None if record is None or record.phase == PHASE_DONE else record
 
 
@@ -434,17 +436,17 @@ def choose_profile(statefulset: Object | None, requested: str) -> Profile:
     """
     if not statefulset:
         return PROFILES[DEFAULT_PROFILE if requested == AUTO_PROFILE else requested]
-    raise_first(list(check_profile_matches(statefulset, requested)))
-    name = next(iter(find_declared_profiles(statefulset).values()), requested)
+    raise_first(list(check_server_profile_matches(statefulset, requested)))
+    name = next(iter(detect_statefulset_profiles(statefulset).values()), requested)
     if name == AUTO_PROFILE:
         image = find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get(
             "image", ""
         )
-        name = profile_for_image(image).name if versions.is_official_image(image) else DEFAULT_PROFILE
-    return apply_first_ordinal(PROFILES[name], statefulset)
+        name = get_profile_for_image(image).name if versions.is_official_image(image) else DEFAULT_PROFILE
+    return set_first_ordinal_on_profile(PROFILES[name], statefulset)
 
 
-def profile_for_image(image: str) -> Profile:
+def get_profile_for_image(image: str) -> Profile:
     """Return the profile (the settings for one server version) that matches an image's name.
 
     :raises Refused: the name does not identify a profile.
@@ -459,7 +461,7 @@ def profile_for_image(image: str) -> Profile:
     raise Refused("profile_unknown", f"Cannot detect the server version from the image name {image}.", hint)
 
 
-def apply_first_ordinal(profile: Profile, statefulset: Object) -> Profile:
+def set_first_ordinal_on_profile(profile: Profile, statefulset: Object) -> Profile:
     """Return the server profile with ``first_ordinal`` set to the ordinal of the member that has raft id 1.
 
     The StatefulSet's ``ordinals.start`` is only used if nothing else determines the raft ids. Hibernation and
@@ -470,7 +472,7 @@ def apply_first_ordinal(profile: Profile, statefulset: Object) -> Profile:
     if (
         first_ordinal is None
         and PROFILE_ANNOTATION not in annotations
-        and not _takes_id_from_ordinal(profile, statefulset)
+        and not _is_raft_id_derived_from_ordinal(profile, statefulset)
     ):
         try:
             first_ordinal = parse_non_negative_int(
@@ -481,7 +483,7 @@ def apply_first_ordinal(profile: Profile, statefulset: Object) -> Profile:
     return profile if first_ordinal is None else replace(profile, first_ordinal=first_ordinal)
 
 
-def _takes_id_from_ordinal(profile: Profile, statefulset: Object) -> bool:
+def _is_raft_id_derived_from_ordinal(profile: Profile, statefulset: Object) -> bool:
     for variable in (
         find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get("env") or ()
     ):
@@ -491,9 +493,9 @@ def _takes_id_from_ordinal(profile: Profile, statefulset: Object) -> bool:
     return False
 
 
-def check_profile_matches(statefulset: Object, requested: str) -> t.Iterator[Refused]:
+def check_server_profile_matches(statefulset: Object, requested: str) -> t.Iterator[Refused]:
     """Yield an error if the StatefulSet's profile is unknown, ambiguous or not the requested one."""
-    declared = find_declared_profiles(statefulset)
+    declared = detect_statefulset_profiles(statefulset)
     sources = " and ".join(
         f"profile {value[:MAX_SHOWN_ANNOTATION_CHARS]!r} according to {source}"
         for source, value in declared.items()
@@ -515,7 +517,7 @@ def check_profile_matches(statefulset: Object, requested: str) -> t.Iterator[Ref
         yield Refused("profile_differs", f"{text}{conflict}.")
 
 
-def find_declared_profiles(statefulset: Object) -> dict[str, str]:
+def detect_statefulset_profiles(statefulset: Object) -> dict[str, str]:
     """Return the server profiles that the StatefulSet's annotation and its container command indicate.
 
     Each key describes the source, for use in messages, and each value is a profile name. The result is empty

@@ -81,7 +81,7 @@ class ObjectDefaults:
     member_selectors: tuple[StringMap, ...] = ()  # label selectors that a helper pod must not match
 
 
-def defaults_from_options(params: Options) -> ObjectDefaults:
+def parse_object_default_options(params: Options) -> ObjectDefaults:
     """Return the labels, annotations and pod settings that the user set in the module options.
 
     :raises BadInput: a value cannot be converted to a string, or a key uses this collection's prefix.
@@ -157,7 +157,7 @@ def inherit_from_statefulset(
         pod_annotations={**inherited["pod_annotations"], **configured.annotations},
         inherited_pod_spec=pod_spec,
         configured_pod_spec=configured.configured_pod_spec,
-        resources=_derive_helper_resources(template["spec"]),
+        resources=_derive_helper_pod_resources(template["spec"]),
         member_selectors=(match_labels, *service_selectors),
     )
 
@@ -183,7 +183,7 @@ def _filter_inheritable_metadata(
     return inheritable
 
 
-def _derive_helper_resources(member_pod_spec: Object) -> Object:
+def _derive_helper_pod_resources(member_pod_spec: Object) -> Object:
     """Return the resource requests and limits for a helper (non-member) pod.
 
     The requests are small. The limits follow those of the members, and always include a memory limit.
@@ -225,13 +225,13 @@ def apply_defaults(
         owners = obj["metadata"].get("ownerReferences") or ()
         # A pod with a controller stands in for a member, to test whether a member would be admitted.
         is_member = any(owner.get("controller") for owner in owners)
-        return result if is_member else _apply_to_helper_pod(result, defaults, limit_ranges)
+        return result if is_member else _apply_defaults_to_helper_pod(result, defaults, limit_ranges)
     if kind == "Job":
         return {
             **result,
             "spec": {
                 **result["spec"],
-                "template": _apply_to_helper_pod(result["spec"]["template"], defaults, limit_ranges),
+                "template": _apply_defaults_to_helper_pod(result["spec"]["template"], defaults, limit_ranges),
             },
         }
     if kind == "StatefulSet" and obj["metadata"].get("namespace") != member_namespace:
@@ -255,7 +255,9 @@ def merge_metadata(metadata: Object, labels: StringMap, annotations: StringMap) 
     return merged
 
 
-def _apply_to_helper_pod(pod: Object, defaults: ObjectDefaults, limit_ranges: t.Sequence[Object]) -> Object:
+def _apply_defaults_to_helper_pod(
+    pod: Object, defaults: ObjectDefaults, limit_ranges: t.Sequence[Object]
+) -> Object:
     """Return a helper (non-member) pod or pod template with the defaults added.
 
     Labels that would make the pod match the members' label selectors are removed.
@@ -303,7 +305,7 @@ def _apply_to_helper_pod(pod: Object, defaults: ObjectDefaults, limit_ranges: t.
         {
             **container,
             "resources": fit_to_limit_ranges(
-                _fill_in_resources(container.get("resources"), defaults.resources), limit_ranges
+                _add_default_resources(container.get("resources"), defaults.resources), limit_ranges
             ),
         }
         for container in spec["containers"]
@@ -311,7 +313,7 @@ def _apply_to_helper_pod(pod: Object, defaults: ObjectDefaults, limit_ranges: t.
     return {**pod, "metadata": {**metadata, "labels": labels}, "spec": spec}
 
 
-def _fill_in_resources(resources: Object | None, default_resources: Object) -> Object:
+def _add_default_resources(resources: Object | None, default_resources: Object) -> Object:
     """Return a container's resource requests and limits, completed from the defaults.
 
     A container without resources gets all the defaults. Any other only gets the default ephemeral storage.
@@ -339,7 +341,9 @@ def _merge_pod_spec(spec: Object, overrides: Object) -> Object:
     return merged
 
 
-def apply_to_statefulset(desired: Object, configured: ObjectDefaults, existing: Object | None) -> Object:
+def apply_metadata_to_statefulset(
+    desired: Object, configured: ObjectDefaults, existing: Object | None
+) -> Object:
     """Return the desired StatefulSet with the configured labels and annotations on its pods and PVCs.
 
     The volumeClaimTemplates are immutable, so they keep their metadata if the StatefulSet already exists.

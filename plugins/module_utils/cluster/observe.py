@@ -33,7 +33,7 @@ from .related_objects import (
     RelatedObjectReader,
     add_autoscaler_status,
     add_crash_log,
-    value_or_none,
+    get_value_unless_failed,
 )
 
 SHORT_TIMEOUT_SECONDS = 1.0
@@ -52,7 +52,7 @@ class PendingMemberQueries(t.NamedTuple):
     raft: Future[tuple[dict[str, RaftGroupView] | None, ProbeResult]]
 
 
-class ComparisonCache:
+class RecordComparisonCache:
     """Caches the last comparison of the members' records until it expires or a member restarts."""
 
     MATCH_TTL_SECONDS, MISMATCH_TTL_SECONDS = 30.0, 2.0
@@ -94,7 +94,7 @@ class Observer:
     leaving: t.Callable[[int, Pod, StatefulSetView], bool] = lambda ordinal, pod, sts: False
     # When to compare the members' records: if they may differ (auto), always (full), or never (off).
     content: str = COMPARE_AUTO
-    comparison_cache: ComparisonCache = field(default_factory=ComparisonCache, compare=False)
+    comparison_cache: RecordComparisonCache = field(default_factory=RecordComparisonCache, compare=False)
     crash_log_cache: CrashLogCache = field(default_factory=dict, compare=False)
     restart_pod_uids: frozenset[str] = frozenset()  # pods to recreate although their template is unchanged
     # Chooses the profile from the StatefulSet in each observation, for callers that have not read it yet.
@@ -109,7 +109,7 @@ class Observer:
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             observation = self._read_cluster(pool)
         if self.records_installs:
-            observation = self._record_snapshot_installs(observation)
+            observation = self._save_snapshot_installs_annotation(observation)
 
         duration_ms = round((time.monotonic() - started_at) * 1000)
         return replace(
@@ -118,7 +118,7 @@ class Observer:
             request_count=self.kube.request_count - initial_request_count,
         )
 
-    def _record_snapshot_installs(self, observation: Observation) -> Observation:
+    def _save_snapshot_installs_annotation(self, observation: Observation) -> Observation:
         """Save in a StatefulSet annotation which members have installed an empty raft snapshot.
 
         Return the observation with the updated annotation. If the write fails, the next observation tries
@@ -226,12 +226,12 @@ class Observer:
 
         ordinals_by_pvc = {sts.pvc_name(ordinal): ordinal for ordinal in pods} if sts else {}
         mounts = cluster_views.find_pvc_mounts(pod_list.items, statefulset)
-        raw_pvcs = value_or_none(related.pvcs.result())
+        raw_pvcs = get_value_unless_failed(related.pvcs.result())
         pvcs = _parse_member_pvcs(raw_pvcs or [], ordinals_by_pvc, mounts, node_reader.collect_volume_usage())
         if self.measure:
             pvcs = self._mark_unmeasurable_pvcs(pool, pvcs)
 
-        nodes, node_errors = node_reader.collect_node_views()
+        nodes, node_errors = node_reader.collect_node_conditions()
         members = tuple(
             self._build_member(ordinal, pod, pvcs.get(ordinal), queries.get(ordinal))
             for ordinal, pod in pods.items()
@@ -254,7 +254,7 @@ class Observer:
             missing_config_maps=tuple(
                 name for name, future in config_maps.items() if future.result() is None
             ),
-            foreign_pvc_writers=tuple(_find_foreign_pvc_writers(ordinals_by_pvc, mounts)),
+            foreign_pvc_writers=tuple(_find_other_pods_writing_to_pvcs(ordinals_by_pvc, mounts)),
             nodes=nodes,
             unschedulable_reasons=self._find_unschedulable_members(
                 {ordinal: pod for ordinal, pod in owned_pods.items() if ordinal in pods}, node_reader, pvcs
@@ -263,7 +263,7 @@ class Observer:
             read_errors=related.list_read_errors() + node_errors,
             profile=self.profile.name,
             snapshot_behavior=self.profile.raft_snapshots,
-            content_comparisons=self._compare_content_if_needed(pool, members),
+            content_comparisons=self._compare_records_if_needed(pool, members),
             **related.build_observation_fields({self.name, *pod_names, *ordinals_by_pvc}, statefulset),
         )
 
@@ -276,7 +276,7 @@ class Observer:
         """
         obstacles = node_reader.find_scheduling_obstacles(pods)
         node_list = (
-            value_or_none(call_or_describe_error(Reason, self.kube.list_objects, "Node"))
+            get_value_unless_failed(call_or_describe_error(Reason, self.kube.list_objects, "Node"))
             if obstacles
             else None
         )
@@ -287,7 +287,9 @@ class Observer:
         for ordinal, obstacle in obstacles.items():
             volume_name = pvcs[ordinal].volume if ordinal in pvcs else ""
             volume = (
-                value_or_none(call_or_describe_error(Reason, self.kube.get, "PersistentVolume", volume_name))
+                get_value_unless_failed(
+                    call_or_describe_error(Reason, self.kube.get, "PersistentVolume", volume_name)
+                )
                 if volume_name
                 else None
             )
@@ -309,7 +311,7 @@ class Observer:
 
         marked = dict(pvcs)
         for ordinal, future in volume_futures.items():
-            volume = value_or_none(future.result())
+            volume = get_value_unless_failed(future.result())
             if volume and not cluster_views.has_kubelet_stats(volume):
                 marked[ordinal] = replace(pvcs[ordinal], usage=cluster_views.HOST_PATH_HAS_NO_STATS)
         return marked
@@ -325,7 +327,7 @@ class Observer:
             if is_required and kind == "ConfigMap"
         }
 
-    def _compare_content_if_needed(
+    def _compare_records_if_needed(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
     ) -> t.Mapping[int, RecordComparison] | None:
         """Return the comparison of each member's records by ordinal, or None if no comparison is made."""
@@ -336,8 +338,8 @@ class Observer:
         is_requested = is_full or self.content == COMPARE_IF_LOG_PURGED
         snapshots = self.profile.raft_snapshots
         group = self.profile.kv_raft_group
-        if content.has_separate_clusters(members, group):
-            return self._compare_separate_clusters(pool, members)
+        if content.is_each_member_its_own_cluster(members, group):
+            return self._count_records_of_separate_clusters(pool, members)
         if snapshots == DEFAULT_SNAPSHOT_BEHAVIOR and not is_requested:
             return None
 
@@ -346,16 +348,16 @@ class Observer:
             return None
 
         cache_keys = {
-            member.ordinal: content.build_content_cache_key(member, snapshots)
+            member.ordinal: content.build_comparison_cache_key(member, snapshots)
             for member in comparable.members
         }
         comparisons = None if is_requested else self.comparison_cache.lookup(cache_keys)
         if comparisons is None:
-            comparisons = self._compare_content(pool, comparable)
+            comparisons = self._compare_member_records(pool, comparable)
             self.comparison_cache.store(cache_keys, comparisons)
         return comparisons
 
-    def _compare_content(
+    def _compare_member_records(
         self, pool: ThreadPoolExecutor, comparable: ComparableMembers
     ) -> dict[int, RecordComparison]:
         pod_names = {}
@@ -377,7 +379,7 @@ class Observer:
         comparisons_by_id = comparer.compare(pod_names, comparable.leader_id)
         return {member.ordinal: comparisons_by_id[member.id] for member in comparable.members}
 
-    def _compare_separate_clusters(
+    def _count_records_of_separate_clusters(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
     ) -> t.Mapping[int, RecordComparison] | None:
         """Count each member's records, for the case that every member has formed a cluster of its own.
@@ -389,7 +391,7 @@ class Observer:
 
         snapshots = self.profile.raft_snapshots
         cache_keys = {
-            member.ordinal: content.build_content_cache_key(member, snapshots)
+            member.ordinal: content.build_comparison_cache_key(member, snapshots)
             for member in members
             if member.pod
         }
@@ -495,7 +497,7 @@ def _parse_member_pvcs(
     return pvcs
 
 
-def _find_foreign_pvc_writers(
+def _find_other_pods_writing_to_pvcs(
     ordinals_by_pvc: t.Mapping[str, int], mounts: t.Mapping[str, tuple[PvcMount, ...]]
 ) -> t.Iterator[tuple[str, int]]:
     """Find pods, other than the member's own, that can write to a member's PVC.
@@ -503,7 +505,7 @@ def _find_foreign_pvc_writers(
     Yield each such pod's name with the ordinal of the member that owns the PVC.
     """
     for pvc_name, ordinal in ordinals_by_pvc.items():
-        for pod_name in cluster_views.list_foreign_writers(mounts.get(pvc_name, ()), ordinal):
+        for pod_name in cluster_views.list_other_pods_writing_to_pvc(mounts.get(pvc_name, ()), ordinal):
             yield pod_name, ordinal
 
 

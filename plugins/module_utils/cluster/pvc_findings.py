@@ -42,7 +42,7 @@ PROVISIONING_FAILED = "ProvisioningFailed"  # event reason; the provisioner retr
 TRANSIENT_GRPC_ERROR = re.compile(r"code = (Aborted|Canceled|DeadlineExceeded|Unavailable)")
 
 
-def build_pvc_reason(pvc: Pvc, code: str, message: str) -> Reason:
+def build_pvc_finding(pvc: Pvc, code: str, message: str) -> Reason:
     """Return a finding that carries the PVC's name and ordinal."""
     return Reason(code, message, pvc.ordinal, pvc=pvc.name)
 
@@ -57,13 +57,13 @@ def check_retention_policy(deletion_triggers: t.Iterable[str]) -> t.Iterator[Rea
         )
 
 
-def build_missing_pvc_reason(pvc_name: str, ordinal: int) -> Reason:
+def build_missing_pvc_finding(pvc_name: str, ordinal: int) -> Reason:
     """Return the finding for a member whose PVC does not exist."""
     text = f"PVC {pvc_name} of member {ordinal} does not exist."
     return Reason("claim_missing", text, ordinal, pvc=pvc_name)
 
 
-def build_shared_pvc_reason(pvc_name: str, ordinal: int, pod_name: str) -> Reason:
+def build_shared_pvc_finding(pvc_name: str, ordinal: int, pod_name: str) -> Reason:
     """Return the finding that a member's PVC is mounted by a pod other than the member's own."""
     text = (
         f"Pod {pod_name} mounts PVC {pvc_name}, which belongs to member {ordinal}. If two server processes"
@@ -72,7 +72,7 @@ def build_shared_pvc_reason(pvc_name: str, ordinal: int, pod_name: str) -> Reaso
     return Reason("claim_shared", text, ordinal, pvc=pvc_name)
 
 
-def build_unfinished_replacement_reason(replacement: ReplacementRecord) -> Reason:
+def build_unfinished_replacement_finding(replacement: ReplacementRecord) -> Reason:
     """Return the finding that a member's replacement is unfinished, or that its annotation is unreadable."""
     text = f"The replacement of member {replacement.ordinal} was started and has not finished."
     if replacement.ordinal < 0:
@@ -88,7 +88,7 @@ def is_deleted_by_replacement(pvc: Pvc, replacement: ReplacementRecord | None) -
     return pvc.terminating and replacement is not None and replacement.ordinal == pvc.ordinal
 
 
-def check_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -> t.Iterator[Reason]:
+def check_pvc_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -> t.Iterator[Reason]:
     """Yield a finding if the PVC is being deleted.
 
     :param replacement: the unfinished replacement, if any. The PVC that it deletes is reported separately.
@@ -100,20 +100,20 @@ def check_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -> t.
         consequence = (
             "This collection's guard finalizer keeps the PVC in Terminating, and no new pod can use it."
         )
-    yield build_pvc_reason(pvc, "claim_terminating", f"PVC {pvc.name} is being deleted. {consequence}")
+    yield build_pvc_finding(pvc, "claim_terminating", f"PVC {pvc.name} is being deleted. {consequence}")
 
 
-def check_bound(pvc: Pvc, cause: str = "it is not bound to a volume") -> t.Iterator[Reason]:
+def check_pvc_is_bound(pvc: Pvc, cause: str = "it is not bound to a volume") -> t.Iterator[Reason]:
     """Yield a finding if the PVC is Lost or not yet bound to a volume.
 
     :param cause: why the PVC is still pending, if the caller knows.
     """
     if pvc.phase == "Lost":
-        yield build_pvc_reason(
+        yield build_pvc_finding(
             pvc, "claim_lost", f"PVC {pvc.name} is Lost: its PersistentVolume {pvc.volume} no longer exists."
         )
     elif pvc.phase != "Bound" or not pvc.volume:
-        yield build_pvc_reason(pvc, "claim_pending", end_sentence(f"PVC {pvc.name} is {pvc.phase}: {cause}"))
+        yield build_pvc_finding(pvc, "claim_pending", end_sentence(f"PVC {pvc.name} is {pvc.phase}: {cause}"))
 
 
 def is_permanent_provisioning_failure(reason: Reason) -> bool:
@@ -122,16 +122,16 @@ def is_permanent_provisioning_failure(reason: Reason) -> bool:
     return has_failed and not TRANSIENT_GRPC_ERROR.search(reason.message)
 
 
-def check_volume_matches_record(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def check_pvc_volume_unchanged(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
     """Yield a finding if the PVC's volume is not the one that a StatefulSet annotation lists for it."""
-    recorded = _find_recorded_binding(pvc, annotations)
+    recorded = _find_pvc_binding_in_annotation(pvc, annotations)
     if recorded is None or recorded.volume == pvc.volume:
         return
     text = (
         f"PVC {pvc.name} is bound to volume {pvc.volume}, but member {pvc.ordinal} previously used volume"
         f" {recorded.volume}. The data on the new volume has not been verified."
     )
-    yield build_pvc_reason(pvc, "claim_unknown", text)
+    yield build_pvc_finding(pvc, "claim_unknown", text)
 
 
 def check_pvc_not_recreated(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
@@ -139,18 +139,18 @@ def check_pvc_not_recreated(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Ite
 
     This happens when a backup tool restores the Kubernetes API objects.
     """
-    recorded = _find_recorded_binding(pvc, annotations)
+    recorded = _find_pvc_binding_in_annotation(pvc, annotations)
     if recorded is not None and recorded.volume == pvc.volume and recorded.uid != pvc.uid:
         text = f"PVC {pvc.name} was recreated. It is still bound to the same volume, {pvc.volume}."
-        yield build_pvc_reason(pvc, "claim_unknown", text)
+        yield build_pvc_finding(pvc, "claim_unknown", text)
 
 
-def check_pvc_record_readable(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def check_pvc_annotation_is_valid(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
     """Yield a finding if the StatefulSet annotation that lists the members' PVCs is invalid.
 
     Without that annotation, a PVC that was deleted and recreated cannot be detected.
     """
-    if read_pvc_record(annotations) is None:
+    if parse_pvc_bindings_annotation(annotations) is None:
         yield Reason(
             "claim_unknown",
             f"Cannot parse the StatefulSet's annotation {PVC_RECORD_ANNOTATION}, which records the members'"
@@ -158,12 +158,14 @@ def check_pvc_record_readable(annotations: t.Mapping[str, str]) -> t.Iterator[Re
         )
 
 
-def check_pvcs_recorded(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def check_pvcs_listed_in_annotation(
+    pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]
+) -> t.Iterator[Reason]:
     """Yield a finding if a bound PVC is missing from the StatefulSet annotation that lists the PVCs.
 
     This happens if the StatefulSet was created without that annotation.
     """
-    recorded = read_pvc_record(annotations)
+    recorded = parse_pvc_bindings_annotation(annotations)
     if recorded is None:  # check_pvc_record_readable reports this
         return
     unrecorded = sorted({pvc.ordinal for pvc in pvcs if pvc.volume and pvc.name not in recorded})
@@ -176,7 +178,7 @@ def check_pvcs_recorded(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str])
         yield Reason("claim_unknown", text)
 
 
-def _find_recorded_binding(pvc: Pvc, annotations: t.Mapping[str, str]) -> PvcBinding | None:
+def _find_pvc_binding_in_annotation(pvc: Pvc, annotations: t.Mapping[str, str]) -> PvcBinding | None:
     """Return the UID and volume that the StatefulSet's annotation lists for this PVC.
 
     Return None if the PVC is not listed or is unbound, or if its member is being replaced.
@@ -184,7 +186,7 @@ def _find_recorded_binding(pvc: Pvc, annotations: t.Mapping[str, str]) -> PvcBin
     replacement = names.read_unfinished_replacement(annotations)
     if not pvc.volume or (replacement is not None and replacement.ordinal == pvc.ordinal):
         return None
-    return (read_pvc_record(annotations) or {}).get(pvc.name)
+    return (parse_pvc_bindings_annotation(annotations) or {}).get(pvc.name)
 
 
 def collect_pvc_bindings(pvcs: t.Iterable[Pvc]) -> dict[str, PvcBinding]:
@@ -196,7 +198,7 @@ def collect_pvc_bindings(pvcs: t.Iterable[Pvc]) -> dict[str, PvcBinding]:
     }
 
 
-def check_resize(pvc: Pvc) -> t.Iterator[Reason]:
+def check_pvc_resize_finished(pvc: Pvc) -> t.Iterator[Reason]:
     """Yield a finding if a resize of the PVC is pending or has failed."""
     conditions = {}
     for condition, message in sorted(pvc.conditions.items()):
@@ -216,9 +218,9 @@ def check_resize(pvc: Pvc) -> t.Iterator[Reason]:
         condition in RESIZE_ERROR_CONDITIONS for condition in conditions
     )
     if has_failed:
-        yield build_pvc_reason(pvc, "resize_failed", text)
+        yield build_pvc_finding(pvc, "resize_failed", text)
     else:
-        yield build_pvc_reason(pvc, "resize_pending", text)
+        yield build_pvc_finding(pvc, "resize_pending", text)
 
 
 def needs_remount_to_resize(pvc: Pvc) -> bool:
@@ -230,7 +232,7 @@ def needs_remount_to_resize(pvc: Pvc) -> bool:
     if "code = FailedPrecondition" in pvc.conditions.get("NodeResizeError", ""):
         return True
     waits_for_node = "FileSystemResizePending" in pvc.conditions or pvc.resize_status.startswith("Node")
-    return waits_for_node and {reason.code for reason in check_resize(pvc)} == {"resize_pending"}
+    return waits_for_node and {reason.code for reason in check_pvc_resize_finished(pvc)} == {"resize_pending"}
 
 
 def _is_smaller_than_requested(pvc: Pvc) -> bool:
@@ -257,7 +259,7 @@ def check_free_space(pvc: Pvc, now: float, min_free_percent: int) -> t.Iterator[
     usage = pvc.usage
     if not isinstance(usage, VolumeUsage) or _is_usage_stale(usage, now):
         text = end_sentence(f"The free space of PVC {pvc.name} is unknown: {_explain_unknown_usage(pvc)}")
-        yield build_pvc_reason(pvc, "free_space_unknown", text)
+        yield build_pvc_finding(pvc, "free_space_unknown", text)
         return
 
     if usage.free_percent < min_free_percent:
@@ -267,7 +269,7 @@ def check_free_space(pvc: Pvc, now: float, min_free_percent: int) -> t.Iterator[
             f"PVC {pvc.name} is low on space: {free_bytes} of its bytes and {free_inodes} of its inodes are"
             f" free, but the minimum is {min_free_percent} %."
         )
-        yield build_pvc_reason(pvc, "volume_full", text)
+        yield build_pvc_finding(pvc, "volume_full", text)
 
 
 def check_space_measurable(pvc: Pvc) -> t.Iterator[Reason]:
@@ -277,7 +279,7 @@ def check_space_measurable(pvc: Pvc) -> t.Iterator[Reason]:
         NODE_STATS_FORBIDDEN.code,
     ):
         text = f"The free space of PVC {pvc.name} is unknown: {pvc.usage.message}"
-        yield build_pvc_reason(pvc, pvc.usage.code, text)
+        yield build_pvc_finding(pvc, pvc.usage.code, text)
 
 
 def mark_usage_unavailable(pvc: Pvc, now: float = 0.0) -> Pvc:
@@ -334,7 +336,7 @@ class PvcBinding(t.NamedTuple):
     volume: str
 
 
-def read_pvc_record(annotations: t.Mapping[str, str]) -> dict[str, PvcBinding] | None:
+def parse_pvc_bindings_annotation(annotations: t.Mapping[str, str]) -> dict[str, PvcBinding] | None:
     """Parse the StatefulSet annotation that lists the UID and volume of each member's PVC.
 
     Return the entries by PVC name, or None if the annotation is invalid.
@@ -365,12 +367,12 @@ def _parse_pvc_binding(entry: tuple[str, t.Any]) -> tuple[str, PvcBinding]:
     raise ValueError("The annotation that lists the members' PVCs has an invalid entry.")
 
 
-def build_pvc_record_annotation(
+def build_pvc_bindings_annotation(
     annotations: t.Mapping[str, str], bindings: t.Mapping[str, PvcBinding]
 ) -> dict[str, str]:
     """Return the annotation that lists each PVC's UID and volume, updated with ``bindings``.
 
     Other entries are kept, because a StatefulSet that was scaled in reuses its old PVCs when it scales out.
     """
-    merged = {**(read_pvc_record(annotations) or {}), **bindings}
+    merged = {**(parse_pvc_bindings_annotation(annotations) or {}), **bindings}
     return {PVC_RECORD_ANNOTATION: json.dumps(merged, sort_keys=True)}

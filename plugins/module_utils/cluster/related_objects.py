@@ -27,7 +27,7 @@ from .views import parse_timestamp
 T = t.TypeVar("T")
 
 
-def value_or_none(result: T | Reason) -> T | None:
+def get_value_unless_failed(result: T | Reason) -> T | None:
     """Return the value that was read, or None if the result is a Reason for a failed read."""
     return None if isinstance(result, Reason) else result
 
@@ -123,9 +123,9 @@ class RelatedObjectReader:
         :param object_names: the names of the StatefulSet, its pods and its PVCs, which select the events.
         """
         labels = statefulset["spec"]["template"]["metadata"].get("labels", {}) if statefulset else {}
-        pdbs = value_or_none(self.pdbs.result())
-        slices = value_or_none(self.endpoint_slices.result())
-        events = value_or_none(self.events.result()) or []
+        pdbs = get_value_unless_failed(self.pdbs.result())
+        slices = get_value_unless_failed(self.endpoint_slices.result())
+        events = get_value_unless_failed(self.events.result()) or []
 
         return {
             "pdbs": None if pdbs is None else cluster_views.parse_matching_pdbs(pdbs, labels),
@@ -166,7 +166,7 @@ class NodeReader:
             for name in nodes_to_measure
         }
 
-    def collect_node_views(self) -> tuple[dict[str, Node], tuple[Reason, ...]]:
+    def collect_node_conditions(self) -> tuple[dict[str, Node], tuple[Reason, ...]]:
         """Return the nodes that could be read, by name, and a Reason for each one that could not."""
         nodes = {}
         errors = []
@@ -183,7 +183,11 @@ class NodeReader:
         obstacles = {}
         for ordinal, pod in pods.items():
             name = pod["spec"].get("nodeName", "")
-            node = value_or_none(self._node_futures[name].result()) if name in self._node_futures else None
+            node = (
+                get_value_unless_failed(self._node_futures[name].result())
+                if name in self._node_futures
+                else None
+            )
             obstacle = scheduling.explain_blocking_taint(node, pod) if node else ""
             if obstacle:
                 obstacles[ordinal] = f"Node {name} {obstacle}"

@@ -13,7 +13,7 @@ from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, PROFILES
 from ..server.versions import parse_image_tag
 from .content import has_purged_log
 from .model import Event, Health, Member, Observation, Pod, Reason, VolumeUsage
-from .raft import compute_lag, get_leader_views
+from .raft import compute_lag, get_leader_status_by_group
 from .views import parse_timestamp
 
 
@@ -22,8 +22,8 @@ def build_health_result(observation: Observation, health: Health) -> dict[str, t
     return {
         "healthy": health.healthy,
         "writes_possible": bool(health.groups) and all(group.writes_possible for group in health.groups),
-        "reasons": [build_reason_result(reason) for reason in health.reasons],
-        "concerns": [build_reason_result(warning) for warning in health.concerns],
+        "reasons": [format_finding_for_result(reason) for reason in health.reasons],
+        "concerns": [format_finding_for_result(warning) for warning in health.concerns],
         "members": [_build_member_result(member, observation, health) for member in observation.members],
         "groups": [
             {
@@ -111,7 +111,7 @@ def _format_member_table(observation: Observation, health: Health) -> list[str]:
                 _format_distinct_values(row["terms"].values()),
                 _format_distinct_values(row["lags"].values()),
                 *(
-                    [_format_content_difference(member, observation, row["lags"].values())]
+                    [_format_record_difference(member, observation, row["lags"].values())]
                     if show_content
                     else []
                 ),
@@ -134,7 +134,7 @@ def align_columns(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
     return lines
 
 
-def _format_content_difference(
+def _format_record_difference(
     member: Member, observation: Observation, lags: t.Collection[int | None]
 ) -> str:
     """Return the CONTENT cell of the member table, which shows how the member's records differ.
@@ -187,7 +187,7 @@ def format_reasons_with_hints(reasons: tuple[Reason, ...]) -> list[str]:
 
 def _build_member_result(member: Member, observation: Observation, health: Health) -> dict[str, t.Any]:
     views = member.raft or {}
-    leader_views = get_leader_views(observation, health)
+    leader_views = get_leader_status_by_group(observation, health)
     usage = member.pvc.usage if member.pvc else None
 
     return {
@@ -196,13 +196,15 @@ def _build_member_result(member: Member, observation: Observation, health: Healt
         "name": _format_member_name(member, observation),
         **_build_pod_result(member.pod, observation),
         "claim": member.pvc.name if member.pvc else None,
-        "disk": _build_disk_result(usage) if isinstance(usage, VolumeUsage) else None,
+        "disk": _build_disk_usage_result(usage) if isinstance(usage, VolumeUsage) else None,
         "roles": {group: view.state for group, view in views.items() if view.state},
         "terms": {group: view.term for group, view in views.items()},
         "votes": {group: view.vote for group, view in views.items()},
         "applied": {group: view.applied for group, view in views.items()},
         "lags": {group: compute_lag(view, leader_views.get(group)) for group, view in views.items()},
-        "content": _build_content_result((observation.content_comparisons or {}).get(member.ordinal)),
+        "content": _build_record_comparison_result(
+            (observation.content_comparisons or {}).get(member.ordinal)
+        ),
     }
 
 
@@ -234,7 +236,7 @@ def _build_pod_result(pod: Pod | None, observation: Observation) -> dict[str, t.
     }
 
 
-def _build_content_result(comparison: RecordComparison | None) -> dict[str, t.Any] | None:
+def _build_record_comparison_result(comparison: RecordComparison | None) -> dict[str, t.Any] | None:
     if comparison is None or comparison.error:
         return None
     return {
@@ -245,7 +247,7 @@ def _build_content_result(comparison: RecordComparison | None) -> dict[str, t.An
     }
 
 
-def build_reason_result(reason: Reason) -> dict[str, t.Any]:
+def format_finding_for_result(reason: Reason) -> dict[str, t.Any]:
     """Return a finding for a module result, with its hint under the key ``next``."""
     return {**reason.to_dict(), "next": get_rule(reason.code).hint}
 
@@ -260,7 +262,7 @@ def _build_event_result(event: Event) -> dict[str, t.Any]:
     }
 
 
-def _build_disk_result(usage: VolumeUsage) -> dict[str, t.Any]:
+def _build_disk_usage_result(usage: VolumeUsage) -> dict[str, t.Any]:
     return {
         "capacity_bytes": usage.capacity_bytes,
         "free_bytes": usage.free_bytes,

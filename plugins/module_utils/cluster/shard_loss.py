@@ -26,7 +26,7 @@ class ShardPlacement(t.NamedTuple):
     shards: t.Sequence[Shard]
     offsets: t.Mapping[tuple[int, Shard], Offsets] = {}  # by node id and shard; an absent entry is unknown
 
-    def nodes_with_good_copy(self, shard: Shard) -> frozenset[int]:
+    def find_nodes_with_up_to_date_copy(self, shard: Shard) -> frozenset[int]:
         """Return the ids of the nodes that have an up-to-date copy of the shard.
 
         These are the leader and the in-sync followers, except followers whose offsets show missing messages.
@@ -39,7 +39,7 @@ class ShardPlacement(t.NamedTuple):
             }
         return frozenset({shard.leader, *followers})
 
-    def is_empty(self, shard: Shard, node: int | None = None) -> bool:
+    def is_shard_empty(self, shard: Shard, node: int | None = None) -> bool:
         """Return whether a node's copy of the shard is known to be empty. ``node`` defaults to the leader."""
         offsets = self.offsets.get((shard.leader if node is None else node, shard))
         return offsets is not None and offsets.end <= offsets.start
@@ -65,7 +65,7 @@ class MessageLoss(t.NamedTuple):
         return sorted({*self.only_copy_topics, *self.truncated_topics})[:MAX_TOPICS_RETURNED]
 
 
-def rank_shard_list_sources(
+def rank_members_for_listing_shards(
     observation: Observation, group: str, excluded: t.Container[int] = ()
 ) -> list[Member]:
     """Return the members that can be trusted to list all message shards, with the raft leader first.
@@ -97,7 +97,7 @@ def rank_shard_list_sources(
     return sorted(usable, key=get_trust_sort_key, reverse=True)
 
 
-def find_replacement_loss(
+def predict_message_loss_on_replacement(
     placement: ShardPlacement | None, nodes: t.Mapping[int, int], hands_over: bool
 ) -> MessageLoss:
     """Return which topics would lose messages if these members restarted without their message shards.
@@ -110,16 +110,18 @@ def find_replacement_loss(
 
     only_copy, truncated = [], []
     for shard in placement.shards:
-        if shard.leader not in nodes or placement.is_empty(shard):
+        if shard.leader not in nodes or placement.is_shard_empty(shard):
             continue
-        if placement.nodes_with_good_copy(shard) <= nodes.keys():
+        if placement.find_nodes_with_up_to_date_copy(shard) <= nodes.keys():
             only_copy.append(shard)
         elif not hands_over:
             truncated.append(shard)
-    return _build_loss(placement, nodes, only_copy, truncated)
+    return _build_message_loss(placement, nodes, only_copy, truncated)
 
 
-def find_removal_loss(placement: ShardPlacement | None, nodes: t.Mapping[int, int]) -> MessageLoss:
+def predict_message_loss_on_removal(
+    placement: ShardPlacement | None, nodes: t.Mapping[int, int]
+) -> MessageLoss:
     """Return which topics would lose messages if these members were removed permanently, one at a time.
 
     An empty shard counts too. Without any copy it stays unavailable, so its topic cannot be written.
@@ -133,16 +135,20 @@ def find_removal_loss(placement: ShardPlacement | None, nodes: t.Mapping[int, in
     if placement is None:
         return MessageLoss(tuple(sorted(nodes.values())), unknown=True)
 
-    stranded = [shard for shard in placement.shards if placement.nodes_with_good_copy(shard) <= nodes.keys()]
-    if all(len(placement.nodes_with_good_copy(shard)) > 1 for shard in stranded):
+    stranded = [
+        shard
+        for shard in placement.shards
+        if placement.find_nodes_with_up_to_date_copy(shard) <= nodes.keys()
+    ]
+    if all(len(placement.find_nodes_with_up_to_date_copy(shard)) > 1 for shard in stranded):
         stranded = [shard for shard in stranded if not shard.updates_in_sync_replicas]
-    return _build_loss(placement, nodes, stranded, [])
+    return _build_message_loss(placement, nodes, stranded, [])
 
 
-def _build_loss(
+def _build_message_loss(
     placement: ShardPlacement, nodes: t.Mapping[int, int], only_copy: list[Shard], truncated: list[Shard]
 ) -> MessageLoss:
-    affected = {node for shard in only_copy for node in placement.nodes_with_good_copy(shard)}
+    affected = {node for shard in only_copy for node in placement.find_nodes_with_up_to_date_copy(shard)}
     affected |= {shard.leader for shard in truncated}
     return MessageLoss(
         tuple(sorted(nodes[node] for node in affected)), _list_topics(only_copy), _list_topics(truncated)
@@ -153,7 +159,7 @@ def _list_topics(shards: t.Iterable[Shard]) -> tuple[str, ...]:
     return tuple(sorted({shard.topic for shard in shards}))
 
 
-def find_pending_handovers(placement: ShardPlacement, node: int) -> list[Shard]:
+def find_shards_needing_new_leader(placement: ShardPlacement, node: int) -> list[Shard]:
     """Return the shards whose leadership must move to another node before this node starts empty.
 
     Otherwise the node would lead those shards without their messages, and the followers would truncate their
@@ -164,23 +170,23 @@ def find_pending_handovers(placement: ShardPlacement, node: int) -> list[Shard]:
     for shard in placement.shards:
         may_lead = shard.leader == node or (shard.replicas[:1] == (node,) and node in shard.in_sync_replicas)
         if may_lead and not all(
-            placement.is_empty(shard, other) for other in set(shard.in_sync_replicas) - {node}
+            placement.is_shard_empty(shard, other) for other in set(shard.in_sync_replicas) - {node}
         ):
             pending.append(shard)
     return pending
 
 
-def format_pods(name: str, ordinals: t.Iterable[int]) -> str:
+def format_pod_names(name: str, ordinals: t.Iterable[int]) -> str:
     """Return the pod names separated by commas, as the variable ``pc_discard_messages`` expects them."""
     return ",".join(f"{name}-{ordinal}" for ordinal in ordinals)
 
 
-def describe_loss(loss: MessageLoss, name: str) -> str:
+def describe_message_loss(loss: MessageLoss, name: str) -> str:
     """Describe which topics would lose messages, as a lower-case clause for an error message or a plan.
 
     :param name: the StatefulSet's name.
     """
-    pods = format_pods(name, loss.ordinals)
+    pods = format_pod_names(name, loss.ordinals)
     if loss.unknown:
         return f"no member can list the shards, so it is unknown which topics store messages only on {pods}"
 
@@ -197,16 +203,16 @@ def describe_loss(loss: MessageLoss, name: str) -> str:
     return "; ".join(parts)
 
 
-def format_plan_lines(loss: MessageLoss, name: str) -> list[str]:
+def format_message_loss_lines(loss: MessageLoss, name: str) -> list[str]:
     """Return one output line that says which messages will be discarded; an empty list if none will."""
-    return [f"messages will be discarded: {describe_loss(loss, name)}"] if loss else []
+    return [f"messages will be discarded: {describe_message_loss(loss, name)}"] if loss else []
 
 
 def _format_topic_count(topics: t.Sequence[str]) -> str:
     return f"{len(topics)} topic{'' if len(topics) == 1 else 's'} ({format_topics(topics)})"
 
 
-def check_confirmation(
+def check_message_loss_confirmed(
     loss: MessageLoss, name: str, confirmed: t.Collection[int], action: str, remark: str = ""
 ) -> list[Reason]:
     """Check that the user has accepted the loss of these messages with ``pc_discard_messages``.
@@ -219,36 +225,36 @@ def check_confirmation(
     """
     if not loss or set(loss.ordinals) <= set(confirmed):
         return []
-    pods = format_pods(name, sorted({*loss.ordinals, *confirmed}))
+    pods = format_pod_names(name, sorted({*loss.ordinals, *confirmed}))
     sentences = [
-        f"Cannot {action} without risking messages: {describe_loss(loss, name)}.",
+        f"Cannot {action} without risking messages: {describe_message_loss(loss, name)}.",
         remark,
         f"Set pc_discard_messages={pods} to accept the loss.",
     ]
     return [Reason("messages_at_risk", " ".join(filter(None, sentences)), loss.ordinals[0])]
 
 
-def find_single_copies(placement: ShardPlacement, observation: Observation) -> list[MessageLoss]:
+def find_unreplicated_topics(placement: ShardPlacement, observation: Observation) -> list[MessageLoss]:
     """Return one MessageLoss for each member that has the only up-to-date copy of a message shard.
 
     Each MessageLoss lists the topics that would lose messages if that member's volume were lost.
     """
     losses = [
-        find_replacement_loss(placement, {member.id: member.ordinal}, hands_over=True)
+        predict_message_loss_on_replacement(placement, {member.id: member.ordinal}, hands_over=True)
         for member in observation.members
     ]
     return [loss for loss in losses if loss]
 
 
-def build_single_copy_warning(loss: MessageLoss, name: str) -> Reason:
+def build_unreplicated_topics_warning(loss: MessageLoss, name: str) -> Reason:
     """Return the warning that a member has the only up-to-date copy of some message shards."""
     text = (
-        f"Messages are not replicated: {describe_loss(loss, name)}. If that pod's volume is lost or"
+        f"Messages are not replicated: {describe_message_loss(loss, name)}. If that pod's volume is lost or"
         " replaced, the messages in those shards are lost."
     )
     return Reason("single_copy_topics", text, loss.ordinals[0])
 
 
-def build_single_copy_row(loss: MessageLoss) -> Object:
+def build_unreplicated_topics_result(loss: MessageLoss) -> Object:
     """Return the ``pc_health`` result entry that lists the topics stored only on one member."""
     return {"member": loss.ordinals[0], "count": len(loss.only_copy_topics), "topics": loss.topics}

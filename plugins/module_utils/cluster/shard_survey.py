@@ -15,7 +15,7 @@ from ..server.shard_calls import read_offsets, read_shards
 from ..server.shards import Offsets, Shard, stores_messages
 from .model import Observation
 from .observe import Observer
-from .shard_loss import NO_SHARDS, ShardPlacement, rank_shard_list_sources
+from .shard_loss import NO_SHARDS, ShardPlacement, rank_members_for_listing_shards
 
 # Each copy takes one request. A shard beyond the limit counts as one that contains messages.
 MAX_SHARDS_MEASURED = 200
@@ -24,7 +24,7 @@ FOLLOWER_LAG_SECONDS = 1.0
 _ShardCopy: t.TypeAlias = tuple[int, Shard]  # node id and shard
 
 
-def read_placement(
+def read_shard_placement(
     observer: Observer, observation: Observation, distrusted: t.Container[int] = ()
 ) -> ShardPlacement | None:
     """Ask a member for the list of message shards and the nodes that store them. Offsets are not read.
@@ -36,14 +36,14 @@ def read_placement(
     profile = observer.profile
     if not stores_messages(profile):
         return NO_SHARDS
-    for member in rank_shard_list_sources(observation, profile.kv_raft_group, distrusted):
+    for member in rank_members_for_listing_shards(observation, profile.kv_raft_group, distrusted):
         shards = read_shards(observer.kube, observer.namespace, f"{observer.name}-{member.ordinal}", profile)
         if shards is not None:
             return ShardPlacement(shards)
     return None
 
 
-def survey_shards(
+def read_shards_with_offsets(
     observer: Observer,
     observation: Observation,
     nodes: t.Container[int],
@@ -54,7 +54,7 @@ def survey_shards(
 
     Return None if no member with complete raft data can list the shards.
     """
-    placement = read_placement(observer, observation, distrusted)
+    placement = read_shard_placement(observer, observation, distrusted)
     if placement is None:
         return None
 
@@ -69,23 +69,27 @@ def survey_shards(
     led_shards = sorted(led_shards, key=lambda shard: (len(shard.in_sync_replicas) > 1, shard.topic))[:limit]
 
     # Leaders are read first, so a follower that keeps up has reached at least the same offset.
-    offsets = _read_copy_offsets(observer, pods, [(shard.leader, shard) for shard in led_shards])
+    offsets = _read_shard_replica_offsets(observer, pods, [(shard.leader, shard) for shard in led_shards])
     followers = [
         (node, shard) for shard in led_shards for node in shard.in_sync_replicas if node != shard.leader
     ]
-    offsets |= _read_copy_offsets(observer, pods, followers)
+    offsets |= _read_shard_replica_offsets(observer, pods, followers)
 
     placement = ShardPlacement(placement.shards, offsets)
     lagging = [
-        (node, shard) for node, shard in followers if node not in placement.nodes_with_good_copy(shard)
+        (node, shard)
+        for node, shard in followers
+        if node not in placement.find_nodes_with_up_to_date_copy(shard)
     ]
     if lagging:
         time.sleep(FOLLOWER_LAG_SECONDS)
-        placement = ShardPlacement(placement.shards, offsets | _read_copy_offsets(observer, pods, lagging))
+        placement = ShardPlacement(
+            placement.shards, offsets | _read_shard_replica_offsets(observer, pods, lagging)
+        )
     return placement
 
 
-def _read_copy_offsets(
+def _read_shard_replica_offsets(
     observer: Observer, pods: t.Mapping[int, str], copies: list[_ShardCopy]
 ) -> dict[_ShardCopy, Offsets]:
     """Read the offsets of each shard copy from the pod that stores it.

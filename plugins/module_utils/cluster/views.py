@@ -157,7 +157,7 @@ def read_statefulset_annotations(statefulset: Object) -> dict[str, str]:
     return annotations
 
 
-def is_template_staged(statefulset: Object) -> bool:
+def is_template_from_last_rollout(statefulset: Object) -> bool:
     """Return whether the StatefulSet still has the pod template that the last upgrade or rollback wrote."""
     return read_statefulset_annotations(statefulset).get(STAGED_ANNOTATION) == hash_pod_template(
         statefulset["spec"]["template"]
@@ -318,7 +318,7 @@ def _is_mounted_read_only(pod_spec: Object, volume: Object) -> bool:
     return bool(mounts) and all(mount.get("readOnly") for mount in mounts)
 
 
-def list_foreign_writers(mounts: t.Iterable[PvcMount], ordinal: int) -> tuple[str, ...]:
+def list_other_pods_writing_to_pvc(mounts: t.Iterable[PvcMount], ordinal: int) -> tuple[str, ...]:
     """Return the names of the pods, other than the member's own, that can write to a member's PVC."""
     return tuple(mount.pod for mount in mounts if mount.ordinal != ordinal and not mount.read_only)
 

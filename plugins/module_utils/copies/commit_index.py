@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import content
 from ..cluster.model import Health, Member, Observation, Reason
-from ..cluster.raft import HealthLimits, get_leader_views, is_caught_up
+from ..cluster.raft import HealthLimits, get_leader_status_by_group, is_caught_up
 from ..reasons import get_rule
 from ..server.content import RecordLists, build_record_digest
 from ..server.metrics import RaftGroupView
@@ -35,7 +35,8 @@ def read_commit_indexes(observation: Observation, health: Health) -> dict[str, i
     The value used is the leader's applied index, which is never higher than the real commit index.
     """
     return {
-        name: leader_view.applied or 0 for name, leader_view in get_leader_views(observation, health).items()
+        name: leader_view.applied or 0
+        for name, leader_view in get_leader_status_by_group(observation, health).items()
     }
 
 
@@ -50,7 +51,7 @@ def choose_voter_to_copy(
     :param requested_ordinal: the member that the user chose. It is required if the members' records differ
         and it is unknown which side is right.
     """
-    ambiguous_surplus = content.find_ambiguous_surplus(observation)
+    ambiguous_surplus = content.find_unexplained_extra_records(observation)
     if ambiguous_surplus and requested_ordinal is None:
         return ambiguous_surplus
     incomplete = find_incomplete_members(observation, requested_ordinal)
@@ -117,11 +118,11 @@ def find_incomplete_members(
     reason_by_ordinal = {
         reason.member: reason
         for reason in (
-            *content.find_content_differences(observation),
-            *content.find_unverified_content(observation),
+            *content.find_record_differences(observation),
+            *content.find_members_with_unverified_records(observation),
         )
     }
-    ambiguous_surplus = content.find_ambiguous_surplus(observation)
+    ambiguous_surplus = content.find_unexplained_extra_records(observation)
     if ambiguous_surplus and ambiguous_surplus.member == requested_ordinal:
         reason_by_ordinal.pop(requested_ordinal)
     return reason_by_ordinal
@@ -165,7 +166,7 @@ def _is_copy_candidate(
         return False
     if not has_usable_pvc(member):
         return False
-    leader_views = get_leader_views(observation, health)
+    leader_views = get_leader_status_by_group(observation, health)
 
     for group in health.groups:
         leader_view = leader_views.get(group.name)
@@ -206,8 +207,8 @@ def list_raft_changes(
     The result also includes any health problem that blocks a backup at the end of the copy. An empty result
     means that each raft group kept the same leader and term for the whole copy.
     """
-    leaders_before = get_leader_views(*before)
-    leaders_after = get_leader_views(*after)
+    leaders_before = get_leader_status_by_group(*before)
+    leaders_after = get_leader_status_by_group(*after)
     changes = []
     for name in sorted(leaders_before.keys() - leaders_after.keys()):
         changes.append(
@@ -237,7 +238,7 @@ def _read_leadership_state(leader_view: RaftGroupView) -> dict[str, object]:
 def describe_raft_groups(observation: Observation, health: Health) -> Object:
     """Return the state of every raft group, in the format of the backup manifest."""
     groups = {}
-    for name, leader_view in sorted(get_leader_views(observation, health).items()):
+    for name, leader_view in sorted(get_leader_status_by_group(observation, health).items()):
         members = {}
         for member in observation.members:
             view = (member.raft or {}).get(name)

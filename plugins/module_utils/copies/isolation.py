@@ -16,7 +16,7 @@ import ipaddress
 import typing as t
 
 from ..aliases import Object
-from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, copy_network_policy_name
+from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, get_network_policy_name_for_copies
 from ..cluster.views import find_server_container
 from ..operation.pod_specs import build_owner_reference
 
@@ -105,7 +105,7 @@ def build_network_policy(namespace: str, name: str, api_server_peers: t.Sequence
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
-        "metadata": {"name": copy_network_policy_name(name), "namespace": namespace},
+        "metadata": {"name": get_network_policy_name_for_copies(name), "namespace": namespace},
         "spec": build_network_policy_spec({COPY_OF_LABEL: name}, (), api_server_peers),
     }
 

@@ -41,8 +41,8 @@ class PodBlocker:
 
     def find_blocker_pod(self) -> Pod | None:
         """Return the blocker pod, or None if it does not exist or this collection did not create it."""
-        pod = self._read_pod(names.seed_blocker_pod_name(self.observer.name))
-        is_own_pod = pod is not None and names.is_seed_object(pod, self.observer.name)
+        pod = self._read_pod(names.get_clone_blocker_pod_name(self.observer.name))
+        is_own_pod = pod is not None and names.is_volume_clone_object(pod, self.observer.name)
         return views.parse_pod(pod, pod_specs.BLOCKER_CONTAINER_NAME) if pod and is_own_pod else None
 
     def dry_run(self, source: Member) -> None:
@@ -156,7 +156,7 @@ class PodBlocker:
         The fence is no longer needed at this step, because the member's PVC keeps the member from starting.
         """
         name = self.observer.name
-        if fence_pod := self._read_pod(names.fence_pod_name(name)):
+        if fence_pod := self._read_pod(names.get_fencing_pod_name(name)):
             self.kube.delete(fence_pod)
         patch = {"metadata": {"annotations": {names.FENCED_ANNOTATION: None}}}
         self.kube.merge_patch("StatefulSet", self.observer.namespace, name, patch)
@@ -206,7 +206,7 @@ class PodBlocker:
         pod = t.cast(Pod, source.pod)
         blocked_ordinals = (source.ordinal, self.replaced_ordinal)
         metadata = {
-            "name": names.seed_blocker_pod_name(self.observer.name),
+            "name": names.get_clone_blocker_pod_name(self.observer.name),
             "labels": {names.SEED_LABEL: self.observer.name},
         }
         return build_helper_pod(
@@ -227,7 +227,7 @@ class PodBlocker:
             if self.find_blocker_pod():
                 raise
             text = (
-                f"Cannot pause writes: pod {names.seed_blocker_pod_name(self.observer.name)} already exists"
+                f"Cannot pause writes: pod {names.get_clone_blocker_pod_name(self.observer.name)} already exists"
                 " and was not created by this collection."
             )
             raise Refused("pause_impossible", text) from conflict

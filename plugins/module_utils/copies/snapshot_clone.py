@@ -22,7 +22,7 @@ from ..cluster.names import (
     SEED_LABEL,
     ReplacementRecord,
     find_data_pvc_template,
-    seed_blocker_pod_name,
+    get_clone_blocker_pod_name,
 )
 from ..cluster.observe import Observer
 from ..cluster.scheduling import is_out_of_service
@@ -397,7 +397,7 @@ class VolumeCopier:
                     self.snapshots.delete_snapshot(obj)
                 elif obj["metadata"]["name"] not in (
                     kept_pvc_name,
-                    seed_blocker_pod_name(self.observer.name),
+                    get_clone_blocker_pod_name(self.observer.name),
                 ):
                     self._delete_object({**obj, "kind": kind})
 

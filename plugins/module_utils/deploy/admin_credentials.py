@@ -20,7 +20,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster.names import ADMIN_HASH_LENGTH, admin_secret_name, is_admin_secret_copy
+from ..cluster.names import ADMIN_HASH_LENGTH, get_admin_secret_name, is_admin_secret_copy
 from ..errors import BadInput, Refused
 from ..server import toml
 from ..server.profiles import Profile
@@ -185,7 +185,7 @@ def build_admin_secret(cluster: ClusterSpec, password: str, jwt_secret: str) -> 
     """
     return _build_secret(
         cluster,
-        admin_secret_name(cluster.name),
+        get_admin_secret_name(cluster.name),
         {"username": "admin", "password": password, "jwt_secret": jwt_secret},
     )
 
@@ -223,7 +223,7 @@ def recover_secret_from_copy(cluster: ClusterSpec, secret_copy: Object) -> Objec
         for key in SECRET_KEYS:
             text = base64.b64decode(secret_copy["data"][key], validate=True).decode()
             values[key] = toml.parse(f"it = {text}")["it"]
-        secret = _build_secret(cluster, admin_secret_name(cluster.name), values)
+        secret = _build_secret(cluster, get_admin_secret_name(cluster.name), values)
     except (KeyError, TypeError, ValueError, AttributeError):
         return None
     return (

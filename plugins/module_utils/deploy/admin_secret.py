@@ -31,7 +31,7 @@ def read_or_generate_secret(kube: Kube, cluster: ClusterSpec, configured_name: s
     """
     if not cluster.profile.admin_credential_env_vars:
         return None
-    name = names.admin_secret_name(cluster.name, configured_name)
+    name = names.get_admin_secret_name(cluster.name, configured_name)
     existing = kube.get("Secret", name, cluster.namespace)
     if existing is not None:
         return AdminSecret(existing)

@@ -69,10 +69,18 @@ def read_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts
             needs_namespace, kube.get, "ConfigMap", cluster.config_map_name, namespace
         )
         recreate_future = submit_if(
-            sts_options, kube.get, "ConfigMap", names.recreate_config_map_name(cluster.name), namespace
+            sts_options,
+            kube.get,
+            "ConfigMap",
+            names.get_recreation_state_config_map_name(cluster.name),
+            namespace,
         )
         restore_future = submit_if(
-            sts_options, kube.get, "ConfigMap", names.restore_config_map_name(cluster.name), namespace
+            sts_options,
+            kube.get,
+            "ConfigMap",
+            names.get_restore_journal_config_map_name(cluster.name),
+            namespace,
         )
         admin_secret_future = submit_if(
             sts_options,
@@ -140,7 +148,7 @@ def read_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts
             storage_class=storage_class,
             config_map=_get_future_result(config_map_future),
             is_recreate_pending=_get_future_result(recreate_future) is not None,
-            restoring_backup_id=names.get_unfinished_restore_backup(_get_future_result(restore_future)),
+            restoring_backup_id=names.get_backup_id_of_unfinished_restore(_get_future_result(restore_future)),
             csi_drivers=driver_names,
             pvcs=pvcs,
             quotas=tuple(_get_future_items(quotas_future)),
@@ -219,8 +227,8 @@ def _build_desired_statefulset(
         desired["spec"]["updateStrategy"] = current["spec"]["updateStrategy"]
     if current is not None and facts.is_scaled_in:  # restore_replica_count() scales it back up later
         desired["spec"]["replicas"] = current["spec"]["replicas"]
-    desired = object_defaults.apply_to_statefulset(
-        desired, object_defaults.defaults_from_options(params), current
+    desired = object_defaults.apply_metadata_to_statefulset(
+        desired, object_defaults.parse_object_default_options(params), current
     )
     return bootstrap.build_bootstrapping_statefulset(desired, current) if facts.needs_bootstrap else desired
 

@@ -23,7 +23,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import members
 from ..cluster.model import GroupHealth, Health, Member, Observation, Reason
-from ..cluster.names import BOOTSTRAP_ANNOTATION, get_bootstrap_replicas
+from ..cluster.names import BOOTSTRAP_ANNOTATION, get_bootstrap_replica_count
 from ..cluster.raft import has_quorum
 from ..server import toml, versions
 from ..server.profiles import Profile
@@ -184,12 +184,14 @@ def build_bootstrapping_statefulset(desired: Object, current: Object | None) -> 
 
 def count_started_members(current: Object | None) -> int:
     """Return the StatefulSet's replica count if a bootstrap is in progress, or 1 for a new bootstrap."""
-    return max(1, current["spec"].get("replicas", 1)) if current and get_bootstrap_replicas(current) else 1
+    return (
+        max(1, current["spec"].get("replicas", 1)) if current and get_bootstrap_replica_count(current) else 1
+    )
 
 
 def preview_after_bootstrap(obj: Object) -> Object:
     """Return a StatefulSet as it will be after its bootstrap; any other object is returned unchanged."""
-    target = get_bootstrap_replicas(obj) if obj.get("kind") == "StatefulSet" else 0
+    target = get_bootstrap_replica_count(obj) if obj.get("kind") == "StatefulSet" else 0
     if not target:
         return obj
     preview = copy.deepcopy(obj)

@@ -70,7 +70,9 @@ def _write_join_guard(
             return
         files = bootstrap.set_join_guard(profile, config_map.get("data") or {}, enabled)
         patch: Object = {} if files == (config_map.get("data") or {}) else {"data": files}
-        if not enabled and names.is_revision_config_copy({**config_map, "kind": "ConfigMap"}, cluster_name):
+        if not enabled and names.is_per_revision_secret_or_config_map(
+            {**config_map, "kind": "ConfigMap"}, cluster_name
+        ):
             patch["immutable"] = True
         if patch:
             version = {"resourceVersion": config_map["metadata"]["resourceVersion"]}
@@ -96,7 +98,7 @@ def start_members(ctx: ModuleContext) -> bool:
     :raises Refused: a member is stuck, or the timeout has passed. The next run continues from there.
     """
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
-    if statefulset is None or not names.get_bootstrap_replicas(statefulset):
+    if statefulset is None or not names.get_bootstrap_replica_count(statefulset):
         return False
     run = Bootstrap(ctx, ctx.profile_for_statefulset(statefulset))
     try:
@@ -157,13 +159,13 @@ class Bootstrap:
         observation = self._observer.observe()
         self._pods_resource_version = observation.pods_resource_version
         health = evaluation.evaluate_health(observation, self._health_limits)
-        health = evaluation.without_reasons(health, {"bootstrap_unfinished"})
+        health = evaluation.remove_health_problems(health, {"bootstrap_unfinished"})
         self._progress.log_changes(report.format_member_lines(observation, health))
 
         sts = observation.sts
         if sts is None or sts.terminating:
             raise Refused("set_missing", f"StatefulSet {self._ctx.name} was deleted during its first start.")
-        target = names.get_bootstrap_replicas({"metadata": {"annotations": sts.annotations}})
+        target = names.get_bootstrap_replica_count({"metadata": {"annotations": sts.annotations}})
         state = BootstrapState(
             observation, health, bootstrap.decide(observation, health, target) if target else None
         )
@@ -223,7 +225,7 @@ def _get_stuck_code(state: BootstrapState) -> str:
     if isinstance(state.action, Wait) and state.action.blocked:
         return state.action.reason.code
     split_brain_codes = (reason.code for reason in state.health.reasons if reason.code == "split_brain")
-    return evaluation.find_stuck_reason_code(state.health) or next(split_brain_codes, "")
+    return evaluation.find_persistent_problem_code(state.health) or next(split_brain_codes, "")
 
 
 def _get_unfinished_join_code(state: BootstrapState) -> str:
@@ -235,7 +237,9 @@ def _get_default_image_error_code(state: BootstrapState) -> str:
     sts = state.observation.sts
     is_default = sts is not None and settings.is_default_image(sts.image)
     return (
-        "pod_image" if is_default and evaluation.find_stuck_reason_code(state.health) == "pod_image" else ""
+        "pod_image"
+        if is_default and evaluation.find_persistent_problem_code(state.health) == "pod_image"
+        else ""
     )
 
 
@@ -254,7 +258,7 @@ def _build_failure(state: BootstrapState, elapsed_seconds: float, params: Option
         hint = settings.format_published_image_hint(params["namespace"], params["name"])
     elif reason.code in ("join_blocked", "split_brain"):
         hint = START_OVER_HINT
-    health = evaluation.with_reasons(health, [] if health.reasons else [reason])
+    health = evaluation.add_health_problems(health, [] if health.reasons else [reason])
     partial_result = {
         "summary": report.format_health_summary(observation, health),
         "screen": report.build_status_screen(observation, health),

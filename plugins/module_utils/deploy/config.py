@@ -8,7 +8,7 @@ import difflib
 import typing as t
 
 from ..aliases import Object, Options
-from ..cluster.names import is_revision_config_copy
+from ..cluster.names import is_per_revision_secret_or_config_map
 from ..errors import BadInput
 from ..k8s.pod_references import KindAndName, find_config_references
 from ..server import config_keys as server_keys
@@ -427,7 +427,7 @@ def list_unreferenced_copies(
     return [
         obj
         for obj in objects
-        if is_revision_config_copy(obj, cluster_name)
+        if is_per_revision_secret_or_config_map(obj, cluster_name)
         and (obj["kind"], obj["metadata"]["name"]) not in referenced
         and (obj["kind"], obj["metadata"]["name"]) not in current
     ]

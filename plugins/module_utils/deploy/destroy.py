@@ -67,11 +67,11 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
         kube, namespace, name
     )
     secrets = _list_admin_secrets(kube, namespace, name)
-    objects += [obj for obj in secrets if names.is_revision_config_copy(obj, name)]
+    objects += [obj for obj in secrets if names.is_per_revision_secret_or_config_map(obj, name)]
 
-    restore_journal = kube.get("ConfigMap", names.restore_config_map_name(name), namespace)
+    restore_journal = kube.get("ConfigMap", names.get_restore_journal_config_map_name(name), namespace)
     # Keep the journal of an unfinished restore: it is the only record of the previous volumes.
-    if restore_journal and not names.get_unfinished_restore_backup(restore_journal):
+    if restore_journal and not names.get_backup_id_of_unfinished_restore(restore_journal):
         objects.append({**restore_journal, "kind": "ConfigMap"})
 
     all_pods = kube.list_objects("Pod", namespace).items
@@ -93,10 +93,12 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     annotations = data_annotations.build_annotations_from_pods(
         pods, pvcs, PROFILES[names.DEFAULT_PROFILE], statefulset
     )
-    if statefulset and names.get_bootstrap_replicas(statefulset):  # the cluster never had all of its members
+    if statefulset and names.get_bootstrap_replica_count(
+        statefulset
+    ):  # the cluster never had all of its members
         annotations = {name: annotation._replace(members=0) for name, annotation in annotations.items()}
 
-    admin_secret_name = names.admin_secret_name(name)
+    admin_secret_name = names.get_admin_secret_name(name)
     kept_secret_names = tuple(
         admin_secret_name for obj in secrets if obj["metadata"]["name"] == admin_secret_name
     )
@@ -127,7 +129,7 @@ def _read_objects_by_name(kube: Kube, namespace: str, name: str) -> list[Object]
     kinds_and_names = [
         ("StatefulSet", name),
         ("NetworkPolicy", name),
-        ("NetworkPolicy", names.copy_network_policy_name(name)),
+        ("NetworkPolicy", names.get_network_policy_name_for_copies(name)),
         ("PodDisruptionBudget", name),
         ("Service", name),
         ("Service", f"{name}-headless"),
@@ -163,7 +165,7 @@ def _iter_temporary_copies(kube: Kube, namespace: str, name: str) -> t.Iterator[
         if isinstance(response, Refused):
             continue
         for obj in response.items:
-            if names.is_seed_object(obj, name):
+            if names.is_volume_clone_object(obj, name):
                 yield {**obj, "kind": kind}
 
 
@@ -272,7 +274,7 @@ def check_terminating_pvcs(kube: Kube, pvcs: t.Iterable[Object]) -> t.Iterator[R
         if (
             not volume
             or not names.is_terminating(pvc)
-            or names.has_collection_finalizer(meta.get("finalizers", ()))
+            or names.has_guard_or_replacement_finalizer(meta.get("finalizers", ()))
         ):
             continue
         pv = call_or_describe_error(Refused, kube.get, "PersistentVolume", volume)

@@ -109,7 +109,7 @@ def _check_terminating_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
         finalizers = meta.get("finalizers", ())
         text = f"PVC {meta['name']} is Terminating (finalizers: {', '.join(finalizers) or 'none'})"
         hint = "Wait until the PVC is gone, then run the playbook again."
-        if names.has_collection_finalizer(finalizers):
+        if names.has_guard_or_replacement_finalizer(finalizers):
             hint = (
                 "Run the ``restore`` playbook, which replaces the PVC with data from a backup. To start"
                 f" again without the data, {START_OVER_HINT}."

@@ -16,7 +16,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import names, views
-from ..cluster.history import drop_fields_with_values, get_revision_template
+from ..cluster.history import drop_empty_fields, get_revision_template
 from ..cluster.names import (
     AUTO_PROFILE,
     DEFAULT_PROFILE,
@@ -78,12 +78,12 @@ def choose_desired_profile(statefulset: Object | None, requested_profile: str, i
     """
     if statefulset is None:
         return (
-            names.profile_for_image(image)
+            names.get_profile_for_image(image)
             if image and requested_profile == AUTO_PROFILE
             else names.choose_profile(None, requested_profile)
         )
     if requested_profile != AUTO_PROFILE:
-        differs = any(names.check_profile_matches(statefulset, requested_profile))
+        differs = any(names.check_server_profile_matches(statefulset, requested_profile))
         return (
             PROFILES[requested_profile] if differs else names.choose_profile(statefulset, requested_profile)
         )
@@ -102,7 +102,7 @@ def choose_desired_profile(statefulset: Object | None, requested_profile: str, i
 
 
 def _infer_member_count(ctx: ModuleContext, statefulset: Object | None) -> int | None:
-    if target := names.get_bootstrap_replicas(statefulset or {}):
+    if target := names.get_bootstrap_replica_count(statefulset or {}):
         return target
     return data_annotations.infer_member_count(
         ctx.name, statefulset, ctx.kube.list_objects("PersistentVolumeClaim", ctx.namespace).items
@@ -222,11 +222,11 @@ def adopt_orphaned_pods(
     fields: list[str] = []
     for build_change in (lambda: sts_change, dry_run_first_generation):
         candidate = build_change()
-        desired_template = drop_fields_with_values(candidate.dry_run_result["spec"]["template"], NULL_VALUES)
+        desired_template = drop_empty_fields(candidate.dry_run_result["spec"]["template"], NULL_VALUES)
         changed_paths: set[str] = set()
         for template in running_templates:
             changed_paths.update(
-                iter_changed_paths("", drop_fields_with_values(template or {}, NULL_VALUES), desired_template)
+                iter_changed_paths("", drop_empty_fields(template or {}, NULL_VALUES), desired_template)
             )
 
         if not changed_paths:

@@ -13,9 +13,9 @@ from ..aliases import Object, Options
 from ..cluster.members import check_unfinished_operations
 from ..cluster.names import (
     PVC_RECORD_ANNOTATION,
-    check_profile_matches,
+    check_server_profile_matches,
     format_pvc_name,
-    get_bootstrap_replicas,
+    get_bootstrap_replica_count,
 )
 from ..errors import Refused, end_sentence
 from ..k8s import rest
@@ -230,7 +230,7 @@ def is_first_start_unfinished(
     The bootstrap annotation normally shows that. A StatefulSet without the annotation also counts if no
     member is Ready, only the first member has a PVC, and no annotation lists the members' PVCs.
     """
-    if statefulset is not None and get_bootstrap_replicas(statefulset):
+    if statefulset is not None and get_bootstrap_replica_count(statefulset):
         return True
     if statefulset is None or statefulset.get("status", {}).get("readyReplicas"):
         return False
@@ -250,7 +250,7 @@ def needs_bootstrap(cluster: ClusterSpec, facts: DeployFacts, deploys_members: b
     That is necessary until the cluster has run with all of its members at least once.
     """
     statefulset = facts.statefulset
-    if statefulset is not None and get_bootstrap_replicas(statefulset):
+    if statefulset is not None and get_bootstrap_replica_count(statefulset):
         return True
     was_complete = any(
         annotation and annotation.members
@@ -312,7 +312,7 @@ def _check_profile(
 
     The switch is rejected because the volumes may contain data from the current server.
     """
-    for refusal in check_profile_matches(statefulset, cluster.profile.name):
+    for refusal in check_server_profile_matches(statefulset, cluster.profile.name):
         if refusal.reason == "profile_differs" and is_first_start_unfinished:
             text = (
                 f"{end_sentence(str(refusal))} The profile cannot be changed because a member has, or may"
@@ -380,7 +380,7 @@ def _check_statefulset(
         yield from check_requests_fit_a_node(resources.get("requests", {}), facts.nodes or ())
         return
 
-    replicas = get_bootstrap_replicas(statefulset) or statefulset["spec"].get("replicas")
+    replicas = get_bootstrap_replica_count(statefulset) or statefulset["spec"].get("replicas")
     if replicas != cluster.replicas and not facts.is_scaled_in:
         yield from leftover_volumes.list_replica_change_refusals(
             cluster, replicas, facts.pvcs, facts.leftover_volumes
@@ -475,7 +475,7 @@ def choose_spread_constraints(
         [facts.statefulset["spec"]["template"]] if facts.statefulset else list(facts.orphaned_pods.values())
     )
     if existing_pods and not facts.is_first_start_unfinished:
-        return spread.extract_existing_constraints(existing_pods[0]["spec"], cluster.labels)
+        return spread.extract_own_spread_constraints(existing_pods[0]["spec"], cluster.labels)
 
     class_fields = facts.storage_class or {"volumeBindingMode": storage and storage["binding_mode"]}
     volume_follows_pod = class_fields.get(
@@ -486,7 +486,7 @@ def choose_spread_constraints(
         value and key.endswith("/node-selector") for key, value in namespace_annotations.items()
     )
     is_new = facts.is_first_start_unfinished or not facts.list_reusable_pvcs(cluster)
-    return spread.build_initial_constraints(
+    return spread.build_initial_spread_constraints(
         desired,
         facts.nodes or (),
         is_placement_unrestricted=volume_follows_pod and is_new and not has_node_selector,

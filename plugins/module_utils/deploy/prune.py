@@ -54,7 +54,7 @@ def find_unused_copies(
 def _is_outdated_copy(obj: Object, cluster: ClusterSpec, current: t.Container[KindAndName]) -> bool:
     """Return whether the object is an immutable ConfigMap or Secret copy of an earlier configuration."""
     kind_and_name = (obj["kind"], obj["metadata"]["name"])
-    return names.is_revision_config_copy(obj, cluster.name) and kind_and_name not in current
+    return names.is_per_revision_secret_or_config_map(obj, cluster.name) and kind_and_name not in current
 
 
 def delete_unused_copies(

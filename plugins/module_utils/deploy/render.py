@@ -71,7 +71,7 @@ def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: 
     config = params["config"]
     sts_options = params["statefulset"]
     object_defaults.reject_selector_label_override(
-        cluster.labels, object_defaults.defaults_from_options(params)
+        cluster.labels, object_defaults.parse_object_default_options(params)
     )
 
     if storage:
@@ -276,7 +276,7 @@ def _build_pod_spec(
         "enableServiceLinks": False,
         "automountServiceAccountToken": False,
         spread.SPREAD_CONSTRAINTS_KEY: spread.apply_spread_option(
-            spread.extract_existing_constraints({}, cluster.labels), options["spread"]
+            spread.extract_own_spread_constraints({}, cluster.labels), options["spread"]
         ),
         **_drop_empty_fields(
             imagePullSecrets=[{"name": name} for name in options["pull_secrets"]],

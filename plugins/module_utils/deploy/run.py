@@ -97,7 +97,7 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
     is_image_specified = settings.apply_default_image(sts_options)
     render.validate_options(cluster, params, is_image_specified)
     # A deployment defines the object defaults itself and does not inherit them from the StatefulSet.
-    ctx.object_defaults.inherit_from(None)
+    ctx.object_defaults.inherit_from_statefulset(None)
     facts = replace(apply.read_facts(ctx.kube, cluster, params), is_image_specified=is_image_specified)
     existing_objects.set_default_openshift_user(
         sts_options, facts.namespace, None if facts.is_first_start_unfinished else facts.statefulset
@@ -328,7 +328,7 @@ def _record_pvcs(
 
 
 def _is_bootstrapping(ctx: ModuleContext) -> bool:
-    return bool(names.get_bootstrap_replicas(ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) or {}))
+    return bool(names.get_bootstrap_replica_count(ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) or {}))
 
 
 def _prune_unused_copies(

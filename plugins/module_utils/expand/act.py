@@ -170,7 +170,7 @@ def find_recreation_configmap(kube: Kube, namespace: str, name: str) -> Object |
 
     Return None if that ConfigMap does not exist.
     """
-    return kube.get("ConfigMap", names.recreate_config_map_name(name), namespace)
+    return kube.get("ConfigMap", names.get_recreation_state_config_map_name(name), namespace)
 
 
 def finish_recreation(kube: Kube, namespace: str, name: str, log: Log, waiter: Waiter) -> bool:

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 
 from ..cluster.model import Health, Observation, Pvc, Reason, VolumeUsage
 from ..cluster.pvc_findings import (
-    check_resize,
+    check_pvc_resize_finished,
     check_space_measurable,
     mark_usage_unavailable,
     needs_remount_to_resize,
@@ -202,7 +202,7 @@ def get_resize_status(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> s
     if parse_quantity(pvc.requested_size) != parse_quantity(options.size):
         return RESIZE_NEEDED
     now = state.storage.observed_at
-    codes = {reason.code for reason in check_resize(pvc)}
+    codes = {reason.code for reason in check_pvc_resize_finished(pvc)}
     if codes:
         failed = "resize_failed" in codes or _has_recent_resize_warning(pvc, now)
         return RESIZE_FAILED if failed else RESIZE_IN_PROGRESS
@@ -248,7 +248,7 @@ def _decide_during_resize(pvc: Pvc, status: str, state: ExpandState, options: Ex
     if needs_remount_to_resize(pvc) and pvc.ordinal not in options.restarted_ordinals:
         return _wait_for_online_resize(pvc, state, options)
 
-    reasons = tuple(check_resize(pvc))
+    reasons = tuple(check_pvc_resize_finished(pvc))
     if status == RESIZE_FAILED:
         reasons = tuple(replace(reason, code="resize_failed") for reason in reasons)
         if state.history.failing_seconds >= options.stuck_timeout:
@@ -265,9 +265,9 @@ def _wait_for_online_resize(pvc: Pvc, state: ExpandState, options: ExpandOptions
     if state.history.stall.stalled_seconds < max(
         options.stuck_timeout, 0 if has_started else KUBELET_RESIZE_WAIT_SECONDS
     ):
-        return _wait_or_time_out(tuple(check_resize(pvc)), state, options)
+        return _wait_or_time_out(tuple(check_pvc_resize_finished(pvc)), state, options)
     text = f"The file system on PVC {pvc.name} does not grow while it is mounted."
-    return Hold.from_reasons(Reason("resize_offline", text, pvc.ordinal), *check_resize(pvc))
+    return Hold.from_reasons(Reason("resize_offline", text, pvc.ordinal), *check_pvc_resize_finished(pvc))
 
 
 def _build_unverified_size_reason(pvc: Pvc) -> Reason:

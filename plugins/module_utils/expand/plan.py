@@ -16,10 +16,10 @@ import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
-from ..cluster.history import drop_fields_with_values, get_revision_template
+from ..cluster.history import drop_empty_fields, get_revision_template
 from ..cluster.model import Pvc, VolumeUsage
-from ..cluster.names import build_selector_labels, recreate_config_map_name
-from ..cluster.pvc_findings import check_resize
+from ..cluster.names import build_selector_labels, get_recreation_state_config_map_name
+from ..cluster.pvc_findings import check_pvc_resize_finished
 from ..errors import Refused, end_sentence
 from ..k8s.namespace_limits import QuotaDemand, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
@@ -112,7 +112,7 @@ def _check_no_shrinking(storage: StorageObservation, options: ExpandOptions) -> 
         )
 
     for pvc in list_pvcs_in_resize_order(storage):
-        failed = any(finding.code == "resize_failed" for finding in check_resize(pvc))
+        failed = any(finding.code == "resize_failed" for finding in check_pvc_resize_finished(pvc))
         current_size = pvc.capacity if failed and pvc.capacity else pvc.requested_size
         lowers_failed_request = failed and parse_quantity(pvc.requested_size) > target_bytes
         equals_capacity = lowers_failed_request and parse_quantity(current_size) == target_bytes
@@ -283,7 +283,7 @@ def _describe_resize_phase(pvc: Pvc, state: ExpandState, options: ExpandOptions)
     if status == RESIZE_NEEDED:
         return status, "waiting to be resized"
     if status == RESIZE_FAILED:
-        errors = " ".join(finding.message for finding in check_resize(pvc))
+        errors = " ".join(finding.message for finding in check_pvc_resize_finished(pvc))
         return status, f"resize is failing: {errors}"
 
     usage = pvc.usage
@@ -356,7 +356,10 @@ def build_dry_run_statefulset(desired: Object) -> Object:
     """
     return {
         **desired,
-        "metadata": {**desired["metadata"], "name": recreate_config_map_name(desired["metadata"]["name"])},
+        "metadata": {
+            **desired["metadata"],
+            "name": get_recreation_state_config_map_name(desired["metadata"]["name"]),
+        },
     }
 
 
@@ -370,7 +373,7 @@ def build_recreation_configmap(statefulset: Object, desired: Object) -> Object:
         "apiVersion": "v1",
         "kind": "ConfigMap",
         "metadata": {
-            "name": recreate_config_map_name(metadata["name"]),
+            "name": get_recreation_state_config_map_name(metadata["name"]),
             "namespace": metadata["namespace"],
             "labels": build_selector_labels(metadata["name"]),
         },
@@ -414,7 +417,7 @@ def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Obj
             raise ValueError("a field has the wrong type")
         kind = (desired["apiVersion"], desired["kind"])
         namespace = desired["metadata"]["namespace"]
-        expected_name = recreate_config_map_name(desired["metadata"]["name"])
+        expected_name = get_recreation_state_config_map_name(desired["metadata"]["name"])
     except (KeyError, TypeError, ValueError) as exc:
         raise Refused(
             "recreate_pending", f"Cannot parse ConfigMap {metadata['name']}: {exc}", INVALID_CONFIGMAP_HINT
@@ -446,7 +449,7 @@ def describe_statefulset_mismatch(
         revision for revision in revisions if revision_pattern.fullmatch(revision["metadata"]["name"])
     ]
     newest = max(own_revisions, key=lambda revision: int(revision.get("revision", 0)), default=None)
-    if newest is None or drop_fields_with_values(spec["template"], EMPTY_VALUES) != drop_fields_with_values(
+    if newest is None or drop_empty_fields(spec["template"], EMPTY_VALUES) != drop_empty_fields(
         get_revision_template(newest), EMPTY_VALUES
     ):
         return "the StatefulSet's pod template differs from the members' newest ControllerRevision"

@@ -36,7 +36,7 @@ def read_fence_record(state: StepState) -> StoppedMemberRecord | None:
 
 
 def _get_fence_pod(state: StepState) -> Object | None:
-    return state.objects.get(("Pod", names.fence_pod_name(state.sts.name)))
+    return state.objects.get(("Pod", names.get_fencing_pod_name(state.sts.name)))
 
 
 def _get_scheduled_pod(state: StepState, ordinal: int) -> Object | None:
@@ -60,7 +60,9 @@ def check_preconditions(state: StepState, ordinal: int, should_fence: bool) -> t
     elif member is None and (should_fence or record is None):
         yield Reason("ordinal_unknown", f"StatefulSet {state.sts.name} has no member with ordinal {ordinal}.")
     elif (
-        member and should_fence and (record is None or members.is_ordinal_running(state.observation, ordinal))
+        member
+        and should_fence
+        and (record is None or members.is_pod_running_at_ordinal(state.observation, ordinal))
     ):
         yield from _check_member_can_stop(state, member)
 
@@ -85,7 +87,7 @@ def _check_member_can_stop(state: StepState, member: Member) -> t.Iterator[Reaso
 
 def format_inspection_hint(state: StepState, ordinal: int) -> str:
     """Return the message that says that the member is stopped, and how to open a shell on its volume."""
-    command = f"``kubectl exec -it {names.fence_pod_name(state.sts.name)} -n {state.namespace} -- sh``"
+    command = f"``kubectl exec -it {names.get_fencing_pod_name(state.sts.name)} -n {state.namespace} -- sh``"
     return (
         f"{state.get_pod_name(ordinal)} is fenced (stopped). To inspect its files in {jobs.SOURCE_MOUNT},"
         f" run {command}"
@@ -180,7 +182,7 @@ def _start_higher_ordinals(state: StepState, ordinal: int) -> Action | None:
 
 def _build_fence_pod(state: StepState, member: Member, mover: jobs.MoverConfig) -> Object:
     task = jobs.MoverTask(
-        names.fence_pod_name(state.sts.name),
+        names.get_fencing_pod_name(state.sts.name),
         "rclone",
         (IDLE_SCRIPT,),
         node=member.pod.node if member.pod else "",
@@ -206,7 +208,7 @@ def needs_seed(state: StepState, ordinal: int) -> bool:
     if record is None or record.ordinal != ordinal or _get_scheduled_pod(state, ordinal):
         return False
     last_log_indexes = {group.name: record.marks.get(group.name, 0) for group in groups}
-    return state.can_accept_writes and content.would_miss_log_window(
+    return state.can_accept_writes and content.would_fall_behind_log_retention(
         state.observation, state.health, state.stability.write_rate, last_log_indexes
     )
 

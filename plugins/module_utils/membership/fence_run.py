@@ -80,13 +80,15 @@ class FenceOperation(StepwiseOperation):
         yield from fence.check_preconditions(state, self.ordinal, self.should_fence)
         action = f"fence {state.get_pod_name(self.ordinal)}"
         remark = FENCE_RISK_MESSAGE if self.message_loss.only_copy_topics else ""
-        yield from shard_loss.check_confirmation(
+        yield from shard_loss.check_message_loss_confirmed(
             self.message_loss, self.ctx.name, self.discard_messages_ordinals, action, remark
         )
 
     def describe_plan(self, state: StepState) -> list[str]:
         """Return the plan, with an extra line if stopping the member puts messages at risk."""
-        risk_lines = [f"messages are at risk: {shard_loss.describe_loss(self.message_loss, self.ctx.name)}"]
+        risk_lines = [
+            f"messages are at risk: {shard_loss.describe_message_loss(self.message_loss, self.ctx.name)}"
+        ]
         return fence.build_plan(state, self.ordinal, self.should_fence) + (
             risk_lines if self.message_loss else []
         )

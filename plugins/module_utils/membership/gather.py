@@ -178,8 +178,8 @@ def check_preconditions(state: StepState, options: GatherOptions) -> list[Reason
 def _check_leader_can_stop(state: StepState, options: GatherOptions, leader: Member) -> t.Iterator[Reason]:
     yield from steps.list_health_problems(state, options.unhealthy_ordinals - {leader.ordinal})
     # A member that is missing records could win the election.
-    yield from content.find_content_differences(state.observation)
-    yield from content.find_unverified_content(state.observation)
+    yield from content.find_record_differences(state.observation)
+    yield from content.find_members_with_unverified_records(state.observation)
 
     if all(
         member.ordinal in options.non_leader_ordinals | options.unhealthy_ordinals
@@ -367,7 +367,7 @@ def _decide_while_leader_blocked(
             return steps.wait_or_stop(state, Reason(blocker_view.problem_code or "not_started", message))
         return Delete(f"{pod_name}  stopping the member", pod)
 
-    would_fall_behind_log = content.would_miss_log_window(
+    would_fall_behind_log = content.would_fall_behind_log_retention(
         state.observation, state.health, state.stability.write_rate, record.marks
     )
     if pod["spec"].get("nodeName") or would_fall_behind_log or _has_lost_leadership(state, options, member):

@@ -85,7 +85,7 @@ class GatherOperation(StepwiseOperation):
             " up, so it needs a new volume. At a lower write rate it would keep its volume."
         )
         action = "move the raft leaders to one member"
-        yield from shard_loss.check_confirmation(
+        yield from shard_loss.check_message_loss_confirmed(
             self.message_loss, self.ctx.name, confirmed_ordinals, action, remark
         )
 
@@ -93,7 +93,7 @@ class GatherOperation(StepwiseOperation):
         """Return lines that describe the first election round and any message loss."""
         return [
             *gather.build_plan(state, self.gather_options),
-            *shard_loss.format_plan_lines(self.message_loss, self.ctx.name),
+            *shard_loss.format_message_loss_lines(self.message_loss, self.ctx.name),
         ]
 
     def choose_next_action(self, state: StepState) -> Action:

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import content, members, names
 from ..cluster.model import Member, Reason
-from ..cluster.raft import get_leader_views
+from ..cluster.raft import get_leader_status_by_group
 from ..copies.commit_index import choose_voter_to_copy
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..operation import pod_specs, raft_membership, state_annotations, steps
@@ -151,7 +151,7 @@ def _get_voter_ids(state: StepState) -> set[int]:
     """Return the raft IDs of the members that are voters in any raft group."""
     return {
         voter_id
-        for leader_view in get_leader_views(state.observation, state.health).values()
+        for leader_view in get_leader_status_by_group(state.observation, state.health).values()
         for voter_set in leader_view.voters
         for voter_id in voter_set
     }
@@ -328,7 +328,7 @@ def _add_to_raft_groups(state: StepState, record: ScalingRecord, membership: Raf
         for group_name, view in (member.raft or {}).items()
         if group_name not in membership.known_to_groups
     }
-    if is_seeded and content.would_miss_log_window(
+    if is_seeded and content.would_fall_behind_log_retention(
         state.observation, state.health, state.stability.write_rate, last_log_indexes, JOIN_DELAY_SECONDS
     ):
         return _cancel_join(
@@ -412,7 +412,7 @@ def _check_member_can_leave(state: StepState, member: Member) -> list[Reason]:
     )
     content_problems = raft_membership.find_other_members_missing_records(member.ordinal, state.observation)
     # A member with more records than the leader may be the only one that has all of them.
-    content_problems += filter(None, [content.find_ambiguous_surplus(state.observation)])
+    content_problems += filter(None, [content.find_unexplained_extra_records(state.observation)])
     return [*content_problems, *blockers, *check_single_remaining_leader(state, [member.ordinal])]
 
 

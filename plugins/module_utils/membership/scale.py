@@ -47,12 +47,12 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
         yield from steps.list_health_problems(state, list_ordinals_to_remove(state, options))
         if state.sts.replicas == options.replicas:
             return
-        yield from filter(None, [content.find_ambiguous_surplus(state.observation)])
+        yield from filter(None, [content.find_unexplained_extra_records(state.observation)])
         yield from _check_statefulset_scalable(state, options)
 
     voter_count = max((len(group.voters) for group in state.health.groups), default=0)
     if options.replicas == 1 and (
-        voter_count > 1 or members.is_ordinal_running(state.observation, state.sts.first_ordinal + 1)
+        voter_count > 1 or members.is_pod_running_at_ordinal(state.observation, state.sts.first_ordinal + 1)
     ):
         yield Reason(
             "replicas_too_few",
@@ -203,14 +203,14 @@ def _add_next_member_or_finish(state: StepState, record: ScalingRecord, options:
     if blockers := tuple(joins.check_no_leftover_pvc(state, ordinal)):
         return Hold(blockers)
 
-    recorded_pvcs = pvc_findings.read_pvc_record(state.sts.annotations) or {}
+    recorded_pvcs = pvc_findings.parse_pvc_bindings_annotation(state.sts.annotations) or {}
     recorded_pvcs.pop(state.sts.pvc_name(ordinal), None)  # the entry of an earlier member with this ordinal
     description = f"{state.get_pod_name(ordinal)}  is the next member to join"
     return build_scaling_record_patch(
         state,
         record._replace(joining=ordinal),
         description,
-        pvc_findings.build_pvc_record_annotation({}, recorded_pvcs),
+        pvc_findings.build_pvc_bindings_annotation({}, recorded_pvcs),
     )
 
 
@@ -231,7 +231,7 @@ def _finish_scaling(state: StepState, record: ScalingRecord) -> Action:
     )
     annotations = {
         names.SCALING_ANNOTATION: None,
-        **pvc_findings.build_pvc_record_annotation(sts.annotations, pvc_bindings),
+        **pvc_findings.build_pvc_bindings_annotation(sts.annotations, pvc_bindings),
     }
     partition_spec = peers.build_partition_spec(state, sts.replicas if record.partition else 0)
     return steps.build_statefulset_patch(

@@ -12,7 +12,7 @@ from ..cluster.model import Member, Reason
 from ..cluster.names import ReplacementRecord
 from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..cluster.shard_loss import MessageLoss
-from ..cluster.shard_survey import read_placement, survey_shards
+from ..cluster.shard_survey import read_shard_placement, read_shards_with_offsets
 from ..context import ModuleContext
 from ..copies.seed_options import build_volume_copier, parse_discard_messages
 from ..copies.snapshot_clone import VolumeCopier
@@ -87,8 +87,8 @@ class ScaleOperation(StepwiseOperation):
             if joins.is_voter(state, ordinal)
         }
         if leaving_ordinals_by_id:
-            return shard_loss.find_removal_loss(
-                survey_shards(self.observer, state.observation, leaving_ordinals_by_id),
+            return shard_loss.predict_message_loss_on_removal(
+                read_shards_with_offsets(self.observer, state.observation, leaving_ordinals_by_id),
                 leaving_ordinals_by_id,
             )
 
@@ -101,17 +101,17 @@ class ScaleOperation(StepwiseOperation):
         }
         if not new_ordinals_by_id:
             return MessageLoss()
-        placement = read_placement(self.observer, state.observation)
+        placement = read_shard_placement(self.observer, state.observation)
         if placement is None and record:
             return MessageLoss()  # the run that started scaling has already checked the shards
-        return shard_loss.find_replacement_loss(placement, new_ordinals_by_id, hands_over=False)
+        return shard_loss.predict_message_loss_on_replacement(placement, new_ordinals_by_id, hands_over=False)
 
     def observe(self, previous: Iteration[StepState] | None) -> StepState:
         """Observe the cluster. While a member is leaving, also read where the shards are stored."""
         state = super().observe(previous)
         record = scale.read_scaling_record(state)
         if record and record.leaving != state_annotations.NO_ORDINAL:
-            placement = survey_shards(
+            placement = read_shards_with_offsets(
                 self.observer, state.observation, [state.profile.member_id(record.leaving)]
             )
             self.shard_state = self.shard_state._replace(placement=placement)
@@ -178,7 +178,7 @@ class ScaleOperation(StepwiseOperation):
             else ""
         )
         confirmed_ordinals = self.shard_state.discard_messages_ordinals
-        return reasons + shard_loss.check_confirmation(
+        return reasons + shard_loss.check_message_loss_confirmed(
             self.message_loss, self.ctx.name, confirmed_ordinals, action, remark
         )
 
@@ -209,7 +209,7 @@ class ScaleOperation(StepwiseOperation):
         """Return lines that describe which members join and leave, and any message loss."""
         return [
             *scale.build_plan(state, self.scale_options),
-            *shard_loss.format_plan_lines(self.message_loss, self.ctx.name),
+            *shard_loss.format_message_loss_lines(self.message_loss, self.ctx.name),
         ]
 
     def choose_next_action(self, state: StepState) -> Action:

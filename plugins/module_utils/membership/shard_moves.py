@@ -75,7 +75,7 @@ def move_shards(
     :param leader_ordinal: the ordinal of the raft leader, which receives the request.
     """
     node_id, placement = state.profile.member_id(ordinal), shard_state.placement
-    loss = shard_loss.find_removal_loss(placement, {node_id: ordinal})
+    loss = shard_loss.predict_message_loss_on_removal(placement, {node_id: ordinal})
     if loss or placement is None:
         return _wait_or_stop_on_message_loss(state, shard_state, ordinal, loss)
 
@@ -89,7 +89,7 @@ def move_shards(
     remaining_shards = [
         shard
         for shard in assigned_shards
-        if shard.updates_in_sync_replicas and node_id in placement.nodes_with_good_copy(shard)
+        if shard.updates_in_sync_replicas and node_id in placement.find_nodes_with_up_to_date_copy(shard)
     ]
     if not remaining_shards:
         return None
@@ -115,7 +115,7 @@ def _wait_or_stop_on_message_loss(
     cluster_name = state.sts.name
     node_id = state.profile.member_id(ordinal)
     waited_seconds = state.stability.stall.stalled_seconds
-    refusals = shard_loss.check_confirmation(
+    refusals = shard_loss.check_message_loss_confirmed(
         loss, cluster_name, shard_state.discard_messages_ordinals, f"remove {state.get_pod_name(ordinal)}"
     )
 
@@ -124,7 +124,7 @@ def _wait_or_stop_on_message_loss(
     elif any(
         shard.updates_in_sync_replicas
         and len(shard.replicas) > 1
-        and shard_state.placement.nodes_with_good_copy(shard) == {node_id}
+        and shard_state.placement.find_nodes_with_up_to_date_copy(shard) == {node_id}
         for shard in shard_state.placement.shards
     ):
         timeout_seconds = state.options.step_timeout if refusals else RESYNC_TIMEOUT_SECONDS
@@ -132,7 +132,7 @@ def _wait_or_stop_on_message_loss(
         timeout_seconds = 0.0
 
     if waited_seconds < min(timeout_seconds, 0.9 * state.options.step_timeout):
-        message = f"Member {ordinal} cannot leave yet: {shard_loss.describe_loss(loss, cluster_name)}"
+        message = f"Member {ordinal} cannot leave yet: {shard_loss.describe_message_loss(loss, cluster_name)}"
         return Wait((Reason("messages_at_risk", end_sentence(message), ordinal),))
     return Hold(tuple(refusals)) if refusals else None
 
@@ -148,7 +148,9 @@ def unregister_stopped_member(
     """
     if not shards.stores_messages(state.profile) or _count_unregister_calls(state, ordinal, stopped=True):
         return None
-    loss = shard_loss.find_removal_loss(shard_state.placement, {state.profile.member_id(ordinal): ordinal})
+    loss = shard_loss.predict_message_loss_on_removal(
+        shard_state.placement, {state.profile.member_id(ordinal): ordinal}
+    )
     if loss and ordinal not in shard_state.discard_messages_ordinals:
         return None
     return _build_unregister_action(state, ordinal, leader_ordinal, stopped=True)

@@ -124,12 +124,12 @@ def _build_no_destination_error(sts_name: str, move: MemberMove) -> Refused:
 def format_move_plan(sts_name: str, moves: t.Iterable[MemberMove]) -> list[str]:
     """Return one plan line for each member that must move."""
     return [
-        f"plan: {sts_name}-{move.ordinal} leaves node {move.node} and {describe_destinations(move)}"
+        f"plan: {sts_name}-{move.ordinal} leaves node {move.node} and {describe_destination_nodes(move)}"
         for move in moves
     ]
 
 
-def describe_destinations(move: MemberMove) -> str:
+def describe_destination_nodes(move: MemberMove) -> str:
     """Describe where a member can move, as a phrase that follows the member's name."""
     if not move.to:
         return "needs a new volume on another node" if move.bound else "cannot move to any other node"

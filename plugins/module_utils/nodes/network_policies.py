@@ -43,14 +43,14 @@ AWS_NETWORK_POLICY_FLAG = "--enable-network-policy=true"
 K3S_VERSION_MARKER = "+k3s"  # in the kubelet version; k3s has built-in enforcement
 
 
-def find_unenforced_policy_warning(
+def warn_if_policies_not_enforced(
     daemon_sets: t.Iterable[Object], nodes: t.Iterable[Object]
 ) -> Reason | None:
     """Return a warning if no network plugin that is known to enforce NetworkPolicies runs, otherwise None."""
     kubelet_versions = [
         node.get("status", {}).get("nodeInfo", {}).get("kubeletVersion", "") for node in nodes
     ]
-    if any(map(_is_enforcing_daemonset, daemon_sets)) or any(
+    if any(map(_is_policy_enforcing_daemonset, daemon_sets)) or any(
         K3S_VERSION_MARKER in version for version in kubelet_versions
     ):
         return None
@@ -61,7 +61,7 @@ def find_unenforced_policy_warning(
     return Reason("policies_unenforced", message)
 
 
-def _is_enforcing_daemonset(daemon_set: Object) -> bool:
+def _is_policy_enforcing_daemonset(daemon_set: Object) -> bool:
     if daemon_set["metadata"]["namespace"] not in NETWORK_PLUGIN_NAMESPACES or not daemon_set["status"].get(
         "numberReady"
     ):

@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import views
 from ..cluster.model import Observation, Reason
-from ..cluster.related_objects import value_or_none
+from ..cluster.related_objects import get_value_unless_failed
 from ..errors import call_or_describe_error
 from ..k8s.client import Kube
 from . import network_policies
@@ -21,7 +21,7 @@ def try_list_nodes(kube: Kube) -> tuple[Object, ...] | None:
 
     On None, callers skip the check that needs the nodes.
     """
-    listing = value_or_none(call_or_describe_error(Reason, kube.list_objects, "Node"))
+    listing = get_value_unless_failed(call_or_describe_error(Reason, kube.list_objects, "Node"))
     return tuple(listing.items) if listing else None
 
 
@@ -37,7 +37,7 @@ def read_node_layout(kube: Kube, statefulset: Object, observation: Observation) 
     )
 
 
-def read_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLayout:
+def read_node_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLayout:
     """Read the member pods and as many nodes as the user is allowed to read, but no PersistentVolumes."""
     pods = _read_member_pods(kube, statefulset)
     nodes = try_list_nodes(kube)
@@ -47,7 +47,7 @@ def read_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLayout:
             filter(
                 None,
                 (
-                    value_or_none(call_or_describe_error(Reason, kube.get, "Node", name))
+                    get_value_unless_failed(call_or_describe_error(Reason, kube.get, "Node", name))
                     for name in member_node_names
                 ),
             )
@@ -60,9 +60,9 @@ def check_network_policy_enforcement(kube: Kube, nodes: t.Iterable[Object]) -> l
 
     The list is empty if one does, or if the DaemonSets cannot be listed to find out.
     """
-    daemon_sets = value_or_none(call_or_describe_error(Reason, kube.list_objects, "DaemonSet"))
+    daemon_sets = get_value_unless_failed(call_or_describe_error(Reason, kube.list_objects, "DaemonSet"))
     warning = (
-        network_policies.find_unenforced_policy_warning(daemon_sets.items, nodes) if daemon_sets else None
+        network_policies.warn_if_policies_not_enforced(daemon_sets.items, nodes) if daemon_sets else None
     )
     return [warning] if warning else []
 

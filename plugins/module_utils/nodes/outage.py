@@ -119,7 +119,7 @@ def simulate_outage(
     lost_ordinal_by_id = {
         member.id: member.ordinal for member in observation.members if member.id in lost_ids
     }
-    loss = shard_loss.find_replacement_loss(placement, lost_ordinal_by_id, hands_over=True)
+    loss = shard_loss.predict_message_loss_on_replacement(placement, lost_ordinal_by_id, hands_over=True)
     topics = None if loss.unknown and lost_ordinal_by_id else loss.only_copy_topics
     return OutageImpact(
         node_or_zone,
@@ -144,7 +144,7 @@ def format_outage_impact(sts_name: str, outage: OutageImpact, election_ms: int) 
         )
 
     detail_lines = [
-        f"    {sts_name}-{move.ordinal} is on node {move.node} and {drain.describe_destinations(move)}"
+        f"    {sts_name}-{move.ordinal} is on node {move.node} and {drain.describe_destination_nodes(move)}"
         for move in outage.moves
     ]
     if outage.topics is None:

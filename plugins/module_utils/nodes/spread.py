@@ -36,7 +36,7 @@ def list_eligible_nodes(template: Object, nodes: t.Sequence[Object]) -> list[Obj
     return [node for node in nodes if node["metadata"]["name"] in names]
 
 
-def build_initial_constraints(
+def build_initial_spread_constraints(
     statefulset: Object, nodes: t.Sequence[Object], is_placement_unrestricted: bool
 ) -> list[Object]:
     """Return the topology spread constraints for a new StatefulSet.
@@ -62,7 +62,7 @@ def build_initial_constraints(
     ]
 
 
-def extract_existing_constraints(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
+def extract_own_spread_constraints(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
     """Return the pod spec's topology spread constraints that look like the ones this collection creates.
 
     If none of them spreads the pods across nodes, return a single soft constraint that does so instead.

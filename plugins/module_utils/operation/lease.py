@@ -42,8 +42,8 @@ def check_for_unfinished_restore(kube: Kube, namespace: str, name: str) -> list[
     Role of an earlier release does not have that permission.
     """
     try:
-        backup_id = names.get_unfinished_restore_backup(
-            kube.get("ConfigMap", names.restore_config_map_name(name), namespace)
+        backup_id = names.get_backup_id_of_unfinished_restore(
+            kube.get("ConfigMap", names.get_restore_journal_config_map_name(name), namespace)
         )
     except Forbidden:
         return []

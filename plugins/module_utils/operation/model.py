@@ -18,9 +18,9 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..cluster.content import WriteRate, measure_write_rate
-from ..cluster.evaluation import find_stuck_reason_code
+from ..cluster.evaluation import find_persistent_problem_code
 from ..cluster.model import Health, Member, Observation, Reason
-from ..cluster.raft import get_leader_views
+from ..cluster.raft import get_leader_status_by_group
 from ..reasons import get_rule
 
 MAX_PLAN_ATTEMPTS = 2  # how many times a plan may start, including the first time
@@ -235,7 +235,7 @@ def update_stability(previous: Stability, observation: Observation, health: Heal
     if health.healthy and not lagging_ordinals:
         healthy_seconds = min(seconds_by_ordinal.values(), default=0.0)
 
-    stuck_code = find_stuck_reason_code(health)
+    stuck_code = find_persistent_problem_code(health)
     stuck_seconds = 0.0
     if stuck_code and stuck_code == previous.stuck_reason_code:
         stuck_seconds = previous.stuck_seconds + elapsed_seconds
@@ -298,7 +298,7 @@ def _update_catch_up_targets(
     If a leader with a quorum later has a lower last index, the target is lowered to that index. Otherwise the
     operation would wait for entries that were lost with the previous leader.
     """
-    leaders = get_leader_views(observation, health)
+    leaders = get_leader_status_by_group(observation, health)
     targets: dict[tuple[int, str, int, str], int] = {}
 
     for group in health.groups:

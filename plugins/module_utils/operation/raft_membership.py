@@ -14,13 +14,13 @@ import typing as t
 from dataclasses import dataclass
 
 from ..cluster import names
-from ..cluster.content import find_content_differences, find_unverified_content, has_all_records
-from ..cluster.evaluation import without_reasons
+from ..cluster.content import find_members_with_unverified_records, find_record_differences, has_all_records
+from ..cluster.evaluation import remove_health_problems
 from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.raft import (
     HealthLimits,
     compute_lag,
-    get_leader_views,
+    get_leader_status_by_group,
     has_empty_log,
     has_quorum,
     is_caught_up,
@@ -55,7 +55,7 @@ def build_raft_membership(member: Member, observation: Observation, health: Heal
 
     The information comes from the raft status of each group's leader.
     """
-    leaders = get_leader_views(observation, health)
+    leaders = get_leader_status_by_group(observation, health)
     voter_groups = set()
     known_groups = set()
     for group_name, leader_status in leaders.items():
@@ -107,7 +107,10 @@ def find_other_members_missing_records(ordinal: int, observation: Observation) -
     }
     return [
         reason
-        for reason in (*find_content_differences(observation), *find_unverified_content(observation))
+        for reason in (
+            *find_record_differences(observation),
+            *find_members_with_unverified_records(observation),
+        )
         if reason.member in incomplete_ordinals
     ]
 
@@ -185,7 +188,7 @@ def _check_pvc_readers(member: Member, observation: Observation) -> t.Iterator[R
 
     Such a pod cannot damage the data, but it prevents Kubernetes from deleting the PVC.
     """
-    fence_pod_name = names.fence_pod_name(observation.sts.name) if observation.sts else ""
+    fence_pod_name = names.get_fencing_pod_name(observation.sts.name) if observation.sts else ""
     for mount in member.pvc.mounts if member.pvc else ():
         if mount.read_only and mount.ordinal != member.ordinal and mount.pod != fence_pod_name:
             message = (
@@ -354,4 +357,4 @@ def ignore_operation_reasons(health: Health) -> Health:
     ``fence`` playbook stopped. The replacement itself causes the first problem. The other two may clear only
     after the replacement has ended.
     """
-    return without_reasons(health, ("replacement_unfinished", "scale_unfinished", "member_fenced"))
+    return remove_health_problems(health, ("replacement_unfinished", "scale_unfinished", "member_fenced"))

@@ -12,7 +12,7 @@ from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime
 
 from ..cluster.model import Health, Observation, Reason
-from ..cluster.raft import get_leader_views
+from ..cluster.raft import get_leader_status_by_group
 from ..compat import UTC
 from ..redact import Redactor
 
@@ -137,7 +137,7 @@ class Receipt:
 
 def collect_group_statuses(observation: Observation, health: Health) -> dict[str, RaftGroupStatus]:
     """Return the current status of every raft group, by group name."""
-    leaders = get_leader_views(observation, health)
+    leaders = get_leader_status_by_group(observation, health)
     statuses = {}
     for group in health.groups:
         last_index = leaders[group.name].last_log if group.name in leaders else None

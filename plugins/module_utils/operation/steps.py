@@ -15,7 +15,7 @@ from ..aliases import Object
 from ..cluster import members
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.model import Health, Observation, Reason, StatefulSetView
-from ..cluster.names import apply_first_ordinal, build_finalizer_removal_patch, is_terminating
+from ..cluster.names import build_finalizer_removal_patch, is_terminating, set_first_ordinal_on_profile
 from ..cluster.raft import HealthLimits
 from ..k8s.objects import get_owner_uids
 from ..reasons import get_rule
@@ -127,7 +127,7 @@ class StepState:
 
         The profile is adjusted for the ordinal at which the StatefulSet starts.
         """
-        return apply_first_ordinal(PROFILES[self.observation.profile], self.statefulset)
+        return set_first_ordinal_on_profile(PROFILES[self.observation.profile], self.statefulset)
 
     @property
     def can_accept_writes(self) -> bool:
@@ -186,7 +186,7 @@ def list_progress_facts(state: StepState) -> t.Iterator[model.ProgressFact]:
             if member.ordinal in state.stability.lagging_ordinals
             else 0
         )
-        yield step_count, member.ordinal, members.describe_pod_stage(member), (lag or 0).bit_length()
+        yield step_count, member.ordinal, members.get_pod_lifecycle_stage(member), (lag or 0).bit_length()
 
 
 def build_statefulset_patch(

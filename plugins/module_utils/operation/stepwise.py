@@ -15,7 +15,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import content, history, members, views
-from ..cluster.evaluation import evaluate_health, without_reasons
+from ..cluster.evaluation import evaluate_health, remove_health_problems
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..errors import BadInput, Refused, Unreachable, raise_first
@@ -211,7 +211,7 @@ class StepwiseOperation(Operation[StepState]):
         if observation.sts is None or observation.sts.terminating:
             raise Refused("set_missing", f"StatefulSet {self.ctx.name} is being deleted.")
 
-        health = without_reasons(
+        health = remove_health_problems(
             evaluate_health(observation, self.options.health_limits), self.ignored_reason_codes
         )
         stability = model.update_stability(previous_stability, observation, health)

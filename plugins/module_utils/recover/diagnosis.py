@@ -66,7 +66,9 @@ def read_recorded_volumes(state: StepState) -> dict[str, str]:
     """
     return {
         pvc_name: binding.volume
-        for pvc_name, binding in (pvc_findings.read_pvc_record(state.sts.annotations) or {}).items()
+        for pvc_name, binding in (
+            pvc_findings.parse_pvc_bindings_annotation(state.sts.annotations) or {}
+        ).items()
     }
 
 
@@ -158,7 +160,7 @@ def _diagnose_loss_from_pvc(state: StepState, ordinal: int) -> str:
         return "the member has no PVC"
     if _read_pvc_phase(pvc) != "Bound":
         return f"the member's PVC is {_read_pvc_phase(pvc)}"
-    if names.is_terminating(pvc) and not members.is_ordinal_running(state.observation, ordinal):
+    if names.is_terminating(pvc) and not members.is_pod_running_at_ordinal(state.observation, ordinal):
         return "the member's PVC is being deleted"
 
     bound_volume = pvc["spec"]["volumeName"]
@@ -507,7 +509,9 @@ def _decide_block_lost_member(state: StepState, ordinal: int) -> Action | None:
         state, state.find_pod(ordinal), f"{pod_name}  deleting the member's pod"
     )
     return pod_deletion or (
-        None if names.has_collection_finalizer(finalizers) else steps.plan_deletion(state, pvc, description)
+        None
+        if names.has_guard_or_replacement_finalizer(finalizers)
+        else steps.plan_deletion(state, pvc, description)
     )
 
 

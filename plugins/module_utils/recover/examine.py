@@ -78,7 +78,7 @@ class SurvivorExaminer:
 
         flush_delay_seconds = (
             state.profile.disk_flush_delay_seconds
-            if members.is_ordinal_running(state.observation, ordinal)
+            if members.is_pod_running_at_ordinal(state.observation, ordinal)
             else 0
         )
         with verification.keep_disk_synced(

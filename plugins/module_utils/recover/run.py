@@ -19,7 +19,7 @@ from ..backup.run import build_backup_run
 from ..backup.store import BackupStore
 from ..cluster import names, shard_loss
 from ..cluster.model import Reason
-from ..cluster.shard_survey import survey_shards
+from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages
 from ..deploy import leftover_volumes, settings
@@ -109,8 +109,8 @@ def _find_unfinished_survivor_restore(ctx: ModuleContext) -> str:
 
     :raises Refused: the unfinished restore uses an ordinary backup, so it is not part of a recovery.
     """
-    backup_id = names.get_unfinished_restore_backup(
-        ctx.kube.get("ConfigMap", names.restore_config_map_name(ctx.name), ctx.namespace)
+    backup_id = names.get_backup_id_of_unfinished_restore(
+        ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     )
     backups = BackupStore(ctx.kube, ctx.namespace, ctx.name).list_configmap_backups() if backup_id else []
     if backup_id and not any(
@@ -173,7 +173,7 @@ def _recover_without_statefulset(ctx: ModuleContext) -> Object:
         if name not in bound_pvc_names
     ]
     if lost_ordinals and stores_messages(ctx.profile):
-        plan += shard_loss.format_plan_lines(
+        plan += shard_loss.format_message_loss_lines(
             shard_loss.MessageLoss(tuple(lost_ordinals), unknown=True), ctx.name
         )
     for pvc_name, volume_name in volumes_to_reserve.items():
@@ -300,7 +300,7 @@ class Recovery(StepwiseOperation):
         if not ordinals:
             return []
         ordinal_by_raft_id = {state.profile.member_id(ordinal): ordinal for ordinal in ordinals}
-        placement = survey_shards(
+        placement = read_shards_with_offsets(
             self.observer, state.observation, ordinal_by_raft_id, distrusted=self.damage.lost_members
         )
         # A member that already runs on an empty volume may have made its followers truncate.
@@ -308,10 +308,10 @@ class Recovery(StepwiseOperation):
             member.raft for member in state.observation.members if member.ordinal in ordinals
         )
         has_failover = has_shard_failover(self.ctx.kube, state.profile, self.ctx.namespace, self.ctx.name)
-        loss = shard_loss.find_replacement_loss(
+        loss = shard_loss.predict_message_loss_on_replacement(
             placement, ordinal_by_raft_id, shards_can_fail_over and are_all_stopped and has_failover
         )
-        return shard_loss.format_plan_lines(loss, self.ctx.name)
+        return shard_loss.format_message_loss_lines(loss, self.ctx.name)
 
     def _diagnose_without_volume_loss(self, state: StepState) -> Object | None:
         """Diagnose a cluster that has lost no volume, and return a result that names the playbook to run.

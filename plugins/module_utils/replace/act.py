@@ -23,7 +23,7 @@ from ..cluster.names import (
 )
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
-from ..cluster.shard_survey import survey_shards
+from ..cluster.shard_survey import read_shards_with_offsets
 from ..copies.file_clone import FileCopier, estimate_bytes_to_copy
 from ..copies.pod_blocker import PodBlocker
 from ..copies.snapshot_clone import SeedVolume, VolumeCopier
@@ -106,7 +106,7 @@ class Replacement(Operation[ReplaceState]):
         observation = self.observer.observe()
         health = ignore_operation_reasons(evaluation.evaluate_health(observation, self.options.health_limits))
         member = members.find_member(observation, self.options.ordinal)
-        record = names.read_replacement(observation.sts.annotations) if observation.sts else None
+        record = names.parse_replacement_annotation(observation.sts.annotations) if observation.sts else None
         state = ReplaceState(
             observation,
             health,
@@ -123,7 +123,9 @@ class Replacement(Operation[ReplaceState]):
             and record
             and (record.ordinal, record.phase, record.source) == (member.ordinal, PHASE_HELD, None)
         ):
-            state = replace(state, shard_placement=survey_shards(self.observer, observation, [member.id]))
+            state = replace(
+                state, shard_placement=read_shards_with_offsets(self.observer, observation, [member.id])
+            )
 
         use_seed = self._should_use_seed(state)
         is_resuming_with_seed = (
@@ -338,14 +340,14 @@ class Replacement(Operation[ReplaceState]):
         """
         statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         metadata = statefulset["metadata"]
-        stored_record = names.read_replacement(metadata.get("annotations") or {})
+        stored_record = names.parse_replacement_annotation(metadata.get("annotations") or {})
         if stored_record != expected_record:
             raise Conflict(
                 f"Another client changed the annotation on StatefulSet {self.observer.name} that records the"
                 " progress of the volume replacement."
             )
 
-        patch = names.build_replacement_patch(metadata["resourceVersion"], new_record)
+        patch = names.build_replacement_annotation_patch(metadata["resourceVersion"], new_record)
         self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
 
     def _write_to_kubernetes(self, action: Action, state: ReplaceState, dry_run: bool) -> None:
@@ -461,10 +463,12 @@ class Replacement(Operation[ReplaceState]):
 
 def find_message_loss(observer: Observer, observation: Observation, member: Member) -> MessageLoss:
     """Return which messages are lost if this member gets a new volume."""
-    placement = survey_shards(observer, observation, [member.id])
+    placement = read_shards_with_offsets(observer, observation, [member.id])
     has_failover = has_shard_failover(observer.kube, observer.profile, observer.namespace, observer.name)
     shards_can_fail_over = has_failover and message_shards.can_stay_stopped(member)
-    return shard_loss.find_replacement_loss(placement, {member.id: member.ordinal}, shards_can_fail_over)
+    return shard_loss.predict_message_loss_on_replacement(
+        placement, {member.id: member.ordinal}, shards_can_fail_over
+    )
 
 
 def _is_start_of_new_attempt(record: ReplacementRecord | None, state: ReplaceState) -> bool:

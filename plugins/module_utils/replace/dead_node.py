@@ -198,7 +198,7 @@ def build_plan(state: DeadNodeState, options: DeadNodeOptions, pod_name: str) ->
         return [*steps, {"step": "replace", "object": pod_name}]
     return (
         steps
-        if members.is_ordinal_serving(state.observation, options.ordinal)
+        if members.is_pod_ready_at_ordinal(state.observation, options.ordinal)
         else [*steps, {"step": "move", "object": pod_name}]
     )
 
@@ -308,6 +308,10 @@ def list_progress_facts(state: DeadNodeState, options: DeadNodeOptions) -> t.Ite
     """
     yield "node", is_out_of_service(state.topology.nodes.get(options.node))
     yield from (
-        (member.ordinal, members.describe_pod_stage(member), member.pod and member.pod.node == options.node)
+        (
+            member.ordinal,
+            members.get_pod_lifecycle_stage(member),
+            member.pod and member.pod.node == options.node,
+        )
         for member in state.observation.members
     )

@@ -117,7 +117,7 @@ def find_target_member(state: ReplaceState, options: ReplaceOptions) -> TargetMe
     member = members.find_member(state.observation, options.ordinal)
     if sts is None or member is None:
         return None
-    record = names.read_replacement(sts.annotations)
+    record = names.parse_replacement_annotation(sts.annotations)
     return TargetMember(sts, build_raft_membership(member, state.observation, state.health), record)
 
 
@@ -126,7 +126,11 @@ def read_replacement_record(state: ReplaceState) -> ReplacementRecord:
 
     Return the placeholder ``UNREADABLE_REPLACEMENT`` if there is no such annotation.
     """
-    record = names.read_replacement(state.observation.sts.annotations) if state.observation.sts else None
+    record = (
+        names.parse_replacement_annotation(state.observation.sts.annotations)
+        if state.observation.sts
+        else None
+    )
     return record or names.UNREADABLE_REPLACEMENT
 
 
@@ -143,9 +147,9 @@ def _is_data_completeness_known(member: Member, observation: Observation) -> boo
 
     It cannot always show that: while another member is down, a leader that is missing records looks complete.
     """
-    if content.has_incomplete_snapshots(observation.snapshot_behavior) and content.check_content_identical(
-        observation
-    ):
+    if content.has_incomplete_snapshots(
+        observation.snapshot_behavior
+    ) and content.check_members_have_same_records(observation):
         return False
     return content.has_all_records(member, observation) is not None
 
@@ -204,7 +208,7 @@ def list_start_blockers(
     if is_data_unverified and not options.discard_volume:
         blockers += [
             reason
-            for reason in content.find_unverified_content(state.observation)
+            for reason in content.find_members_with_unverified_records(state.observation)
             if reason.member == member.ordinal
         ]
     else:
@@ -265,7 +269,7 @@ def _decide_member_removal(
             )
         if pvc_action := retire_pvc(pvc, state):
             return pvc_action
-        if pod is not None and names.has_collection_finalizer(pvc.finalizers):
+        if pod is not None and names.has_guard_or_replacement_finalizer(pvc.finalizers):
             return stop_pod(pod, state, options)
         if raft_membership.is_fenced(membership.member, state.observation):
             return LiftFence()
@@ -306,7 +310,7 @@ def _decide_during_write_pause(
     # If the source stays down, starting the target member on the seed is what restores the majority.
     is_source_lost = source.raft is None and state.stall.stalled_seconds >= options.stuck_timeout
     # The record alone never justifies stopping a target member that is running.
-    is_target_stopped = not members.is_ordinal_running(state.observation, options.ordinal)
+    is_target_stopped = not members.is_pod_running_at_ordinal(state.observation, options.ordinal)
     if record.phase == PHASE_SEEDED and is_target_stopped and (is_source_blocked or is_source_lost):
         return seed.decide_seed_handover(state, options, membership.member, record)
     if record.phase == PHASE_RELEASED:
@@ -384,7 +388,7 @@ def _decide_old_pvc_release(
 
     if pvc_action := retire_pvc(pvc, state):
         return pvc_action
-    if names.has_collection_finalizer(pvc.finalizers):
+    if names.has_guard_or_replacement_finalizer(pvc.finalizers):
         return RemoveFinalizer(pvc)
     message = f"PVC {pvc.name} is still terminating (finalizers: {', '.join(pvc.finalizers) or 'none'})."
     return wait_or_time_out(state, options, Reason("claim_terminating", message, options.ordinal))
@@ -566,7 +570,7 @@ def _list_progress_facts(
     reclaim_policy = state.volume.reclaim_policy if isinstance(state.volume, PersistentVolumeView) else None
 
     yield "claim", stage, has_old_pvc, pvc_status
-    yield "pod", stage, members.describe_pod_stage(member)
+    yield "pod", stage, members.get_pod_lifecycle_stage(member)
     yield (
         "seat",
         stage,
@@ -578,7 +582,7 @@ def _list_progress_facts(
     yield "volume", stage, reclaim_policy
     for other in state.observation.members:
         if record and other.ordinal == record.source:
-            yield "source", stage, members.describe_pod_stage(other)
+            yield "source", stage, members.get_pod_lifecycle_stage(other)
 
     if state.health.healthy and not stability.lagging_ordinals:
         yield "healthy", stage, stability.healthy_seconds >= options.stable_seconds

@@ -28,7 +28,7 @@ def can_stay_stopped(member: Member) -> bool:
     That needs a finalizer of this collection, which cannot be added once the PVC is terminating.
     """
     return member.pvc is not None and (
-        not member.pvc.terminating or names.has_collection_finalizer(member.pvc.finalizers)
+        not member.pvc.terminating or names.has_guard_or_replacement_finalizer(member.pvc.finalizers)
     )
 
 
@@ -43,7 +43,7 @@ def check_message_loss(
         else ""
     )
     confirmed_ordinals = [member.ordinal] if options.discard_messages else []
-    return shard_loss.check_confirmation(
+    return shard_loss.check_message_loss_confirmed(
         loss, statefulset_name, confirmed_ordinals, f"replace {statefulset_name}-{member.ordinal}", remark
     )
 
@@ -52,8 +52,8 @@ def build_plan_steps(loss: MessageLoss, statefulset_name: str) -> list[Object]:
     """Return the plan step that reports the lost messages; empty if no messages are lost."""
     if not loss:
         return []
-    pod_names = shard_loss.format_pods(statefulset_name, loss.ordinals)
-    description = shard_loss.describe_loss(loss, statefulset_name)
+    pod_names = shard_loss.format_pod_names(statefulset_name, loss.ordinals)
+    description = shard_loss.describe_message_loss(loss, statefulset_name)
     return [{"step": "discard_messages", "object": pod_names, "why": description, "topics": loss.topics}]
 
 
@@ -68,7 +68,7 @@ def wait_for_handover(state: ReplaceState, options: ReplaceOptions, member: Memb
             f"No member can list the message shards, so it is unknown whether member {member.ordinal} is"
             " still the leader of any shard."
         )
-    elif pending_shards := shard_loss.find_pending_handovers(state.shard_placement, member.id):
+    elif pending_shards := shard_loss.find_shards_needing_new_leader(state.shard_placement, member.id):
         topics = format_topics(shard.topic for shard in pending_shards)
         message = (
             f"Member {member.ordinal} stays stopped until other members take over as leaders of its message"
@@ -82,7 +82,7 @@ def wait_for_handover(state: ReplaceState, options: ReplaceOptions, member: Memb
         return Wait((Reason("messages_at_risk", message, member.ordinal),))
     if options.discard_messages:
         return None
-    pod_name = shard_loss.format_pods(
+    pod_name = shard_loss.format_pod_names(
         state.observation.sts.name if state.observation.sts else "", [member.ordinal]
     )
     advice = (

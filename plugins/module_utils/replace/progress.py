@@ -147,7 +147,11 @@ def _describe_leader_call(leader_id: int, state: ReplaceState) -> str:
 
 
 def _is_old_pvc_obsolete(state: ReplaceState) -> bool:
-    record = names.read_replacement(state.observation.sts.annotations) if state.observation.sts else None
+    record = (
+        names.parse_replacement_annotation(state.observation.sts.annotations)
+        if state.observation.sts
+        else None
+    )
     return record is not None and record.phase in (PHASE_LEFT, PHASE_SEEDED)
 
 

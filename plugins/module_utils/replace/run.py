@@ -120,7 +120,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         self.result |= {
             "member": self._member_name,
             "plan": steps,
-            "concerns": shard_loss.format_plan_lines(loss, statefulset_name),
+            "concerns": shard_loss.format_message_loss_lines(loss, statefulset_name),
             **_report_groups_and_volumes(state, self._options, volumes),
         }
         is_finished = checks.is_finished(state, self._options)
@@ -253,7 +253,7 @@ def _report_groups_and_volumes(
     return {
         "groups": summarize_raft_groups(state, options),
         "kept": checks.list_retained_volumes(
-            names.read_replacement(sts.annotations) if sts else None, earlier_volumes
+            names.parse_replacement_annotation(sts.annotations) if sts else None, earlier_volumes
         ),
     }
 

@@ -149,7 +149,7 @@ def check_requested_source(state: ReplaceState, options: ReplaceOptions) -> t.It
 
 def _check_healthy_source_exists(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
     without_target = _exclude_member(state.observation, options.ordinal)
-    ambiguity = content.find_ambiguous_surplus(without_target)
+    ambiguity = content.find_unexplained_extra_records(without_target)
     if ambiguity:
         yield ambiguity
 
@@ -177,7 +177,7 @@ def decide_copy(
     The member that is being replaced is stopped, and its terminating PVC blocks a new pod. A clone made now
     therefore contains every write that this member ever acknowledged.
     """
-    if pvc is None or not names.has_collection_finalizer(pvc.finalizers):
+    if pvc is None or not names.has_guard_or_replacement_finalizer(pvc.finalizers):
         message = (
             f"Cannot copy a volume for member {options.ordinal}: its PVC is missing or lacks this"
             " collection's finalizer, so a new pod could start with an empty volume."
@@ -266,7 +266,7 @@ def decide_seed_handover(
     record_without_seed = record._replace(phase=PHASE_HELD, seed="", marks={})
     if volume is None:
         return WriteNote(record_without_seed)
-    if record.source is None and content.would_miss_log_window(
+    if record.source is None and content.would_fall_behind_log_retention(
         state.observation, state.health, state.history.stability.write_rate, record.marks
     ):
         return DiscardCopy(record.seed, pvc.name, record_without_seed)

@@ -60,11 +60,11 @@ def build_record_patch(
 
     When the replacement is done, the patch also records the member's new PVC.
     """
-    patch = names.build_replacement_patch(sts.resource_version, record)
+    patch = names.build_replacement_annotation_patch(sts.resource_version, record)
     if record is not None and record.phase == PHASE_DONE:
         new_pvcs = [member.pvc for member in members if member.pvc and member.pvc.uid == record.claim]
         bindings = pvc_findings.collect_pvc_bindings(new_pvcs)
-        patch["metadata"]["annotations"] |= pvc_findings.build_pvc_record_annotation(
+        patch["metadata"]["annotations"] |= pvc_findings.build_pvc_bindings_annotation(
             sts.annotations, bindings
         )
     return patch

@@ -162,8 +162,8 @@ def require_stoppable_source_pod(source: Member, current_state: ReplaceState) ->
     if (
         member is None
         or member.pod is None
-        or content.build_content_cache_key(member, snapshot_behavior)
-        != content.build_content_cache_key(source, snapshot_behavior)
+        or content.build_comparison_cache_key(member, snapshot_behavior)
+        != content.build_comparison_cache_key(source, snapshot_behavior)
     ):
         raise Refused(
             "changed_meanwhile",

@@ -242,7 +242,7 @@ class RestoreExecutor:
         if state.sts is None:
             return
         # Every member gets a different volume, so the record of an abandoned replacement is obsolete.
-        patch = names.build_replacement_patch(state.sts.resource_version, None)
+        patch = names.build_replacement_annotation_patch(state.sts.resource_version, None)
         patch["metadata"]["annotations"] |= dict.fromkeys(
             (names.HIBERNATION_ANNOTATION, names.SCALING_ANNOTATION)
         )
@@ -307,7 +307,7 @@ class RestoreExecutor:
                 journal, policy, client_access.build_unblock_clients_patch(policy, journal.policy)
             )
 
-        temporary_policy = policies.get(names.restore_config_map_name(self.planned_journal.name))
+        temporary_policy = policies.get(names.get_restore_journal_config_map_name(self.planned_journal.name))
         if temporary_policy is not None:
             self.kube.delete({**temporary_policy, "kind": "NetworkPolicy"})
 

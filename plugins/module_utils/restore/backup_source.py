@@ -149,7 +149,7 @@ def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Objec
     template = (saved_statefulset or {}).get("spec", {}).get("template", {})
     if saved_statefulset:  # if the StatefulSet is gone, new objects inherit their defaults from the saved one
         statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
-        ctx.object_defaults.inherit_from(statefulset or saved_statefulset)
+        ctx.object_defaults.inherit_from_statefulset(statefulset or saved_statefulset)
 
     mover = build_mover_config(ctx, labels, template.get("spec", {}))
     if mover.repository:

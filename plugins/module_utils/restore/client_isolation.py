@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster.names import restore_config_map_name
+from ..cluster.names import get_restore_journal_config_map_name
 from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers, get_peer_cidr
 from ..k8s.selectors import matches_selector
 from .journal import Journal, build_restore_labels
@@ -26,7 +26,7 @@ def build_temporary_network_policy(
     ]
 
     metadata = {
-        "name": restore_config_map_name(journal.name),
+        "name": get_restore_journal_config_map_name(journal.name),
         "namespace": journal.namespace,
         "labels": build_restore_labels(journal.name, journal.backup),
     }
@@ -65,7 +65,9 @@ def describe_other_ingress_policies(
     policy_names = []
     for policy in policies:
         name, spec = policy["metadata"]["name"], policy["spec"]
-        if name in (cluster_name, restore_config_map_name(cluster_name)) or not spec.get("ingress"):
+        if name in (cluster_name, get_restore_journal_config_map_name(cluster_name)) or not spec.get(
+            "ingress"
+        ):
             continue
         if matches_selector(spec.get("podSelector") or {}, member_labels):
             policy_names.append(name)

@@ -32,7 +32,13 @@ from dataclasses import asdict, dataclass, field
 from ..aliases import Object
 from ..backup import manifests
 from ..backup.manifests import BackupRef
-from ..cluster.names import JOURNAL_KEY, KEY_PREFIX, RESTORE_LABEL, format_pvc_name, restore_config_map_name
+from ..cluster.names import (
+    JOURNAL_KEY,
+    KEY_PREFIX,
+    RESTORE_LABEL,
+    format_pvc_name,
+    get_restore_journal_config_map_name,
+)
 from ..errors import Refused, end_sentence
 from ..untrusted import has_typed_keys, parse_json_object
 
@@ -204,7 +210,7 @@ class JournalSigner:
 
         :raises Refused: the journal is damaged, belongs to another cluster, or has no valid signature.
         """
-        location = f"ConfigMap {restore_config_map_name(self.name)}"
+        location = f"ConfigMap {get_restore_journal_config_map_name(self.name)}"
         try:
             journal = parse_journal(config_map)
         except ValueError as exc:
@@ -253,7 +259,7 @@ class JournalSigner:
 def build_unsigned_config_map(journal: Journal) -> Object:
     """Return the ConfigMap that stores the journal, without a signature."""
     metadata = {
-        "name": restore_config_map_name(journal.name),
+        "name": get_restore_journal_config_map_name(journal.name),
         "namespace": journal.namespace,
         "labels": build_restore_labels(journal.name, journal.backup),
     }

@@ -110,7 +110,7 @@ def build_pvc_record_annotation(state: RestoreState, journal: Journal) -> dict[s
     pvc_names = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
     member_pvcs = [pvc for name, pvc in state.pvcs.items() if name in pvc_names]
     annotations = state.sts.annotations if state.sts else {}
-    return pvc_findings.build_pvc_record_annotation(
+    return pvc_findings.build_pvc_bindings_annotation(
         annotations, pvc_findings.collect_pvc_bindings(member_pvcs)
     )
 
@@ -178,7 +178,7 @@ def decide_stop_members(state: RestoreState, options: RestoreRunOptions) -> Acti
 def decide_delete_pvc(state: RestoreState, options: RestoreRunOptions, pvc_name: str, ordinal: int) -> Action:
     """Return the action that deletes an existing PVC, or wait if its deletion is already in progress."""
     pvc = state.pvcs[pvc_name]
-    if pvc.terminating and not names.has_collection_finalizer(pvc.finalizers):
+    if pvc.terminating and not names.has_guard_or_replacement_finalizer(pvc.finalizers):
         message = f"PVC {pvc_name} is still being deleted."
         return wait_with_timeout(state, options, Reason("claim_terminating", message, ordinal))
     return Remove(pvc_name)

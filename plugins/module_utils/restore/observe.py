@@ -77,7 +77,7 @@ class RestoreObserver:
         kube = self.kube
         namespace = self.cluster_observer.namespace
         name = self.cluster_observer.name
-        journal_name = cluster_names.restore_config_map_name(name)
+        journal_name = cluster_names.get_restore_journal_config_map_name(name)
 
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             journal_future = pool.submit(kube.get, "ConfigMap", journal_name, namespace)
@@ -216,7 +216,7 @@ class RestoreObserver:
         policy = self.raw_objects.network_policies.get(name)
         if policy is not None:
             return POLICY_RESTRICTED if client_access.is_blocking_clients(policy) else POLICY_OPEN
-        if cluster_names.restore_config_map_name(name) in self.raw_objects.network_policies:
+        if cluster_names.get_restore_journal_config_map_name(name) in self.raw_objects.network_policies:
             return POLICY_RESTRICTED
         return POLICY_MISSING if journal is not None and journal.policy else POLICY_OPEN
 
@@ -393,7 +393,7 @@ def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: Journ
 
     The ConfigMap that stores the restore journal is not included.
     """
-    journal_config_map = f"ConfigMap/{cluster_names.restore_config_map_name(journal.name)}"
+    journal_config_map = f"ConfigMap/{cluster_names.get_restore_journal_config_map_name(journal.name)}"
     temporary_objects = []
     for obj in labelled_objects:
         metadata = obj["metadata"]

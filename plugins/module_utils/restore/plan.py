@@ -13,10 +13,10 @@ from ..backup.gaps import format_member_list
 from ..cluster.names import (
     AUTO_PROFILE,
     DEFAULT_PROFILE,
-    apply_first_ordinal,
-    check_profile_matches,
+    check_server_profile_matches,
     find_data_pvc_template,
     get_annotation,
+    set_first_ordinal_on_profile,
 )
 from ..cluster.views import find_server_container
 from ..errors import Refused, end_sentence
@@ -81,7 +81,7 @@ def resolve_profile(manifest: t.Mapping[str, t.Any], requested_name: str) -> Pro
     profile = PROFILES.get(name, PROFILES[DEFAULT_PROFILE])
     try:
         statefulset = manifest_objects.find_statefulset(manifest)
-        return apply_first_ordinal(profile, statefulset) if statefulset else profile
+        return set_first_ordinal_on_profile(profile, statefulset) if statefulset else profile
     except (AttributeError, KeyError, TypeError, ValueError):  # a damaged manifest is rejected later
         return profile
 
@@ -180,7 +180,7 @@ def _check_statefulset(
             yield from manifest_objects.check_for_added_privileges(saved_object)
         return
 
-    for mismatch in check_profile_matches(statefulset, cluster["profile"]):
+    for mismatch in check_server_profile_matches(statefulset, cluster["profile"]):
         message = (
             f"Cannot restore a backup that was made with server profile {cluster['profile']}. {mismatch}"
         )

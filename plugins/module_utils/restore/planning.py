@@ -93,7 +93,7 @@ def _read_journal_and_signer(
 
     :raises Refused: the stored journal cannot be trusted.
     """
-    config_map = ctx.kube.get("ConfigMap", names.restore_config_map_name(ctx.name), ctx.namespace)
+    config_map = ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     data = (config_map or {}).get("data") or {}
     journal_text = data.get(names.JOURNAL_KEY, "")
     accepted_unsigned_text = journal_text if ctx.params["accept_unsigned"] else ""

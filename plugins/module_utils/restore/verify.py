@@ -16,7 +16,7 @@ import typing as t
 from ..aliases import Object
 from ..backup.manifests import read_record_digest
 from ..cluster.model import Health, Observation, Reason
-from ..cluster.raft import get_leader_views
+from ..cluster.raft import get_leader_status_by_group
 from ..copies.jobs import to_configmap_key
 from ..errors import end_sentence
 from ..server.content import (
@@ -165,7 +165,7 @@ def check_raft_state(
     :param target_indexes: raft group -> the log index that every member must have applied.
     """
     failures = list(health.reasons)
-    leaders = get_leader_views(observation, health)
+    leaders = get_leader_status_by_group(observation, health)
     for group, expected in sorted(manifest["groups"].items()):
         leader_status = leaders.get(group)
         if leader_status is None:
@@ -185,7 +185,7 @@ def read_leader_log_indexes(observation: Observation, health: Health) -> dict[st
     """Return the leader's last log index for each raft group. Every member must catch up to that index."""
     return {
         group: leader_status.last_log or 0
-        for group, leader_status in get_leader_views(observation, health).items()
+        for group, leader_status in get_leader_status_by_group(observation, health).items()
     }
 
 

@@ -12,11 +12,11 @@ from ..cluster import evaluation, report, shard_loss
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.findings import tolerate_missing_volume_stats
 from ..cluster.model import Health, Observation, Reason
-from ..cluster.names import get_unfinished_restore_backup, restore_config_map_name
+from ..cluster.names import get_backup_id_of_unfinished_restore, get_restore_journal_config_map_name
 from ..cluster.observe import Observer
 from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
 from ..cluster.raft import HealthLimits
-from ..cluster.shard_survey import survey_shards
+from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
 from ..deploy import node_address
 from ..deploy.active_config import read_broker_access, read_template_config
@@ -58,11 +58,11 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
             params["max_lag"], stale_ms, min_free_percent, require_verified_content=params["must_pass"]
         )
         health = evaluation.evaluate_health(observation, limits)
-        health = evaluation.with_reasons(
+        health = evaluation.add_health_problems(
             health, checks.find_failures(report.build_health_result(observation, health))
         )
         if expiry_message := ctx.kube.describe_expiring_credentials():
-            health = evaluation.with_concern(health, Reason("login_ends", expiry_message))
+            health = evaluation.add_health_warning(health, Reason("login_ends", expiry_message))
         if params["wait_timeout"]:
             progress.log_changes(report.format_member_lines(observation, health))
         elif params["measure_timeout"] and evaluation.is_only_waiting_for_volume_stats(observation, health):
@@ -73,7 +73,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         return not evaluation.is_only_waiting_for_volume_stats(*last)
 
     is_stuck = StuckDetector[ObservedHealth](
-        params["wait_patience"], lambda pair: evaluation.find_stuck_reason_code(pair[1])
+        params["wait_patience"], lambda pair: evaluation.find_persistent_problem_code(pair[1])
     )
     wait_result = wait_until_stable(
         observe,
@@ -91,7 +91,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) if observation.sts else None
     observer = replace(observer, profile=ctx.profile_for_statefulset(statefulset))
     single_copies, warnings = (
-        (None, []) if params["wait_timeout"] else _find_single_copies(observer, observation)
+        (None, []) if params["wait_timeout"] else _report_unreplicated_topics(observer, observation)
     )
     broker = None
     if statefulset:
@@ -99,7 +99,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         broker = read_broker_access(ctx.kube, observer.profile, statefulset["metadata"], config)
         warnings += node_address.list_warnings(observer.profile, config, bool(single_copies))
     for warning in warnings:
-        health = evaluation.with_concern(health, warning)
+        health = evaluation.add_health_warning(health, warning)
     return _build_result_or_fail(wait_result, health, single_copies, broker, params)
 
 
@@ -108,14 +108,14 @@ def _check_unfinished_restore(ctx: ModuleContext) -> list[Reason]:
 
     An account that is not allowed to read the journal gets only the other findings.
     """
-    name = restore_config_map_name(ctx.name)
+    name = get_restore_journal_config_map_name(ctx.name)
     with contextlib.suppress(PcError):
-        if backup_id := get_unfinished_restore_backup(ctx.kube.get("ConfigMap", name, ctx.namespace)):
+        if backup_id := get_backup_id_of_unfinished_restore(ctx.kube.get("ConfigMap", name, ctx.namespace)):
             return [Reason("restore_unfinished", f"A restore from backup {backup_id} has not finished.")]
     return []
 
 
-def _find_single_copies(
+def _report_unreplicated_topics(
     observer: Observer, observation: Observation
 ) -> tuple[list[dict[str, t.Any]] | None, list[Reason]]:
     """Find the members that have the only copy of a message shard.
@@ -123,7 +123,7 @@ def _find_single_copies(
     Return one result entry per such member, and the warnings to show. The entries are None if the shards
     could not be listed.
     """
-    placement = survey_shards(
+    placement = read_shards_with_offsets(
         observer, observation, {member.id for member in observation.members}, limit=MAX_SHARDS_MEASURED
     )
     if placement is None:
@@ -132,9 +132,9 @@ def _find_single_copies(
         has_raft_status = any(member.raft for member in observation.members)
         return None, [Reason("single_copy_topics", text)] if has_raft_status else []
 
-    losses = shard_loss.find_single_copies(placement, observation)
-    warnings = [shard_loss.build_single_copy_warning(loss, observer.name) for loss in losses]
-    return [shard_loss.build_single_copy_row(loss) for loss in losses], warnings
+    losses = shard_loss.find_unreplicated_topics(placement, observation)
+    warnings = [shard_loss.build_unreplicated_topics_warning(loss, observer.name) for loss in losses]
+    return [shard_loss.build_unreplicated_topics_result(loss) for loss in losses], warnings
 
 
 def _validate_params(params: dict[str, t.Any]) -> None:
@@ -185,7 +185,7 @@ def _build_result_or_fail(
             Reason("not_stable", "The cluster did not stay healthy for long enough."),
         )
         first = next(
-            (reason for reason in reasons if reason.code == evaluation.find_stuck_reason_code(health)),
+            (reason for reason in reasons if reason.code == evaluation.find_persistent_problem_code(health)),
             reasons[0],
         )
         waited_text = f" after {wait_result.elapsed_seconds:.0f} s" if params["wait_timeout"] else ""

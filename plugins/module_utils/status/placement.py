@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import report
 from ..cluster.evaluation import evaluate_health
-from ..cluster.shard_survey import survey_shards
+from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
 from ..k8s.client import require_statefulset
 from ..nodes import observe, outage
@@ -17,13 +17,13 @@ from ..operation.restart_costs import read_restart_costs
 from ..redact import sanitize_line
 
 
-def check_placement(ctx: ModuleContext) -> dict[str, t.Any]:
+def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
     """Report how the members are spread across nodes, and simulate the outages that ``what_if`` names.
 
     The members themselves are only queried for such a simulation.
     """
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    layout = observe.read_layout_without_volumes(ctx.kube, statefulset)
+    layout = observe.read_node_layout_without_volumes(ctx.kube, statefulset)
     concerns = (
         *outage.find_placement_warnings(layout, statefulset),
         *observe.check_network_policy_enforcement(ctx.kube, layout.nodes.values()),
@@ -39,7 +39,7 @@ def check_placement(ctx: ModuleContext) -> dict[str, t.Any]:
 
     return {
         "changed": False,
-        "concerns": [report.build_reason_result(concern) for concern in concerns],
+        "concerns": [report.format_finding_for_result(concern) for concern in concerns],
         "outages": [
             {
                 **impact._asdict(),
@@ -63,7 +63,7 @@ def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[out
         ctx.kube, ctx.namespace, observation, profile, observation.sts.config_map if observation.sts else ""
     )
 
-    placement = survey_shards(observer, observation, {member.id for member in observation.members})
+    placement = read_shards_with_offsets(observer, observation, {member.id for member in observation.members})
     impacts = [
         outage.simulate_outage(node_or_zone, layout, observation, health, placement)
         for node_or_zone in ctx.params["what_if"]

@@ -159,7 +159,7 @@ class RollingUpdate(Operation[UpgradeState]):
         while not self.progress.abandoned:
             watch_seconds = (
                 CONTROLLER_RECHECK_SECONDS
-                if members.is_ordinal_serving(observation, ordinal)
+                if members.is_pod_ready_at_ordinal(observation, ordinal)
                 else seconds_until_decision
             )
             remaining_seconds = started_at + watch_seconds - time.monotonic()
@@ -170,7 +170,7 @@ class RollingUpdate(Operation[UpgradeState]):
             self.kube.wait_for_change(
                 "Pod", self.observer.namespace, observation.pods_resource_version, wait_seconds
             )
-            if baseline and members.is_ordinal_running(observation, ordinal) and not query_raft:
+            if baseline and members.is_pod_running_at_ordinal(observation, ordinal) and not query_raft:
                 time.sleep(ENDPOINT_DELAY_SECONDS)
                 break  # the member had already caught up, so either its pod became Ready or the time is up
 
@@ -189,7 +189,7 @@ class RollingUpdate(Operation[UpgradeState]):
             baseline = baseline or observation
             if not candidates.is_restart_still_pending(baseline, observation, ordinal):
                 break
-            query_raft = ordinal in latest_stability.lagging_ordinals and members.is_ordinal_running(
+            query_raft = ordinal in latest_stability.lagging_ordinals and members.is_pod_running_at_ordinal(
                 observation, ordinal
             )
         return stability

@@ -7,16 +7,16 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster.members import (
+    can_controller_update_member,
     can_update_in_any_order,
-    is_released_for_update,
     is_serving,
     is_up_to_date,
+    is_update_revision_current,
     list_outdated_members,
-    targets_current_revision,
 )
 from ..cluster.model import Health, Member, Observation, StatefulSetView
 from ..cluster.pvc_findings import needs_remount_to_resize
-from ..cluster.raft import get_leader_views, has_quorum, is_following_leader
+from ..cluster.raft import get_leader_status_by_group, has_quorum, is_following_leader
 from ..operation.model import Stability
 from ..reasons import get_rule
 
@@ -65,7 +65,9 @@ def list_exposed_by_partition(observation: Observation, sts: StatefulSetView) ->
     These members are at or above the partition, and their pods are not terminating yet.
     """
     released = [
-        member for member in list_outdated_members(observation, sts) if is_released_for_update(member, sts)
+        member
+        for member in list_outdated_members(observation, sts)
+        if can_controller_update_member(member, sts)
     ]
     return [member for member in released if member.pod and not member.pod.terminating]
 
@@ -85,7 +87,7 @@ def _is_restarting(member: Member, sts: StatefulSetView, stability: Stability) -
     if member.pod is None or member.pod.terminating:
         return True
     if not is_up_to_date(member, sts):
-        return is_released_for_update(member, sts)
+        return can_controller_update_member(member, sts)
     return not member.pod.ready or member.ordinal in stability.lagging_ordinals
 
 
@@ -114,7 +116,7 @@ def choose_next_member(
     def rank_by_groups_led(member: Member) -> tuple[int, int]:
         return leader_ids.count(member.id), -member.ordinal
 
-    if is_rollback or (targets_current_revision(sts) and not sts.restart_pod_uids):
+    if is_rollback or (is_update_revision_current(sts) and not sts.restart_pod_uids):
         return max(preferred, key=rank_by_creation_time)
     return min(preferred, key=rank_by_groups_led)
 
@@ -179,7 +181,7 @@ def _has_quorum_without(member: Member, observation: Observation, health: Health
     A voter counts if it follows the leader and has no health problem in that group. Its pod need not be
     Ready.
     """
-    leader_views = get_leader_views(observation, health)
+    leader_views = get_leader_status_by_group(observation, health)
     for group in health.groups:
         if group.name not in leader_views or not group.writes_possible:
             return False

@@ -144,7 +144,7 @@ def _choose_action(state: UpgradeState, options: UpgradeOptions) -> Action:
     restarting = candidates.list_restarting_members(state.observation, sts, state.stability)
     if reason := _find_reason_to_raise_partition(state, options, sts, restarting):
         highest_exposed = candidates.list_exposed_by_partition(state.observation, sts)[-1]
-        return RaisePartition(members.get_partition_index(highest_exposed, sts) + 1, reason)
+        return RaisePartition(members.get_zero_based_ordinal(highest_exposed, sts) + 1, reason)
     if _has_unstaged_template(sts, options):
         message = (
             f"The pod template of StatefulSet {sts.name} differs from the template that this operation rolls"
@@ -349,7 +349,9 @@ def _replace_down_member_in_rollback(state: UpgradeState, sts: StatefulSetView) 
     if member is None or member.pod is None:
         return None
     explanation = "the member is already down, and the rollback may fix it"
-    return ReplacePod(member.ordinal, members.get_partition_index(member, sts), explanation, member.pod.uid)
+    return ReplacePod(
+        member.ordinal, members.get_zero_based_ordinal(member, sts), explanation, member.pod.uid
+    )
 
 
 def _replace_pod_if_safe(
@@ -366,7 +368,7 @@ def _replace_pod_if_safe(
         reason_ordinal = None if code == "nowhere_to_go" else member.ordinal
         return _wait_or_time_out(state, options, Reason(code, message, reason_ordinal))
 
-    partition = members.get_partition_index(member, sts)
+    partition = members.get_zero_based_ordinal(member, sts)
     explanation = "all safety checks passed"
     if options.member_downtime.max_seconds and members.is_serving(member):
         precaution = check_raft_log_window(
@@ -479,7 +481,7 @@ def _list_progress_facts(
             yield "stable", updated_count
 
     for member in observation.members:
-        yield "member", updated_count, member.ordinal, members.describe_pod_stage(member)
+        yield "member", updated_count, member.ordinal, members.get_pod_lifecycle_stage(member)
         lag = compute_max_lag(member, observation, health)
         if lag is not None and member.ordinal in stability.lagging_ordinals:
             # Halving the lag counts as progress. Applying a single entry does not.

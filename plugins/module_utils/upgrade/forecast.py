@@ -16,7 +16,7 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster import members as cluster_members
-from ..cluster.content import format_log_window_warning
+from ..cluster.content import format_write_rate_warning
 from ..cluster.model import Health, Observation
 from ..operation.downtime_estimates import RestartCosts
 from ..server.versions import parse_image_tag
@@ -155,7 +155,7 @@ def build_plan(
             }
         )
 
-    notes = format_log_window_warning(observation.snapshot_behavior, costs.downtime_ms)
+    notes = format_write_rate_warning(observation.snapshot_behavior, costs.downtime_ms)
     if costs.reconnect_seconds:
         notes.append(
             f"A restarted member may be cut off from the cluster for up to {costs.reconnect_seconds} s,"

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster import members, names
-from ..cluster.history import drop_fields_with_values
+from ..cluster.history import drop_empty_fields
 from ..cluster.model import Reason
 from ..errors import end_sentence
 from ..k8s.objects import get_container_status
@@ -57,9 +57,9 @@ def copy_with_resources(template: Object, resources: Object) -> Object:
 
 def is_resource_only_change(old: Object, new: Object) -> bool:
     """Return whether two pod templates differ in the server container's resources and in nothing else."""
-    is_otherwise_equal = drop_fields_with_values(
-        copy_with_resources(old, {}), EMPTY_VALUES
-    ) == drop_fields_with_values(copy_with_resources(new, {}), EMPTY_VALUES)
+    is_otherwise_equal = drop_empty_fields(copy_with_resources(old, {}), EMPTY_VALUES) == drop_empty_fields(
+        copy_with_resources(new, {}), EMPTY_VALUES
+    )
     return is_otherwise_equal and get_member_resources(old) != get_member_resources(new)
 
 

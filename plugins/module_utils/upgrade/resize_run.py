@@ -52,7 +52,9 @@ def resize_pods_in_place(ctx: ModuleContext, statefulset: Object) -> Object:
     result, or an empty dict if no in-place resize is needed or possible.
     """
     template = statefulset["spec"]["template"]
-    if not views.is_template_staged(statefulset) or not history.has_unfinished_rollout(statefulset):
+    if not views.is_template_from_last_rollout(statefulset) or not history.has_unfinished_rollout(
+        statefulset
+    ):
         return {}
 
     revisions = history.list_owned_revisions(

@@ -247,7 +247,7 @@ class _Rollout(Procedure[UpgradeState]):
 
         observation = ended.state.observation
         # This run blocked evictions itself, and allows them again before it returns.
-        health = evaluation.without_concern(ended.state.health, "budget_closed")
+        health = evaluation.remove_health_warning(ended.state.health, "budget_closed")
         self.result |= {
             "summary": report.format_health_summary(observation, health),
             "healthy": health.healthy,

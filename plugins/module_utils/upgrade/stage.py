@@ -67,7 +67,7 @@ class StagedTemplate:
             return True
         return STAGED_ANNOTATION in self.statefulset["metadata"].get(
             "annotations", {}
-        ) and not views.is_template_staged(self.statefulset)
+        ) and not views.is_template_from_last_rollout(self.statefulset)
 
 
 def dry_run_template(

@@ -138,7 +138,7 @@ def _can_partition_keep_revision(
 
     ``companion`` restarts at the same time and must keep its current revision.
     """
-    if members.targets_current_revision(sts) or companion.ordinal > member.ordinal:
+    if members.is_update_revision_current(sts) or companion.ordinal > member.ordinal:
         return False
     runs_current_revision = companion.pod is not None and companion.pod.revision == sts.current_revision
     return runs_current_revision and members.list_outdated_members(observation, sts)[-1] is member

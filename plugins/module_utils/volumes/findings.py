@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from ..cluster import names, pvc_findings
 from ..cluster.model import Pvc, PvcMount, Reason
 from ..cluster.names import format_pvc_name
-from ..cluster.pvc_findings import build_pvc_reason
-from ..cluster.views import list_foreign_writers
+from ..cluster.pvc_findings import build_pvc_finding
+from ..cluster.views import list_other_pods_writing_to_pvc
 from ..k8s.quantities import parse_quantity
 from .model import (
     PersistentVolumeView,
@@ -65,12 +65,12 @@ def evaluate_pvcs(observation: StorageObservation, min_free_percent: int) -> Pvc
     reasons = [*_check_statefulset(sts), *_list_read_failures(observation)]
     concerns = [
         *pvc_findings.check_retention_policy(sts.deletes_pvcs_when),
-        *pvc_findings.check_pvc_record_readable(sts.annotations),
+        *pvc_findings.check_pvc_annotation_is_valid(sts.annotations),
     ]
     for expected in list_expected_pvcs(sts):
         pvc = observation.pvcs.get(expected.pvc)
         if pvc is None:
-            reasons.append(pvc_findings.build_missing_pvc_reason(expected.pvc, expected.ordinal))
+            reasons.append(pvc_findings.build_missing_pvc_finding(expected.pvc, expected.ordinal))
             reasons += _check_mounts_by_other_pods(expected, observation.mounts_by_pvc.get(expected.pvc, ()))
             continue
 
@@ -80,7 +80,9 @@ def evaluate_pvcs(observation: StorageObservation, min_free_percent: int) -> Pvc
         concerns += pvc_findings.check_space_measurable(pvc)
         concerns += pvc_findings.check_pvc_not_recreated(pvc, sts.annotations)
 
-    concerns += pvc_findings.check_pvcs_recorded(_list_data_pvcs(observation, sts), sts.annotations)
+    concerns += pvc_findings.check_pvcs_listed_in_annotation(
+        _list_data_pvcs(observation, sts), sts.annotations
+    )
     orphaned, foreign_non_members = _find_orphaned_and_foreign_pvcs(observation, sts)
     concerns += _check_storage_classes(observation)
     concerns += _check_snapshot_support(observation)
@@ -105,16 +107,16 @@ def _check_member_pvc(
     """Yield every problem with a member's PVC, except low free space."""
     replacement = names.read_unfinished_replacement(sts.annotations)
     if replacement is not None and pvc_findings.is_deleted_by_replacement(pvc, replacement):
-        yield pvc_findings.build_unfinished_replacement_reason(replacement)
+        yield pvc_findings.build_unfinished_replacement_finding(replacement)
 
-    yield from pvc_findings.check_not_terminating(pvc, replacement)
+    yield from pvc_findings.check_pvc_not_terminating(pvc, replacement)
     yield from _check_pvc_matches_template(pvc, expected.template)
     yield from _check_pvc_ownership(pvc, sts)
     yield from _check_mounts_by_other_pods(expected, pvc.mounts)
-    yield from pvc_findings.check_bound(pvc, _explain_pending_pvc(pvc, observation))
-    yield from pvc_findings.check_volume_matches_record(pvc, sts.annotations)
+    yield from pvc_findings.check_pvc_is_bound(pvc, _explain_pending_pvc(pvc, observation))
+    yield from pvc_findings.check_pvc_volume_unchanged(pvc, sts.annotations)
     yield from _check_bound_volume(pvc, observation)
-    yield from pvc_findings.check_resize(pvc)
+    yield from pvc_findings.check_pvc_resize_finished(pvc)
 
 
 def _list_read_failures(observation: StorageObservation) -> t.Iterator[Reason]:
@@ -149,7 +151,7 @@ def _check_pvc_matches_template(pvc: Pvc, template: PvcTemplate) -> t.Iterator[R
     """Yield a reason if the PVC is smaller than its template, or differs in StorageClass or modes."""
     name = pvc.name
     if parse_quantity(pvc.requested_size) < parse_quantity(template.size):
-        yield build_pvc_reason(
+        yield build_pvc_finding(
             pvc,
             "claim_size",
             f"PVC {name} requests {pvc.requested_size}, less than the {template.size} in its"
@@ -159,7 +161,7 @@ def _check_pvc_matches_template(pvc: Pvc, template: PvcTemplate) -> t.Iterator[R
     if template.storage_class is not None and pvc.storage_class != template.storage_class:
         actual_class = pvc.storage_class or "none"
         expected_class = template.storage_class or "none"
-        yield build_pvc_reason(
+        yield build_pvc_finding(
             pvc,
             "claim_class",
             f"PVC {name} has StorageClass {actual_class}, but its volumeClaimTemplate has {expected_class}.",
@@ -170,7 +172,7 @@ def _check_pvc_matches_template(pvc: Pvc, template: PvcTemplate) -> t.Iterator[R
             f"PVC {name} has the access and volume modes {_format_volume_modes(pvc.modes)}, but its"
             f" volumeClaimTemplate has {_format_volume_modes(template.modes)}."
         )
-        yield build_pvc_reason(pvc, "claim_mode", message)
+        yield build_pvc_finding(pvc, "claim_mode", message)
 
 
 def _check_pvc_ownership(pvc: Pvc, sts: StatefulSetStorageView) -> t.Iterator[Reason]:
@@ -184,7 +186,7 @@ def _check_pvc_ownership(pvc: Pvc, sts: StatefulSetStorageView) -> t.Iterator[Re
             f"PVC {pvc.name} is owned by {', '.join(foreign_owners)}, not by the current"
             f" StatefulSet {sts.name}."
         )
-        yield build_pvc_reason(pvc, "claim_foreign", message)
+        yield build_pvc_finding(pvc, "claim_foreign", message)
         return
 
     conflicting_labels = []
@@ -197,12 +199,12 @@ def _check_pvc_ownership(pvc: Pvc, sts: StatefulSetStorageView) -> t.Iterator[Re
             f"PVC {pvc.name} is labelled {', '.join(sorted(conflicting_labels))}, so it was created for"
             " another StatefulSet."
         )
-        yield build_pvc_reason(pvc, "claim_foreign", message)
+        yield build_pvc_finding(pvc, "claim_foreign", message)
 
 
 def _check_mounts_by_other_pods(expected: ExpectedPvc, mounts: t.Iterable[PvcMount]) -> t.Iterator[Reason]:
-    for pod_name in list_foreign_writers(mounts, expected.ordinal):
-        yield pvc_findings.build_shared_pvc_reason(expected.pvc, expected.ordinal, pod_name)
+    for pod_name in list_other_pods_writing_to_pvc(mounts, expected.ordinal):
+        yield pvc_findings.build_shared_pvc_finding(expected.pvc, expected.ordinal, pod_name)
 
 
 def _check_bound_volume(pvc: Pvc, observation: StorageObservation) -> t.Iterator[Reason]:
@@ -213,14 +215,14 @@ def _check_bound_volume(pvc: Pvc, observation: StorageObservation) -> t.Iterator
     message_prefix = f"PVC {pvc.name} is bound to PersistentVolume {pvc.volume}"
     volume = observation.volumes.get(pvc.volume)
     if volume is None:
-        yield build_pvc_reason(pvc, "claim_lost", f"{message_prefix}, which does not exist.")
+        yield build_pvc_finding(pvc, "claim_lost", f"{message_prefix}, which does not exist.")
     elif isinstance(volume, PersistentVolumeView):
         if volume.phase != "Bound":
-            yield build_pvc_reason(pvc, "claim_lost", f"{message_prefix}, which is in phase {volume.phase}.")
+            yield build_pvc_finding(pvc, "claim_lost", f"{message_prefix}, which is in phase {volume.phase}.")
         elif volume.pvc_uid != pvc.uid:
-            yield build_pvc_reason(pvc, "claim_lost", f"{message_prefix}, which is bound to another PVC.")
+            yield build_pvc_finding(pvc, "claim_lost", f"{message_prefix}, which is bound to another PVC.")
         if volume.terminating:
-            yield build_pvc_reason(
+            yield build_pvc_finding(
                 pvc, "claim_terminating", f"PersistentVolume {pvc.volume} of PVC {pvc.name} is being deleted."
             )
 
@@ -245,13 +247,13 @@ def _find_pvc_warnings(
             f"Data is at risk: PersistentVolume {pvc.volume} has the reclaim policy Delete, so deleting PVC"
             f" {pvc.name} also deletes the data."
         )
-        yield build_pvc_reason(pvc, "reclaim_delete", message)
+        yield build_pvc_finding(pvc, "reclaim_delete", message)
     if parse_quantity(pvc.requested_size) > parse_quantity(template.size):
         message = (
             f"PVC {pvc.name} requests {pvc.requested_size}, more than the {template.size} in its"
             " volumeClaimTemplate."
         )
-        yield build_pvc_reason(pvc, "claim_larger", message)
+        yield build_pvc_finding(pvc, "claim_larger", message)
 
 
 def _find_orphaned_and_foreign_pvcs(
@@ -277,7 +279,9 @@ def _find_orphaned_and_foreign_pvcs(
                 else "Keep the PVC for a later scale-up, or delete it."
             )
             orphaned.append(
-                build_pvc_reason(pvc, "orphan", f"PVC {name} does not belong to any current member. {detail}")
+                build_pvc_finding(
+                    pvc, "orphan", f"PVC {name} does not belong to any current member. {detail}"
+                )
             )
 
     return orphaned, foreign

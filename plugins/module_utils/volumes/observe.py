@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from ..aliases import Object
 from ..cluster.model import Pvc, PvcMount, Reason, VolumeUsage
 from ..cluster.names import find_data_pvc_template, list_pvc_deletion_triggers, parse_pvc_ordinal
-from ..cluster.pvc_findings import check_resize
+from ..cluster.pvc_findings import check_pvc_resize_finished
 from ..cluster.views import (
     HOST_PATH_HAS_NO_STATS,
     find_owned_pods,
@@ -180,7 +180,7 @@ class StorageObserver:
 
 
 def _is_unbound_or_resizing(pvc: Pvc) -> bool:
-    return pvc.phase != "Bound" or any(check_resize(pvc))
+    return pvc.phase != "Bound" or any(check_pvc_resize_finished(pvc))
 
 
 def parse_statefulset_storage(statefulset: Object, pods: list[Object]) -> StatefulSetStorageView:

@@ -35,7 +35,7 @@ def list_unrecorded_pvcs(
 
     PVCs that are missing or unbound are also returned.
     """
-    recorded_bindings = pvc_findings.read_pvc_record(annotations) or {}
+    recorded_bindings = pvc_findings.parse_pvc_bindings_annotation(annotations) or {}
     return tuple(
         name
         for name in expected_names
@@ -45,7 +45,7 @@ def list_unrecorded_pvcs(
 
 def has_replaced_pvc(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> bool:
     """Return whether a PVC was deleted and recreated since its UID was recorded on the StatefulSet."""
-    recorded_bindings = pvc_findings.read_pvc_record(annotations) or {}
+    recorded_bindings = pvc_findings.parse_pvc_bindings_annotation(annotations) or {}
     return any(
         pvc.name in recorded_bindings and pvc.uid != recorded_bindings[pvc.name].uid and not pvc.terminating
         for pvc in pvcs
@@ -82,7 +82,7 @@ def find_recording_blockers(observation: Observation, health: Health, namespace:
             " playbook."
         )
         return (Reason(UNKNOWN_PVC_CODE, f"{message} {hint}"),)
-    return content.check_content_identical(observation)
+    return content.check_members_have_same_records(observation)
 
 
 def _format_remove_record_command(observation: Observation, namespace: str) -> str:

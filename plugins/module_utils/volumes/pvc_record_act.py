@@ -101,7 +101,7 @@ def _verify_and_write_record(observer: Observer, check_mode: bool) -> tuple[Reas
         return blockers
 
     bindings = pvc_findings.collect_pvc_bindings(member.pvc for member in observation.members if member.pvc)
-    annotations = pvc_findings.build_pvc_record_annotation(observation.sts.annotations, bindings)
+    annotations = pvc_findings.build_pvc_bindings_annotation(observation.sts.annotations, bindings)
     patch = {"metadata": {"resourceVersion": observation.sts.resource_version, "annotations": annotations}}
     kube, namespace, name = observer.kube, observer.namespace, observer.name
     response_or_error = call_or_describe_error(

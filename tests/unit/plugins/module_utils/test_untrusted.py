@@ -234,7 +234,7 @@ class Reader(t.NamedTuple):
 
 
 READ_RECREATION = from_config_map(
-    plan.parse_recreation_configmap, names.recreate_config_map_name("pc"), "set"
+    plan.parse_recreation_configmap, names.get_recreation_state_config_map_name("pc"), "set"
 )
 READERS = {
     "groups": Reader(read_raft_status, "groups"),
@@ -253,11 +253,11 @@ READERS = {
         from_config_map(journal.parse_journal, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)
     ),
     "an unfinished restore": Reader(
-        from_config_map(names.get_unfinished_restore_backup, "pc-restore", names.JOURNAL_KEY), "journal"
+        from_config_map(names.get_backup_id_of_unfinished_restore, "pc-restore", names.JOURNAL_KEY), "journal"
     ),
     "a set to make again": Reader(READ_RECREATION, "set", (Refused,)),
     "a replacement": Reader(
-        from_text(lambda content: names.read_replacement({names.REPLACING_ANNOTATION: content})),
+        from_text(lambda content: names.parse_replacement_annotation({names.REPLACING_ANNOTATION: content})),
         "replacement",
     ),
     "a hibernation": Reader(

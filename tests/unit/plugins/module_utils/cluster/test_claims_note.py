@@ -12,8 +12,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
     PvcBinding,
-    build_pvc_record_annotation,
-    read_pvc_record,
+    build_pvc_bindings_annotation,
+    parse_pvc_bindings_annotation,
 )
 
 ONE = {"data-pc-0": PvcBinding("uid-0", "pvc-0")}
@@ -38,24 +38,29 @@ UNREADABLE = [
 
 
 def test_what_is_written_is_read() -> None:
-    note = build_pvc_record_annotation({}, ONE)
-    assert read_pvc_record(note) == ONE and read_pvc_record({}) == {}
+    note = build_pvc_bindings_annotation({}, ONE)
+    assert parse_pvc_bindings_annotation(note) == ONE and parse_pvc_bindings_annotation({}) == {}
 
 
 def test_claims_that_are_not_there_now_stay_recorded() -> None:
-    assert read_pvc_record(build_pvc_record_annotation(build_pvc_record_annotation({}, ONE), TWO)) == {
+    assert parse_pvc_bindings_annotation(
+        build_pvc_bindings_annotation(build_pvc_bindings_annotation({}, ONE), TWO)
+    ) == {
         **ONE,
         **TWO,
     }
 
 
 def test_the_same_claims_are_the_same_text() -> None:
-    assert build_pvc_record_annotation(
-        build_pvc_record_annotation({}, ONE), TWO
-    ) == build_pvc_record_annotation(build_pvc_record_annotation({}, TWO), ONE)
+    assert build_pvc_bindings_annotation(
+        build_pvc_bindings_annotation({}, ONE), TWO
+    ) == build_pvc_bindings_annotation(build_pvc_bindings_annotation({}, TWO), ONE)
 
 
 @pytest.mark.parametrize("text", [case[1] for case in UNREADABLE], ids=[case[0] for case in UNREADABLE])
 def test_what_somebody_else_has_written_is_no_record_and_is_written_anew(text: str) -> None:
-    assert read_pvc_record({PVC_RECORD_ANNOTATION: text}) is None
-    assert read_pvc_record(build_pvc_record_annotation({PVC_RECORD_ANNOTATION: text}, ONE)) == ONE
+    assert parse_pvc_bindings_annotation({PVC_RECORD_ANNOTATION: text}) is None
+    assert (
+        parse_pvc_bindings_annotation(build_pvc_bindings_annotation({PVC_RECORD_ANNOTATION: text}, ONE))
+        == ONE
+    )

@@ -264,7 +264,7 @@ def test_a_surplus_is_told_beside_whom_it_was_compared_with() -> None:
         seen = dataclasses.replace(
             three(SNAPSHOT_KEEPS_DELETED, {**SAME, odd: RecordComparison(100, 0, 9)}), profile="contract"
         )
-        (told,) = content.find_content_differences(seen)
+        (told,) = content.find_record_differences(seen)
         assert (told.code, told.member) == ("content_surplus", odd) and mentions(told.message, f"pc-{odd}", 9)
         messages.append(told.message.replace(f"pc-{odd}", ""))
     assert are_distinct(*messages)
@@ -273,10 +273,10 @@ def test_a_surplus_is_told_beside_whom_it_was_compared_with() -> None:
 def test_a_process_that_was_filled_is_another_to_compare() -> None:
     before, after = (three(SNAPSHOT_EMPTY, None, purged=purged).members[2] for purged in (3900, 4900))
     snapshots = RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
-    assert content.build_content_cache_key(before, snapshots) != content.build_content_cache_key(
+    assert content.build_comparison_cache_key(before, snapshots) != content.build_comparison_cache_key(
         after, snapshots
     )
-    assert content.build_content_cache_key(before, snapshots) == content.build_content_cache_key(
+    assert content.build_comparison_cache_key(before, snapshots) == content.build_comparison_cache_key(
         _later(before), snapshots
     )
 
@@ -320,10 +320,10 @@ def test_clusters_that_hold_nothing_may_be_founded_anew(
 
 def test_who_does_not_answer_may_belong_to_another() -> None:
     members = [member(i, {"g": one} if i < 3 else None) for i, one in ALONE.items()]
-    assert not content.has_separate_clusters(members, "g") and not content.has_separate_clusters(
-        members[:1], "g"
-    )
-    assert content.has_separate_clusters(members[:2], "g")
+    assert not content.is_each_member_its_own_cluster(
+        members, "g"
+    ) and not content.is_each_member_its_own_cluster(members[:1], "g")
+    assert content.is_each_member_its_own_cluster(members[:2], "g")
 
 
 YOUNG = {"purged": None, "snapshot": None}
@@ -365,7 +365,7 @@ WHERE = {
 @pytest.mark.parametrize("initials", WHERE)
 def test_what_is_missing_is_told_with_its_group_and_keys(initials: str) -> None:
     seen = three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7, differing_key_prefixes=initials)})
-    (reason,) = content.find_content_differences(dataclasses.replace(seen, profile="v0_4"))
+    (reason,) = content.find_record_differences(dataclasses.replace(seen, profile="v0_4"))
     assert mentions(reason.message, "pc-3", 7, 100, *WHERE[initials])
     assert ("metadata_0" in reason.message) == ("metadata_0" in WHERE[initials])
 
@@ -390,12 +390,12 @@ def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc(
     assert content.build_snapshot_installs_annotation(with_installs(installed, annotation)) is None
 
     later = with_installs(three(SNAPSHOT_EMPTY, SAME), annotation)
-    assert [r.code for r in content.find_unverified_content(later)] == ["filled_by_snapshot"]
+    assert [r.code for r in content.find_members_with_unverified_records(later)] == ["filled_by_snapshot"]
     assert [content.has_all_records(m, later) for m in later.members] == [True, True, False]
 
     repaired = with_installs(three(SNAPSHOT_EMPTY, SAME), '{"replaced": ["metadata_0"]}')
     assert (
-        not list(content.find_unverified_content(repaired))
+        not list(content.find_members_with_unverified_records(repaired))
         and content.build_snapshot_installs_annotation(repaired) is None
     )
 
@@ -410,4 +410,6 @@ def test_only_the_install_of_an_empty_snapshot_is_recorded(carry: str, third: di
 
 @pytest.mark.parametrize("annotation", ["", "[", "[]", '{"pvc-3": 1}', '{"pvc-3": [1, "\\u001b[2J"]}'])
 def test_an_invalid_record_of_snapshot_installs_is_ignored(annotation: str) -> None:
-    assert not list(content.find_unverified_content(with_installs(three(SNAPSHOT_EMPTY, SAME), annotation)))
+    assert not list(
+        content.find_members_with_unverified_records(with_installs(three(SNAPSHOT_EMPTY, SAME), annotation))
+    )

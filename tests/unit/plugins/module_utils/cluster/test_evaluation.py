@@ -467,7 +467,7 @@ WINDOWS = [
 def test_a_plan_says_how_fast_may_be_written(
     snapshots: RaftSnapshotBehavior, away: int, rate: int | None
 ) -> None:
-    said = cluster_content.format_log_window_warning(snapshots, away)
+    said = cluster_content.format_write_rate_warning(snapshots, away)
     assert bool(said) == (rate is not None) and (
         not said or mentions(said[0], rate, snapshots.lag_threshold_entries)
     )

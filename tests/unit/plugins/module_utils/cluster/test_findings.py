@@ -342,7 +342,7 @@ def test_a_volume_that_cannot_be_made_is_told_before_the_pod_that_waits_for_it(
         with_observation(events=(event,) if said else ()),
     )
     verdict = evaluation.evaluate_health(waits(three()), LIMITS)
-    assert (evaluation.find_stuck_reason_code(verdict) == "claim_pending") is stuck
+    assert (evaluation.find_persistent_problem_code(verdict) == "claim_pending") is stuck
     told = bool(said) and any(said in r.message for r in verdict.reasons if r.code == "claim_pending")
     assert told is (at > "2026")
 

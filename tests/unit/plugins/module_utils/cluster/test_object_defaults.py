@@ -61,7 +61,7 @@ SET = {
 
 
 def wish(**given: t.Any) -> object_defaults.ObjectDefaults:
-    return object_defaults.defaults_from_options({"labels": {}, "annotations": {}, **given})
+    return object_defaults.parse_object_default_options({"labels": {}, "annotations": {}, **given})
 
 
 def pod(**spec: t.Any) -> Object:
@@ -254,8 +254,10 @@ def test_the_members_of_a_set_that_is_brought_back_stay_as_they_were_and_its_cop
 
 def test_a_claim_template_is_marked_once() -> None:
     told = wish(labels={"owner": "b"})
-    new = object_defaults.apply_to_statefulset(SET, told, None)["spec"]["volumeClaimTemplates"][0]["metadata"]
-    there = object_defaults.apply_to_statefulset(SET, told, SET)["spec"]["volumeClaimTemplates"][0][
+    new = object_defaults.apply_metadata_to_statefulset(SET, told, None)["spec"]["volumeClaimTemplates"][0][
+        "metadata"
+    ]
+    there = object_defaults.apply_metadata_to_statefulset(SET, told, SET)["spec"]["volumeClaimTemplates"][0][
         "metadata"
     ]
     assert new == {"name": "data", "labels": {"owner": "b"}} and there == {"name": "data"}

@@ -240,7 +240,7 @@ def test_a_claim_that_a_replacement_has_deleted_has_the_replacements_reason(
 ) -> None:
     api = Api()
     api.claim["metadata"].update(DELETED)
-    api.set["metadata"] |= names.build_replacement_patch(
+    api.set["metadata"] |= names.build_replacement_annotation_patch(
         "1", ReplacementRecord(ordinal, "claim", phase=PHASE_HELD)
     )["metadata"]
     assert REPLACING_ANNOTATION in api.set["metadata"]["annotations"]
@@ -253,7 +253,9 @@ def test_a_claim_that_a_replacement_has_deleted_has_the_replacements_reason(
 def test_a_claim_that_a_replacement_has_made_is_not_unknown_while_that_lasts() -> None:
     api = Api()
     recorded("before", "pv-before")(api)
-    patch = names.build_replacement_patch("1", ReplacementRecord(0, "before", phase=PHASE_RELEASED))
+    patch = names.build_replacement_annotation_patch(
+        "1", ReplacementRecord(0, "before", phase=PHASE_RELEASED)
+    )
     api.set["metadata"]["annotations"] |= patch["metadata"]["annotations"]
     assert [of_claim(reasons) for reasons in said(api)] == [set(), set()]
 

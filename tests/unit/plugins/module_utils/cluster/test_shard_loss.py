@@ -53,12 +53,14 @@ REPLACEMENTS: dict[str, tuple[ShardPlacement | None, bool, MessageLoss]] = {
 @pytest.mark.parametrize("case", REPLACEMENTS)
 def test_replacement_loss(case: str) -> None:
     placement, hands_over, expected = REPLACEMENTS[case]
-    assert shard_loss.find_replacement_loss(placement, {1: 1}, hands_over) == expected
+    assert shard_loss.predict_message_loss_on_replacement(placement, {1: 1}, hands_over) == expected
 
 
 def test_two_lost_members_lose_the_shard_that_they_share() -> None:
     placement = ShardPlacement([shard("a", 1, 2), shard("b", 1, 3)])
-    assert shard_loss.find_replacement_loss(placement, {1: 0, 2: 1}, True) == MessageLoss((0, 1), ("a",))
+    assert shard_loss.predict_message_loss_on_replacement(placement, {1: 0, 2: 1}, True) == MessageLoss(
+        (0, 1), ("a",)
+    )
 
 
 REMOVALS: dict[str, tuple[ShardPlacement | None, MessageLoss]] = {
@@ -80,7 +82,7 @@ REMOVALS: dict[str, tuple[ShardPlacement | None, MessageLoss]] = {
 @pytest.mark.parametrize("case", REMOVALS)
 def test_removal_loss(case: str) -> None:
     placement, expected = REMOVALS[case]
-    assert shard_loss.find_removal_loss(placement, {4: 4, 5: 5}) == expected
+    assert shard_loss.predict_message_loss_on_removal(placement, {4: 4, 5: 5}) == expected
 
 
 @pytest.mark.parametrize(
@@ -95,12 +97,14 @@ def test_removal_loss(case: str) -> None:
     ],
 )
 def test_pending_handovers(placement: ShardPlacement, pending: bool) -> None:
-    assert bool(shard_loss.find_pending_handovers(placement, 1)) == pending
+    assert bool(shard_loss.find_shards_needing_new_leader(placement, 1)) == pending
 
 
 @pytest.mark.parametrize("confirmed, refused", [((), True), ((4,), True), ((3,), True), ((4, 5), False)])
 def test_a_confirmation_covers_only_the_pods_that_it_names(confirmed: tuple[int, ...], refused: bool) -> None:
-    reasons = shard_loss.check_confirmation(MessageLoss((4, 5), ("orders",)), "pc", confirmed, "scale")
+    reasons = shard_loss.check_message_loss_confirmed(
+        MessageLoss((4, 5), ("orders",)), "pc", confirmed, "scale"
+    )
     assert [reason.code for reason in reasons] == ["messages_at_risk"] * refused
     pods = "pc-3,pc-4,pc-5" if 3 in confirmed else "pc-4,pc-5"
     assert all(mentions(reason.message, "orders", f"pc_discard_messages={pods}") for reason in reasons)
@@ -110,18 +114,20 @@ def test_only_members_with_all_raft_records_list_shards() -> None:
     seen = look(
         5, leaders="333", instead=[silent(2)], content_comparisons={4: RecordComparison(9, missing=1)}
     ).observation
-    assert [m.ordinal for m in shard_loss.rank_shard_list_sources(seen, "metadata_0", excluded=[5])] == [3, 1]
+    assert [
+        m.ordinal for m in shard_loss.rank_members_for_listing_shards(seen, "metadata_0", excluded=[5])
+    ] == [3, 1]
 
 
 def test_a_member_that_bootstrapped_alone_is_asked_last() -> None:
     seen = look(leaders="222", instead=[well(1, voters=1)]).observation
-    assert [m.ordinal for m in shard_loss.rank_shard_list_sources(seen, "metadata_0")] == [2, 3, 1]
+    assert [m.ordinal for m in shard_loss.rank_members_for_listing_shards(seen, "metadata_0")] == [2, 3, 1]
 
 
 def test_status_has_one_row_for_each_member_with_an_only_copy() -> None:
     placement = ShardPlacement([shard("a", 1), shard("b", 1), shard("c", 2, 3), shard("d", 101)])
     rows = [
-        shard_loss.build_single_copy_row(loss)
-        for loss in shard_loss.find_single_copies(placement, look().observation)
+        shard_loss.build_unreplicated_topics_result(loss)
+        for loss in shard_loss.find_unreplicated_topics(placement, look().observation)
     ]
     assert rows == [{"member": 1, "count": 2, "topics": ["a", "b"]}]

@@ -349,8 +349,10 @@ def test_a_pod_that_mounts_a_members_claim_is_an_intruder_until_it_has_ended() -
 
     pods = [mounting("pc-1", "Running", "set"), mounting("copy", "Pending"), mounting("done", "Succeeded")]
     mounts = views.find_pvc_mounts(pods, {"metadata": {"name": "pc", "uid": "set"}})
-    assert views.list_foreign_writers(mounts["data-pc-1"], 1) == ("copy",)
-    assert views.list_foreign_writers(mounts["data-pc-1"], 0) == ("pc-1", "copy"), "another member is one too"
+    assert views.list_other_pods_writing_to_pvc(mounts["data-pc-1"], 1) == ("copy",)
+    assert views.list_other_pods_writing_to_pvc(mounts["data-pc-1"], 0) == ("pc-1", "copy"), (
+        "another member is one too"
+    )
 
 
 @pytest.mark.parametrize(
@@ -370,4 +372,4 @@ def test_a_pod_that_only_reads_a_members_claim_harms_nobody(
     volumes = [{"name": "v", "persistentVolumeClaim": {"claimName": "data-pc-1", **volume}}]
     pod = {"metadata": {"name": "k8up"}, "spec": {"volumes": volumes, "containers": containers}}
     found = views.find_pvc_mounts([pod], None)["data-pc-1"]
-    assert found[0].pod == "k8up" and bool(views.list_foreign_writers(found, 1)) is writes
+    assert found[0].pod == "k8up" and bool(views.list_other_pods_writing_to_pvc(found, 1)) is writes

@@ -250,7 +250,7 @@ def test_no_learner_and_no_lagging_voter_is_ever_chosen(
     if isinstance(found, Reason):
         return
     assert wanted in (None, found.ordinal)
-    lead = cluster_verdict.get_leader_views(seen, verdict)["g"]
+    lead = cluster_verdict.get_leader_status_by_group(seen, verdict)["g"]
     mine = (found.raft or {})["g"]
     assert mine.state in ("Leader", "Follower") and found.id in lead.voters[-1] and mine.running
     assert (mine.leader, mine.term) == (lead.id, lead.term)
@@ -345,7 +345,10 @@ def test_two_looks_make_a_bracket_only_if_leader_term_and_voters_agree(one: View
         return {name: (v.id, v.term, v.voters) for name, v in views.items()}
 
     if not commit_index.list_raft_changes(before, after):
-        a, b = told(cluster_verdict.get_leader_views(*before)), told(cluster_verdict.get_leader_views(*after))
+        a, b = (
+            told(cluster_verdict.get_leader_status_by_group(*before)),
+            told(cluster_verdict.get_leader_status_by_group(*after)),
+        )
         assert all(b.get(name) == facts for name, facts in a.items())
         assert not commit_index.list_backup_blockers(after[1])
 

@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     BOOTSTRAP_ANNOTATION,
-    get_bootstrap_replicas,
+    get_bootstrap_replica_count,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     bootstrap,
@@ -127,7 +127,7 @@ def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> 
 def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
     final = render.build_statefulset(cluster("v0_4"), DEFAULTS, "c", {})
     first = bootstrap.build_bootstrapping_statefulset(final, None)
-    assert (first["spec"]["replicas"], get_bootstrap_replicas(first)) == (1, 3)
+    assert (first["spec"]["replicas"], get_bootstrap_replica_count(first)) == (1, 3)
     assert (
         bootstrap.preview_after_bootstrap(first) == final
         and BOOTSTRAP_ANNOTATION not in final["metadata"]["annotations"]

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import WriteRate
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
-    without_reasons,
+    remove_health_problems,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
@@ -136,7 +136,7 @@ def look(
         snapshot_behavior=PROFILE.raft_snapshots,
         **observation_overrides,
     )
-    health = without_reasons(
+    health = remove_health_problems(
         evaluate_health(observed, HealthLimits()), ("scale_unfinished", "asleep", "member_fenced")
     )
 

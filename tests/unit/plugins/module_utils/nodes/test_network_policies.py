@@ -27,7 +27,7 @@ def test_a_plugin_counts_where_it_runs(name: str, pods: int, args: list[str], en
         "spec": spec,
         "status": {"numberReady": pods},
     }
-    assert (network_policies.find_unenforced_policy_warning([found], ()) is None) == enforced
-    assert network_policies.find_unenforced_policy_warning(
+    assert (network_policies.warn_if_policies_not_enforced([found], ()) is None) == enforced
+    assert network_policies.warn_if_policies_not_enforced(
         [found | {"metadata": {"name": name, "namespace": "tenant"}}], ()
     )

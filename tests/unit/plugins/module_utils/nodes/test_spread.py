@@ -66,23 +66,23 @@ FOUNDED = {
 
 @pytest.mark.parametrize("zones", FOUNDED)
 def test_a_rule_is_hard_only_with_a_place_to_spare(zones: str) -> None:
-    rules = spread.build_initial_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
+    rules = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
     assert how(rules) == FOUNDED[zones]
     assert (
         spread.apply_spread_option(
-            spread.extract_existing_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules}, LABELS), SPREAD_AUTO
+            spread.extract_own_spread_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules}, LABELS), SPREAD_AUTO
         )
         == rules
     )
     assert DO_NOT_SCHEDULE not in how(
-        spread.build_initial_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
+        spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
     )
 
 
 @pytest.mark.parametrize("zones", FOUNDED)
 def test_no_soft_rule_has_min_domains_which_kubernetes_refuses(zones: str) -> None:
-    rules = spread.build_initial_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
-    soft = spread.build_initial_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
+    rules = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
+    soft = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
     assert (
         spread.apply_spread_option(rules, SCHEDULE_ANYWAY)
         == spread.relax_spread_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules})[

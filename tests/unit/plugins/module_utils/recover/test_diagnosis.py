@@ -20,7 +20,7 @@ from tests.messages import mentions
 from ..membership.looks import describe, look, silent, thing, well
 
 EVERY = range(1, 4)
-RECORD = pvc_findings.build_pvc_record_annotation(
+RECORD = pvc_findings.build_pvc_bindings_annotation(
     {}, {f"data-pc-{i}": pvc_findings.PvcBinding(f"claim-{i}", f"pv-{i}") for i in EVERY}
 )
 

@@ -28,8 +28,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     REPLACING_ANNOTATION,
     REPLACING_FINALIZER,
     ReplacementRecord,
-    build_replacement_patch,
-    read_replacement,
+    build_replacement_annotation_patch,
+    parse_replacement_annotation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
@@ -146,7 +146,7 @@ def seen(
     said = {i: {f"g{n}": view(i, leader, voters) for n, leader in enumerate(leaders)} for i in (1, 3)}
     others = [member(o, said[o + 1], running(o), bound(o)) for o in (0, 2)]
     found = observation([others[0], member(1, mine, pod, claim), others[1]])
-    notes = build_replacement_patch("", note)["metadata"]["annotations"] if note else {}
+    notes = build_replacement_annotation_patch("", note)["metadata"]["annotations"] if note else {}
     return replace(found, sts=replace(t.cast(t.Any, found.sts), annotations=notes, first_ordinal=0))
 
 
@@ -568,10 +568,10 @@ def test_a_name_that_is_not_the_members_is_refused_before_anything_is_read() -> 
 
 def test_the_note_is_read_as_it_was_written() -> None:
     for phase in (PHASE_HELD, PHASE_LEFT, PHASE_RELEASED, PHASE_DONE):
-        assert read_replacement(build_replacement_patch("7", note(phase))["metadata"]["annotations"]) == note(
-            phase
-        )
-    assert read_replacement({}) is None and list_retained_volumes(None) == []
+        assert parse_replacement_annotation(
+            build_replacement_annotation_patch("7", note(phase))["metadata"]["annotations"]
+        ) == note(phase)
+    assert parse_replacement_annotation({}) is None and list_retained_volumes(None) == []
     (row,) = list_retained_volumes(note(PHASE_DONE))
     assert row["volume"] == "pv-1" and row["remove"].startswith("kubectl patch pv pv-1 ")
 

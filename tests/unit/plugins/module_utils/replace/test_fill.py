@@ -152,7 +152,9 @@ def test_writers_are_too_fast_sooner_where_a_returned_member_is_cut_off() -> Non
 
 def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
     note = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, by_copy=True, seed="v0", seeds=1)
-    made = hollow(missing=0, annotations=names.build_replacement_patch("1", note)["metadata"]["annotations"])
+    made = hollow(
+        missing=0, annotations=names.build_replacement_annotation_patch("1", note)["metadata"]["annotations"]
+    )
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(replace(made.look(), snapshot_behavior=KEEPS), TARGET - 1, **stands))
     assert isinstance(decide(state, SEEDS), Wait), "a small one ends in a moment"
@@ -168,7 +170,9 @@ def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
 def test_whoever_goes_on_waits_for_an_election() -> None:
     """The member that was stopped may have led; a run that is killed then is run again at once."""
     note = names.ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
-    made = hollow(pod=None, annotations=names.build_replacement_patch("1", note)["metadata"]["annotations"])
+    made = hollow(
+        pod=None, annotations=names.build_replacement_annotation_patch("1", note)["metadata"]["annotations"]
+    )
     state = judged(said(made.look(), state="Candidate", leader=None))
     assert check_preconditions(state, SEEDS, LIVE) == []
     assert [step["step"] for step in build_plan(state, SEEDS)] == [

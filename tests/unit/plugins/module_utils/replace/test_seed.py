@@ -116,15 +116,17 @@ class Hollow(World):
             for _second in range(COPYING):
                 self.tick()
             self.copy = PersistentVolumeView("Bound", "Delete", "ebs", "seed-claim", pvc="seed-claim")
-            note = t.cast(names.ReplacementRecord, names.read_replacement(self.annotations))
+            note = t.cast(names.ReplacementRecord, names.parse_replacement_annotation(self.annotations))
             marks = {f"g{n}": self.copy_ends for n in range(len(self.groups))}
             said = note._replace(phase=PHASE_SEEDED, seed="seed", seeds=note.seeds + 1, marks=marks)
-            self.annotations = names.build_replacement_patch("1", said)["metadata"]["annotations"]
+            self.annotations = names.build_replacement_annotation_patch("1", said)["metadata"]["annotations"]
         elif isinstance(action, HandOver):
             self.copy = PersistentVolumeView("Available", "Retain", "ebs", "", pvc=action.pvc)
         elif isinstance(action, DiscardCopy):
             self.copy = None
-            self.annotations = names.build_replacement_patch("1", action.record)["metadata"]["annotations"]
+            self.annotations = names.build_replacement_annotation_patch("1", action.record)["metadata"][
+                "annotations"
+            ]
         else:
             super().act(action)
 
@@ -157,7 +159,7 @@ def ended(made: Hollow, turns: int = 400) -> str:
 def test_a_member_that_lacks_records_is_given_a_copy_and_keeps_its_vote() -> None:
     made = hollow()
     assert ended(made) == "done"
-    note = names.read_replacement(made.annotations)
+    note = names.parse_replacement_annotation(made.annotations)
     assert made.missing == 0 and made.copies == 1 and made.volumes == 1
     assert note is not None and note.volumes == ("v0",), "its old volume is named, and stays"
     assert all(g.voters == set(IDS) for g in made.groups)
@@ -290,13 +292,13 @@ def test_quick_writers_are_named_before_anybody_stops() -> None:
     made = hollow(rate=200)
     assert ended(made) == "log_window"
     assert made.pod == "p0" and made.claim and not made.claim.terminating
-    assert names.read_replacement(made.annotations) is None
+    assert names.parse_replacement_annotation(made.annotations) is None
 
 
 def test_writers_that_grow_quicker_meanwhile_cost_three_copies_at_most() -> None:
     made = hollow(rush=140)
     assert ended(made) == "log_window" and made.copies == downtime_estimates.MAX_SEEDS_PER_RUN
-    note = t.cast(names.ReplacementRecord, names.read_replacement(made.annotations))
+    note = t.cast(names.ReplacementRecord, names.parse_replacement_annotation(made.annotations))
     assert note.phase == PHASE_HELD and made.pod is None, "nobody starts on what is too old"
     made.rush = 0
     assert ended(made) == "done" and made.missing == 0, "once they are slower the next run goes on"

@@ -281,7 +281,7 @@ class World:
         if isinstance(action, WriteNote):
             self.annotations = {
                 k: v
-                for k, v in names.build_replacement_patch("1", action.record)["metadata"][
+                for k, v in names.build_replacement_annotation_patch("1", action.record)["metadata"][
                     "annotations"
                 ].items()
                 if v is not None
@@ -464,7 +464,7 @@ def test_one_that_waits_is_taken_in_in_one_round() -> None:
     made = world(1, waits=True)
     _ends_right(made)
     assert made.volumes == 1 and made.now < 60
-    note = names.read_replacement(made.annotations)
+    note = names.parse_replacement_annotation(made.annotations)
     assert note is not None and note.volumes == ("v0",) and note.rounds == 1
 
 

@@ -25,7 +25,7 @@ def written(found: ReplaceState) -> dict[str, str]:
     """The annotations that the next action writes."""
     action, sts = decide(found, GOAL), found.observation.sts
     assert isinstance(action, WriteNote) and sts is not None
-    sts = replace(sts, annotations=pvc_findings.build_pvc_record_annotation({}, BEFORE))
+    sts = replace(sts, annotations=pvc_findings.build_pvc_bindings_annotation({}, BEFORE))
     patch = steps.build_record_patch(sts, action.record, found.observation.members)
     annotations: dict[str, str] = patch["metadata"]["annotations"]
     return annotations
@@ -33,9 +33,12 @@ def written(found: ReplaceState) -> dict[str, str]:
 
 def test_the_claim_from_which_a_member_serves_is_recorded_when_it_has_proven_itself() -> None:
     annotations = written(look(seen(SERVES, **JOINED)))
-    note = names.read_replacement(annotations)
+    note = names.parse_replacement_annotation(annotations)
     assert note is not None and note.phase == PHASE_DONE
-    assert pvc_findings.read_pvc_record(annotations) == {**BEFORE, NEW.name: PvcBinding(NEW.uid, NEW.volume)}
+    assert pvc_findings.parse_pvc_bindings_annotation(annotations) == {
+        **BEFORE,
+        NEW.name: PvcBinding(NEW.uid, NEW.volume),
+    }
 
 
 def test_no_claim_is_recorded_on_the_way() -> None:

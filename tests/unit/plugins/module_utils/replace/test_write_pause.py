@@ -141,7 +141,9 @@ def test_nobody_is_stopped_who_would_come_back_on_another_revision(updated: int 
 
 @pytest.mark.parametrize("source", [1, 7, -1])
 def test_a_note_that_names_no_other_member_makes_no_pod(source: int) -> None:
-    planted = names.build_replacement_patch("1", HELD._replace(source=source))["metadata"]["annotations"]
+    planted = names.build_replacement_annotation_patch("1", HELD._replace(source=source))["metadata"][
+        "annotations"
+    ]
     assert decide(writing(0, hollow(pod=None, annotations=planted)), MAY) == WriteNote(HELD)
 
 
@@ -221,7 +223,7 @@ class Ordered(Hollow):
 
     def _copy_stopped(self, action: CopyVolume) -> None:
         writes, self.dies_after = self.dies_after or 5, 0
-        note = t.cast(names.ReplacementRecord, names.read_replacement(self.annotations))
+        note = t.cast(names.ReplacementRecord, names.parse_replacement_annotation(self.annotations))
         super().act(WriteNote(note._replace(source=action.source.ordinal)))
         if writes > 1:
             self.hold_ends = self.now + action.max_stop_seconds
@@ -295,7 +297,7 @@ def test_a_source_is_not_stopped_whose_node_was_closed_since_it_was_chosen() -> 
 
 
 def test_who_goes_on_without_consent_is_refused_before_the_member_stops() -> None:
-    begun = hollow(annotations=names.build_replacement_patch("1", HELD)["metadata"]["annotations"])
+    begun = hollow(annotations=names.build_replacement_annotation_patch("1", HELD)["metadata"]["annotations"])
     refusals = checks.check_preconditions(writing(0, begun), replace(ASKS, file_copy_bytes=1), LIVE)
     assert [refused.reason for refused in refusals] == ["no_snapshot_class"]
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
-    read_pvc_record,
+    parse_pvc_bindings_annotation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
@@ -287,7 +287,9 @@ def test_the_members_start_on_claims_that_are_recorded_as_theirs() -> None:
         if action == model.Scale(3):
             break
         memory = update_history(memory, look, action, world.act(action))
-    recorded = read_pvc_record(model.build_pvc_record_annotation(look, world.active_journal)) or {}
+    recorded = (
+        parse_pvc_bindings_annotation(model.build_pvc_record_annotation(look, world.active_journal)) or {}
+    )
     assert recorded == {name: (claim.uid, claim.volume) for name, claim in world.pvcs.items()}
     assert {world.volumes[claim.volume].content for claim in recorded.values()} == {"restored"}
 

@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
     PvcBinding,
-    build_pvc_record_annotation,
+    build_pvc_bindings_annotation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
     findings as volumes_findings,
@@ -42,7 +42,7 @@ from tests.messages import are_distinct, mentions
 
 MODES = frozenset({"ReadWriteOnce", "Filesystem"})
 DATA = PvcTemplate("data", "1Gi", "ssd", MODES)
-RECORD = build_pvc_record_annotation(
+RECORD = build_pvc_bindings_annotation(
     {}, {f"data-pc-{o}": PvcBinding(f"uid-data-pc-{o}", f"pv-data-pc-{o}") for o in range(3)}
 )
 OWNER = StatefulSetStorageView(

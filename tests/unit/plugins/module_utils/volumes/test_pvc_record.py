@@ -44,7 +44,7 @@ NOW = {f"data-pc-{o}": PvcBinding(f"claim-{o}", f"pv-{o}") for o in (1, 2, 3)}
 def on_other_volumes(*ordinals: int) -> dict[str, str]:
     """The record, where these members stood on others."""
     before = {f"data-pc-{o}": PvcBinding(f"before-{o}", f"pv-before-{o}") for o in ordinals}
-    return pvc_findings.build_pvc_record_annotation({}, {**NOW, **before})
+    return pvc_findings.build_pvc_bindings_annotation({}, {**NOW, **before})
 
 
 def members(annotations: t.Mapping[str, str], found: Observation | None = None) -> Observation:
@@ -188,7 +188,10 @@ def run(api: Api, check_mode: bool = False) -> pvc_record.PvcRecordResult:
 def test_it_is_written_once_and_a_second_run_asks_no_member() -> None:
     api = Api({"of": "somebody else"})
     assert run(api) == pvc_record.PvcRecordResult(changed=True)
-    assert pvc_findings.read_pvc_record(api.annotations) == NOW and api.annotations["of"] == "somebody else"
+    assert (
+        pvc_findings.parse_pvc_bindings_annotation(api.annotations) == NOW
+        and api.annotations["of"] == "somebody else"
+    )
     assert run(api) == pvc_record.PvcRecordResult() and api.looks == 1
 
 
@@ -218,7 +221,11 @@ def test_a_set_that_changes_is_looked_at_again_but_not_for_ever() -> None:
 
 def test_a_member_that_has_just_begun_on_another_claim_is_given_time_to_follow() -> None:
     api = Api(on_other_volumes(3), joined_at=4)
-    assert run(api).changed and api.looks == 4 and pvc_findings.read_pvc_record(api.annotations) == NOW
+    assert (
+        run(api).changed
+        and api.looks == 4
+        and pvc_findings.parse_pvc_bindings_annotation(api.annotations) == NOW
+    )
 
 
 def test_nobody_waits_for_a_member_on_the_claim_that_it_had_nor_for_what_no_time_mends() -> None:
