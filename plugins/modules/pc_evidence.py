@@ -120,7 +120,9 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import collect_evidence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import (
+    collect_support_bundle,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
@@ -133,7 +135,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(collect_evidence, SPEC, read_only=True)
+    run(collect_support_bundle, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

@@ -58,7 +58,7 @@ def read_active_configs(kube: Kube, profile: Profile, statefulset: Object) -> Ac
     return ActiveConfigs(configs, len(pods) >= spec.get("replicas", 1))
 
 
-def read_template_config(kube: Kube, profile: Profile, statefulset: Object) -> MemberConfig:
+def read_pod_template_config(kube: Kube, profile: Profile, statefulset: Object) -> MemberConfig:
     """Read the server configuration that the StatefulSet's pod template mounts.
 
     The result has no files if this account is not allowed to read the ConfigMap.
@@ -79,11 +79,15 @@ def has_shard_failover(kube: Kube, profile: Profile, namespace: str, name: str) 
     if statefulset is None:
         return True
     return defaults.has_failover(
-        preserved_settings.get_effective_settings(profile, read_template_config(kube, profile, statefulset))
+        preserved_settings.get_effective_settings(
+            profile, read_pod_template_config(kube, profile, statefulset)
+        )
     )
 
 
-def read_broker_access(kube: Kube, profile: Profile, sts_metadata: Object, config: MemberConfig) -> Object:
+def read_broker_connection_info(
+    kube: Kube, profile: Profile, sts_metadata: Object, config: MemberConfig
+) -> Object:
     """Return the settings that a broker needs to connect to the cluster.
 
     They include the labels that a broker pod needs to pass the NetworkPolicy. The labels are reported as
@@ -130,9 +134,11 @@ class TemplateChange:
             preserved_settings.get_effective_settings(profile, desired[0]) if desired else {}
         )
 
-    def list_refusals(self) -> list[Refused]:
+    def check_raft_group_counts(self) -> list[Refused]:
         """Check that the new pod template keeps the number of raft groups; return one error per change."""
-        return preserved_settings.check_raft_group_counts(self._current_settings, self._desired_settings)
+        return preserved_settings.check_raft_group_counts_unchanged(
+            self._current_settings, self._desired_settings
+        )
 
     def open_engine_port(self, dry_run: bool) -> list[str]:
         """Open the storage engine's new port in the NetworkPolicy, before any member listens on that port.

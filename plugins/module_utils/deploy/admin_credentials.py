@@ -122,10 +122,12 @@ def parse_credentials(secret: Object) -> Credentials:
         text = f"Secret {name} is missing required keys: {', '.join(missing)}. Keys present: {present_keys}."
         raise Refused("admin_secret_incomplete", text)
 
-    return Credentials(**{key: _decode_and_validate_value(name, key, data[key]) for key in SECRET_KEYS})
+    return Credentials(
+        **{key: _decode_and_validate_secret_value(name, key, data[key]) for key in SECRET_KEYS}
+    )
 
 
-def _decode_and_validate_value(name: str, key: str, encoded: str) -> str:
+def _decode_and_validate_secret_value(name: str, key: str, encoded: str) -> str:
     try:
         raw = base64.b64decode(encoded or "", validate=True)
         value = raw.decode()
@@ -190,7 +192,7 @@ def build_admin_secret(cluster: ClusterSpec, password: str, jwt_secret: str) -> 
     )
 
 
-def build_secret_copy_name(cluster: ClusterSpec, credentials: Credentials) -> str:
+def build_immutable_secret_name(cluster: ClusterSpec, credentials: Credentials) -> str:
     """Return the name of the immutable Secret copy, which ends in a hash of the credentials.
 
     The hash is keyed with ``jwt_secret``, so the name cannot be used to test password guesses.
@@ -201,14 +203,14 @@ def build_secret_copy_name(cluster: ClusterSpec, credentials: Credentials) -> st
     return f"{cluster.name}-admin-{digest[:ADMIN_HASH_LENGTH]}"
 
 
-def build_secret_copy(cluster: ClusterSpec, credentials: Credentials) -> Object:
+def build_immutable_secret_copy(cluster: ClusterSpec, credentials: Credentials) -> Object:
     """Return an immutable copy of the administrator Secret, for the pod template to reference.
 
     The values are quoted as TOML strings, because the server inserts them into its configuration file.
     """
     quoted_values = {key: toml.quote_string(getattr(credentials, key)) for key in SECRET_KEYS}
     return {
-        **_build_secret(cluster, build_secret_copy_name(cluster, credentials), quoted_values),
+        **_build_secret(cluster, build_immutable_secret_name(cluster, credentials), quoted_values),
         "immutable": True,
     }
 
@@ -228,7 +230,7 @@ def recover_secret_from_copy(cluster: ClusterSpec, secret_copy: Object) -> Objec
         return None
     return (
         secret
-        if build_secret_copy_name(cluster, Credentials(**values)) == secret_copy["metadata"]["name"]
+        if build_immutable_secret_name(cluster, Credentials(**values)) == secret_copy["metadata"]["name"]
         else None
     )
 
@@ -247,7 +249,7 @@ def _build_secret(cluster: ClusterSpec, name: str, values: t.Mapping[str, str]) 
     }
 
 
-def uses_env_credentials(profile: Profile, files: t.Mapping[str, str]) -> bool:
+def reads_credentials_from_env(profile: Profile, files: t.Mapping[str, str]) -> bool:
     """Return whether the configuration takes the administrator credentials from environment variables.
 
     Return False for a configuration that was rendered by an older release of this collection.
@@ -264,7 +266,7 @@ def uses_env_credentials(profile: Profile, files: t.Mapping[str, str]) -> bool:
     )
 
 
-def build_env_vars(profile: Profile, secret_name: str) -> list[Object]:
+def build_credential_env_vars(profile: Profile, secret_name: str) -> list[Object]:
     """Return the container ``env`` entries that read the administrator credentials from a Secret.
 
     The list is empty if ``secret_name`` is empty.
@@ -319,9 +321,9 @@ def build_required_secrets(
 
     :raises Refused: the administrator Secret is unusable. The message names the missing or invalid key.
     """
-    if admin_secret is None or not uses_env_credentials(cluster.profile, files):
+    if admin_secret is None or not reads_credentials_from_env(cluster.profile, files):
         return []
-    secret_copy = build_secret_copy(cluster, parse_credentials(admin_secret.secret))
+    secret_copy = build_immutable_secret_copy(cluster, parse_credentials(admin_secret.secret))
     return [admin_secret.secret, secret_copy] if admin_secret.needs_creation else [secret_copy]
 
 
@@ -336,7 +338,7 @@ def get_secret_name_for_template(
     return str(required_secrets[-1]["metadata"]["name"]) if required_secrets else ""
 
 
-def build_secret_name_masker(
+def make_secret_hash_redactor(
     cluster: ClusterSpec, admin_secret: AdminSecret | None, check_mode: bool
 ) -> t.Callable[[str], str]:
     """Return a function that hides the hash in the immutable Secret's name, for check mode output.
@@ -347,11 +349,11 @@ def build_secret_name_masker(
     """
     if admin_secret is None or admin_secret.is_recovered or not (admin_secret.needs_creation and check_mode):
         return lambda text: text
-    name = build_secret_copy_name(cluster, parse_credentials(admin_secret.secret))
+    name = build_immutable_secret_name(cluster, parse_credentials(admin_secret.secret))
     return lambda text: text.replace(name, f"{cluster.name}-admin-{HASH_PLACEHOLDER}")
 
 
-def build_secret_result(admin_secret: AdminSecret | None, kinds: t.Container[str]) -> Object:
+def build_admin_secret_summary(admin_secret: AdminSecret | None, kinds: t.Container[str]) -> Object:
     """Return the ``admin_secret`` entry of the module result.
 
     The entry has the Secret's name and says whether the credentials were newly generated. It is empty if this

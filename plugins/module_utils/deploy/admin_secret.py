@@ -61,7 +61,7 @@ def _recover_deleted_secret(kube: Kube, cluster: ClusterSpec) -> Object | None:
     return admin_credentials.recover_secret_from_copy(cluster, secret_copy) if secret_copy else None
 
 
-def add_missing_secrets_to_manifest(
+def add_missing_secrets_to_backup_manifest(
     kube: Kube, cluster: ClusterSpec, manifest: Object, statefulset: Object | None, configured_name: str
 ) -> Object:
     """Return the backup manifest with the administrator Secrets that a restore must create.
@@ -90,7 +90,7 @@ def add_missing_secrets_to_manifest(
     admin_secret = read_or_generate_secret(kube, cluster, configured_name)
     if admin_secret is None:
         return manifest
-    secret_copy = admin_credentials.build_secret_copy(
+    secret_copy = admin_credentials.build_immutable_secret_copy(
         cluster, admin_credentials.parse_credentials(admin_secret.secret)
     )
     name = secret_copy["metadata"]["name"]
@@ -112,7 +112,7 @@ def add_missing_secrets_to_manifest(
     return completed
 
 
-def build_throwaway_secrets(cluster: ClusterSpec, sts: Object) -> list[Object]:
+def build_restore_test_secrets(cluster: ClusterSpec, sts: Object) -> list[Object]:
     """Return a Secret with random credentials for a temporary cluster that only verifies a backup.
 
     The Secret has the name that the pod template references, and its values are never shown. The list is
@@ -121,7 +121,7 @@ def build_throwaway_secrets(cluster: ClusterSpec, sts: Object) -> list[Object]:
     name = admin_credentials.get_referenced_secret_name(cluster.profile, sts["spec"]["template"])
     if not name:
         return []
-    secret_copy = admin_credentials.build_secret_copy(
+    secret_copy = admin_credentials.build_immutable_secret_copy(
         cluster, admin_credentials.Credentials("admin", secrets.token_urlsafe(24), secrets.token_urlsafe(48))
     )
     secret_copy["metadata"]["name"] = name

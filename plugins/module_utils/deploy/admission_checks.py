@@ -35,7 +35,7 @@ SERVICE_ACCOUNT_TIMEOUT_SECONDS = 5.0
 POLL_SECONDS = 0.1
 
 
-def dry_run_without_namespace(kube: Kube, obj: Object) -> ObjectChange:
+def dry_run_before_namespace_exists(kube: Kube, obj: Object) -> ObjectChange:
     """Check the permissions for an object whose namespace does not exist yet, and validate the object.
 
     The object is validated by a dry run in the ``default`` namespace. Policy denials there are ignored.
@@ -52,7 +52,7 @@ def dry_run_without_namespace(kube: Kube, obj: Object) -> ObjectChange:
 
     if kind != "Secret":  # never send a Secret's data to another namespace
         try:
-            kube.apply(copy_to_default_namespace(obj), dry_run=True, force=True)
+            kube.apply(build_copy_for_default_namespace(obj), dry_run=True, force=True)
         except Forbidden:
             pass  # the dry run is repeated after the namespace is created
         except InvalidObject as exc:
@@ -61,7 +61,7 @@ def dry_run_without_namespace(kube: Kube, obj: Object) -> ObjectChange:
     return ObjectChange(obj, None, obj)
 
 
-def create_namespace_and_dry_run(
+def create_namespace_and_dry_run_objects(
     kube: Kube, changes: list[ObjectChange], dry_run: t.Callable[[list[Object]], list[ObjectChange]]
 ) -> list[ObjectChange]:
     """Create the planned namespace, dry-run all objects in it, and return the updated changes.
@@ -80,7 +80,7 @@ def create_namespace_and_dry_run(
     namespaced_objects = [change.desired for change in changes if "namespace" in change.desired["metadata"]]
     try:
         checked_changes = dry_run(namespaced_objects)
-        check_member_admission(kube, checked_changes)
+        check_pod_and_pvc_admission(kube, checked_changes)
     except PcError as exc:
         if created is not None:
             _delete_namespace_if_unused(kube, created, exc)
@@ -109,7 +109,7 @@ def _delete_namespace_if_unused(kube: Kube, namespace: Object, error: PcError) -
         error.args = (f"{prefix}: {exc}",)
 
 
-def copy_to_default_namespace(obj: Object) -> Object:
+def build_copy_for_default_namespace(obj: Object) -> Object:
     """Return a renamed copy of the object for a dry run in the ``default`` namespace, which always exists."""
     name = f"{obj['metadata']['name']}-rehearsal"
     return {**obj, "metadata": {**obj["metadata"], "name": name, "namespace": "default"}}
@@ -130,11 +130,11 @@ def find_pod_admission_error(kube: Kube, statefulset: Object) -> str:
         return ""
     except InvalidObject as exc:
         message = str(exc)
-        return "" if _is_dry_run_only_error(message, already_in_quota=True) else message
+        return "" if _is_error_specific_to_dry_run(message, already_in_quota=True) else message
     return ""
 
 
-def _is_dry_run_only_error(message: str, already_in_quota: bool) -> bool:
+def _is_error_specific_to_dry_run(message: str, already_in_quota: bool) -> bool:
     """Return whether this error affects only the dry run and not the real request.
 
     :param already_in_quota: the real object exists and already counts against the ResourceQuota. A quota
@@ -171,7 +171,7 @@ def build_dry_run_pvcs(statefulset: Object) -> t.Iterator[Object]:
         )
 
 
-def check_member_admission(
+def check_pod_and_pvc_admission(
     kube: Kube, changes: t.Iterable[ObjectChange], already_in_quota: bool = False
 ) -> None:
     """Check by dry run that the API server admits a pod and the PVCs of a new StatefulSet.
@@ -199,7 +199,7 @@ def _dry_run_create(kube: Kube, obj: Object, already_in_quota: bool) -> None:
             return
         except InvalidObject as exc:
             message = str(exc)
-            if _is_dry_run_only_error(message, already_in_quota):
+            if _is_error_specific_to_dry_run(message, already_in_quota):
                 return
             if not MISSING_SERVICE_ACCOUNT_PATTERN.search(message):
                 raise

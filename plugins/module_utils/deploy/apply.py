@@ -42,7 +42,7 @@ from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
 
 
-def read_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts:
+def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts:
     """Read everything that the deployment plan depends on, with parallel requests."""
     # This request goes first, so that an unreachable API server is reported once and not by every request.
     kube.read_server_version()
@@ -106,13 +106,13 @@ def read_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts
             for permission in permissions
         }
 
-        statefulset = _get_future_result(sts_future)
+        statefulset = _get_result_or_none(sts_future)
         orphans, revisions = (
             _find_orphaned_pods_and_revisions(kube, cluster)
             if sts_options and statefulset is None
             else ({}, ())
         )
-        pvcs = {pvc["metadata"]["name"]: pvc for pvc in _get_future_items(pvcs_future)}
+        pvcs = {pvc["metadata"]["name"]: pvc for pvc in _get_listed_objects_or_empty(pvcs_future)}
         leftovers = (
             _find_leftover_volumes(kube, cluster, pvcs)
             if sts_options and not orphans and _is_missing_or_scaled_to_zero(statefulset)
@@ -124,14 +124,18 @@ def read_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts
         }
         is_first_start_unfinished = plan.is_first_start_unfinished(cluster, statefulset, pvcs)
         is_first_deployment = sts_options and (statefulset is None or is_first_start_unfinished)
-        never_ran = is_first_start_unfinished and _has_server_never_run(kube, cluster, statefulset, pvcs)
-        storage_class = _get_future_result(storage_class_future)
-        driver_names = frozenset(driver["metadata"]["name"] for driver in _get_future_items(drivers_future))
+        never_ran = is_first_start_unfinished and _are_pvcs_untouched_by_server(
+            kube, cluster, statefulset, pvcs
+        )
+        storage_class = _get_result_or_none(storage_class_future)
+        driver_names = frozenset(
+            driver["metadata"]["name"] for driver in _get_listed_objects_or_empty(drivers_future)
+        )
         is_storage_missing = class_name and (
             storage_class is None or (storage and not driver_names >= {EBS_PROVISIONERS[0]})
         )
         facts = DeployFacts(
-            namespace=_get_future_result(namespace_future),
+            namespace=_get_result_or_none(namespace_future),
             statefulset=statefulset,
             is_first_start_unfinished=is_first_start_unfinished,
             server_never_ran=never_ran,
@@ -142,21 +146,23 @@ def read_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts
             orphaned_pods=orphans,
             leftover_volumes=leftovers,
             controller_revisions=revisions,
-            cluster_domain=read_cluster_domain(kube, _get_future_result(nodes_future) or ())
+            cluster_domain=read_cluster_domain(kube, _get_result_or_none(nodes_future) or ())
             if is_first_deployment
             else "",
             storage_class=storage_class,
-            config_map=_get_future_result(config_map_future),
-            is_recreate_pending=_get_future_result(recreate_future) is not None,
-            restoring_backup_id=names.get_backup_id_of_unfinished_restore(_get_future_result(restore_future)),
+            config_map=_get_result_or_none(config_map_future),
+            is_recreate_pending=_get_result_or_none(recreate_future) is not None,
+            restoring_backup_id=names.get_backup_id_of_unfinished_restore(
+                _get_result_or_none(restore_future)
+            ),
             csi_drivers=driver_names,
             pvcs=pvcs,
-            quotas=tuple(_get_future_items(quotas_future)),
-            nodes=_get_future_result(nodes_future),
-            api_server_cidrs=_get_future_result(api_server_cidrs_future) or (),
-            admin_secret=_get_future_result(admin_secret_future),
+            quotas=tuple(_get_listed_objects_or_empty(quotas_future)),
+            nodes=_get_result_or_none(nodes_future),
+            api_server_cidrs=_get_result_or_none(api_server_cidrs_future) or (),
+            admin_secret=_get_result_or_none(admin_secret_future),
             active_configs=_read_active_configs(kube, cluster, statefulset, orphans),
-            network_policies=_get_future_result(policies_future) or (),
+            network_policies=_get_result_or_none(policies_future) or (),
             missing_permissions=tuple(
                 _format_permission(permission, namespace)
                 for permission, future in permission_futures.items()
@@ -183,7 +189,7 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
     if (config or sts_options) and params["create_namespace"] and facts.namespace is None:
         objects.append(render.build_namespace(cluster))
     if config:
-        objects += config_plan.plan_config_maps(cluster, params, facts)
+        objects += config_plan.build_desired_config_maps(cluster, params, facts)
     if not sts_options:
         return objects
 
@@ -242,7 +248,7 @@ def list_default_credentials_warnings(cluster: ClusterSpec, params: Options, fac
     if (
         not params["statefulset"]
         or facts.admin_secret is None
-        or admin_credentials.uses_env_credentials(
+        or admin_credentials.reads_credentials_from_env(
             cluster.profile, config_plan.resolve_mounted_config(cluster, params, facts)[1]
         )
     ):
@@ -271,7 +277,7 @@ def dry_run_objects(
     return changes
 
 
-def avoid_needless_template_change(
+def keep_pod_template_if_options_unchanged(
     kube: Kube,
     cluster: ClusterSpec,
     params: Options,
@@ -301,11 +307,11 @@ def avoid_needless_template_change(
 
     if facts.orphaned_pods and params["statefulset"]:
         return member_startup.adopt_orphaned_pods(cluster, facts, changes, dry_run_first_generation)
-    template_change = plan.find_template_change(changes)
+    template_change = plan.find_pod_template_change(changes)
     if template_change is None or facts.is_first_start_unfinished:
         return changes
     first_generation_change = dry_run_first_generation()
-    if plan.find_template_change([first_generation_change]):
+    if plan.find_pod_template_change([first_generation_change]):
         return changes
     return [first_generation_change if change is template_change else change for change in changes]
 
@@ -325,7 +331,7 @@ def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
         kube.apply(obj, force=force)
 
 
-def plan_pvc_guard_changes(
+def plan_pvc_finalizer_changes(
     kube: Kube, cluster: ClusterSpec, enabled: bool, facts: DeployFacts
 ) -> list[ObjectChange]:
     """Plan to add or remove the finalizer that protects each existing member PVC from deletion.
@@ -352,7 +358,7 @@ def plan_pvc_guard_changes(
     return changes
 
 
-def apply_pvc_guard_changes(kube: Kube, changes: list[ObjectChange]) -> None:
+def apply_pvc_finalizer_changes(kube: Kube, changes: list[ObjectChange]) -> None:
     """Add or remove the finalizers that protect the PVCs from deletion.
 
     Each patch includes the PVC's resourceVersion, so it fails if the PVC has changed since it was read.
@@ -363,7 +369,7 @@ def apply_pvc_guard_changes(kube: Kube, changes: list[ObjectChange]) -> None:
             kube.merge_patch(change.desired["kind"], meta["namespace"], meta["name"], {"metadata": meta})
 
 
-def list_uncreated_pvcs(cluster: ClusterSpec, facts: DeployFacts) -> list[str]:
+def list_pvcs_not_yet_created(cluster: ClusterSpec, facts: DeployFacts) -> list[str]:
     """Return the names of the member PVCs that Kubernetes has not created yet."""
     return [name for name in cluster.pvcs if name not in facts.pvcs]
 
@@ -383,7 +389,7 @@ def _dry_run_object(
     meta = obj["metadata"]
     namespace = meta.get("namespace", "")
     if namespace and facts.namespace is None:  # the namespace does not exist yet
-        return admission_checks.dry_run_without_namespace(kube, obj)
+        return admission_checks.dry_run_before_namespace_exists(kube, obj)
 
     if kind == "Secret":
         return _dry_run_secret(kube, obj)
@@ -394,7 +400,7 @@ def _dry_run_object(
     if (
         current
         and facts.needs_bootstrap
-        and bootstrap.differs_only_by_join_guard(cluster.profile, current, obj)
+        and bootstrap.differs_only_by_split_brain_guard(cluster.profile, current, obj)
     ):
         return ObjectChange(obj, current, current)
     desired = existing_objects.preserve_existing_fields(obj, current)
@@ -424,7 +430,7 @@ def _dry_run_secret(kube: Kube, desired: Object) -> ObjectChange:
     return ObjectChange(desired, current, current)
 
 
-def _has_server_never_run(
+def _are_pvcs_untouched_by_server(
     kube: Kube, cluster: ClusterSpec, statefulset: Object, pvcs: t.Mapping[str, Object]
 ) -> bool:
     """Return True only if it is certain that no RobustMQ server has run on the cluster's PVCs.
@@ -439,7 +445,7 @@ def _has_server_never_run(
         pods = kube.list_objects("Pod", cluster.namespace).items
     except Forbidden:
         return False
-    return not plan.is_externally_created(statefulset) and unused_volumes.has_server_never_run(
+    return not plan.is_externally_created(statefulset) and unused_volumes.are_pvcs_untouched_by_server(
         [pvcs[name] for name in pvc_names & pvcs.keys()], pods
     )
 
@@ -519,9 +525,9 @@ def _format_permission(permission: Permission, namespace: str) -> str:
     )
 
 
-def _get_future_result(future: Future[t.Any] | None) -> t.Any:
+def _get_result_or_none(future: Future[t.Any] | None) -> t.Any:
     return None if future is None else future.result()
 
 
-def _get_future_items(future: Future[t.Any] | None) -> list[Object]:
+def _get_listed_objects_or_empty(future: Future[t.Any] | None) -> list[Object]:
     return [] if future is None else future.result().items

@@ -64,7 +64,7 @@ class Wait(t.NamedTuple):
 Action: t.TypeAlias = Scale | FinishJoin | FinishBootstrap | Wait
 
 
-def decide(observation: Observation, health: Health, target: int) -> Action:
+def decide_next_action(observation: Observation, health: Health, target: int) -> Action:
     """Return the next step of a bootstrap to ``target`` members."""
     sts, started = observation.sts, observation.members
     if sts is None or not sts.generation_observed:
@@ -78,7 +78,7 @@ def decide(observation: Observation, health: Health, target: int) -> Action:
     if earlier and not _has_raft_data(newest) and not any(member.raft for member in earlier):
         return Scale(len(earlier))
 
-    if _cannot_repeat_join(earlier, newest):
+    if _is_join_deadlocked(earlier, newest):
         text = (
             f"The raft join of member {newest.ordinal} was interrupted and cannot finish. The leader needs"
             " that member to complete the join, but the member exits at every start because the leader"
@@ -86,7 +86,7 @@ def decide(observation: Observation, health: Health, target: int) -> Action:
         )
         return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
 
-    if problem := _find_first_problem(observation, health):
+    if problem := _find_first_health_problem(observation, health):
         return _find_unfinished_join(observation, health, problem) or Wait(problem)
     if len(started) >= target:
         return FinishBootstrap()
@@ -102,7 +102,7 @@ def _has_raft_data(member: Member) -> bool:
     return any(view.voters for view in (member.raft or {}).values())
 
 
-def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
+def _is_join_deadlocked(earlier: t.Sequence[Member], newest: Member) -> bool:
     """Return whether the newest member's interrupted raft join can never finish.
 
     That is the case if the earlier members need the newest member for a quorum, but the newest member keeps
@@ -115,7 +115,7 @@ def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
     return any(len(view.voters) > 1 and not has_quorum(view.voters, ids) for view in views)
 
 
-def _find_first_problem(observation: Observation, health: Health) -> Reason | None:
+def _find_first_health_problem(observation: Observation, health: Health) -> Reason | None:
     """Return the first problem that keeps a started member from being a healthy raft voter.
 
     Return None if all started members are healthy voters.
@@ -134,12 +134,12 @@ def _find_first_problem(observation: Observation, health: Health) -> Reason | No
 
     reasons = [reason for reason in health.reasons if reason.code == "group_missing"]
     for group in health.groups:
-        if not _needs_more_voters(observation.members, group):
+        if not _needs_unstarted_members_for_quorum(observation.members, group):
             reasons += [reason for reason in group.reasons if reason.code != "voter_unexpected"]
     return next(iter(reasons), None)
 
 
-def _needs_more_voters(started: t.Sequence[Member], group: GroupHealth) -> bool:
+def _needs_unstarted_members_for_quorum(started: t.Sequence[Member], group: GroupHealth) -> bool:
     """Return whether the raft group cannot reach a quorum until more members are started.
 
     This applies only if every started member is already a voter of the group. It happens on RobustMQ 0.1 and
@@ -178,18 +178,18 @@ def build_bootstrapping_statefulset(desired: Object, current: Object | None) -> 
     """Return the StatefulSet to write during the bootstrap, scaled to the members started so far."""
     statefulset = copy.deepcopy(desired)
     statefulset["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = str(desired["spec"]["replicas"])
-    statefulset["spec"]["replicas"] = count_started_members(current)
+    statefulset["spec"]["replicas"] = get_replicas_to_resume_with(current)
     return statefulset
 
 
-def count_started_members(current: Object | None) -> int:
+def get_replicas_to_resume_with(current: Object | None) -> int:
     """Return the StatefulSet's replica count if a bootstrap is in progress, or 1 for a new bootstrap."""
     return (
         max(1, current["spec"].get("replicas", 1)) if current and get_bootstrap_replica_count(current) else 1
     )
 
 
-def preview_after_bootstrap(obj: Object) -> Object:
+def predict_object_after_bootstrap(obj: Object) -> Object:
     """Return a StatefulSet as it will be after its bootstrap; any other object is returned unchanged."""
     target = get_bootstrap_replica_count(obj) if obj.get("kind") == "StatefulSet" else 0
     if not target:
@@ -200,7 +200,7 @@ def preview_after_bootstrap(obj: Object) -> Object:
     return preview
 
 
-def supports_join_guard(profile: Profile, image: str) -> bool:
+def supports_split_brain_guard(profile: Profile, image: str) -> bool:
     """Return whether this server version supports the split-brain guard.
 
     The guard lists a new member's own loopback address as a peer. If a supporting server reaches only that
@@ -210,7 +210,7 @@ def supports_join_guard(profile: Profile, image: str) -> bool:
     return min_version is not None and (version is None or version >= min_version)
 
 
-def set_join_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> ConfigFiles:
+def set_split_brain_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> ConfigFiles:
     """Return the configuration files with the split-brain guard added or removed.
 
     The guard is an extra peer entry with the loopback address. It stops a new member from bootstrapping a
@@ -227,7 +227,7 @@ def set_join_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> Confi
     return config.replace_peer_addresses(profile, files, peers | guard)
 
 
-def differs_only_by_join_guard(profile: Profile, current: Object, desired: Object) -> bool:
+def differs_only_by_split_brain_guard(profile: Profile, current: Object, desired: Object) -> bool:
     """Return whether a ConfigMap differs from the desired one only because of the split-brain guard.
 
     The guard is a temporary peer entry that is added to the configuration during the bootstrap.
@@ -236,4 +236,4 @@ def differs_only_by_join_guard(profile: Profile, current: Object, desired: Objec
     if desired["kind"] != "ConfigMap" or current.get("immutable"):
         return False
     differs = desired.get("immutable") or files != desired["data"]
-    return bool(differs) and set_join_guard(profile, files, False) == desired["data"]
+    return bool(differs) and set_split_brain_guard(profile, files, False) == desired["data"]

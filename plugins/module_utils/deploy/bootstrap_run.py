@@ -53,10 +53,10 @@ def make_config_map_mutable(
             versioned_copy = render.build_config_maps(cluster, files, versioned=True)[-1]
             kube.apply({key: value for key, value in versioned_copy.items() if key != "immutable"})
     if started_members > 1:
-        _write_join_guard(kube, cluster.profile, cluster.namespace, cluster.name, name, enabled=True)
+        _write_split_brain_guard(kube, cluster.profile, cluster.namespace, cluster.name, name, enabled=True)
 
 
-def _write_join_guard(
+def _write_split_brain_guard(
     kube: Kube, profile: Profile, namespace: str, cluster_name: str, config_map_name: str, enabled: bool
 ) -> None:
     """Add or remove the split-brain guard, a temporary peer entry, in the members' ConfigMap.
@@ -68,7 +68,7 @@ def _write_join_guard(
         config_map = kube.get("ConfigMap", config_map_name, namespace)
         if config_map is None or config_map.get("immutable"):
             return
-        files = bootstrap.set_join_guard(profile, config_map.get("data") or {}, enabled)
+        files = bootstrap.set_split_brain_guard(profile, config_map.get("data") or {}, enabled)
         patch: Object = {} if files == (config_map.get("data") or {}) else {"data": files}
         if not enabled and names.is_per_revision_secret_or_config_map(
             {**config_map, "kind": "ConfigMap"}, cluster_name
@@ -100,7 +100,7 @@ def start_members(ctx: ModuleContext) -> bool:
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     if statefulset is None or not names.get_bootstrap_replica_count(statefulset):
         return False
-    run = Bootstrap(ctx, ctx.profile_for_statefulset(statefulset))
+    run = BootstrapRunner(ctx, ctx.profile_for_statefulset(statefulset))
     try:
         run.run_to_completion()
     except PcError as exc:
@@ -109,7 +109,7 @@ def start_members(ctx: ModuleContext) -> bool:
     return run.changed
 
 
-class Bootstrap:
+class BootstrapRunner:
     """The loop that observes the cluster and adds members until the last member is a raft voter.
 
     The loop does not lock the cluster with the Lease, for two reasons. Other operations do not start while
@@ -122,7 +122,9 @@ class Bootstrap:
         self._observer = ctx.new_observer(profile)
         self._health_limits = ctx.health_limits(profile)
         self._progress = ctx.progress
-        self._join_stall_timer = StuckDetector[BootstrapState](JOIN_STALL_SECONDS, _get_unfinished_join_code)
+        self._join_stall_timer = StuckDetector[BootstrapState](
+            JOIN_STALL_SECONDS, _get_reason_code_if_join_unfinished
+        )
         self._pods_resource_version = ""
         self.changed = False
 
@@ -132,9 +134,9 @@ class Bootstrap:
         :raises Refused: a member is stuck, or the timeout has passed.
         """
         ctx, params = self._ctx, self._ctx.params
-        is_stuck = StuckDetector[BootstrapState](params["wait_patience"], _get_stuck_code)
+        is_stuck = StuckDetector[BootstrapState](params["wait_patience"], _get_stuck_reason_code)
         is_default_image_stuck = StuckDetector[BootstrapState](
-            DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS, _get_default_image_error_code
+            DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS, _get_reason_code_if_default_image_fails
         )
         outcome = wait_until_stable(
             self._observe_and_act,
@@ -151,7 +153,7 @@ class Bootstrap:
             ),
         )
         if not outcome.is_stable:
-            raise _build_failure(outcome.last_observation, outcome.elapsed_seconds, params)
+            raise _build_bootstrap_error(outcome.last_observation, outcome.elapsed_seconds, params)
 
     def _observe_and_act(self) -> BootstrapState:
         if self._progress.abandoned:
@@ -167,7 +169,7 @@ class Bootstrap:
             raise Refused("set_missing", f"StatefulSet {self._ctx.name} was deleted during its first start.")
         target = names.get_bootstrap_replica_count({"metadata": {"annotations": sts.annotations}})
         state = BootstrapState(
-            observation, health, bootstrap.decide(observation, health, target) if target else None
+            observation, health, bootstrap.decide_next_action(observation, health, target) if target else None
         )
 
         stalled = self._join_stall_timer(state, time.monotonic())
@@ -175,16 +177,16 @@ class Bootstrap:
             if isinstance(state.action, Scale):
                 self._scale_statefulset(sts, state.action.replicas)
             elif isinstance(state.action, FinishJoin) and stalled:
-                self._finish_join(state.action)
+                self._finish_interrupted_join(state.action)
             elif isinstance(state.action, FinishBootstrap):
-                self._set_join_guard(sts, enabled=False)
+                self._set_split_brain_guard(sts, enabled=False)
                 self._patch_statefulset(sts, {names.BOOTSTRAP_ANNOTATION: None}, {})
                 return state._replace(action=None)
         return state
 
     def _scale_statefulset(self, sts: StatefulSetView, replicas: int) -> None:
         if replicas > 1:
-            self._set_join_guard(sts, enabled=True)
+            self._set_split_brain_guard(sts, enabled=True)
         self._patch_statefulset(sts, {}, {"replicas": replicas})
         if replicas < sts.replicas:
             self._progress.log(
@@ -192,11 +194,13 @@ class Bootstrap:
                 " it does not form a separate cluster"
             )
 
-    def _finish_join(self, action: FinishJoin) -> None:
+    def _finish_interrupted_join(self, action: FinishJoin) -> None:
         self._progress.log(
             f"the member with raft id {action.member_id} joined only some raft groups; repeating its join"
         )
-        self._join_stall_timer = StuckDetector[BootstrapState](JOIN_STALL_SECONDS, _get_unfinished_join_code)
+        self._join_stall_timer = StuckDetector[BootstrapState](
+            JOIN_STALL_SECONDS, _get_reason_code_if_join_unfinished
+        )
         call = protocol.build_join_call(
             self._profile, action.member_id, action.address, range(1, action.member_id)
         )
@@ -206,10 +210,12 @@ class Bootstrap:
             )
         self.changed = True
 
-    def _set_join_guard(self, sts: StatefulSetView, enabled: bool) -> None:
+    def _set_split_brain_guard(self, sts: StatefulSetView, enabled: bool) -> None:
         ctx = self._ctx
-        if bootstrap.supports_join_guard(self._profile, sts.image):
-            _write_join_guard(ctx.kube, self._profile, ctx.namespace, ctx.name, sts.config_map, enabled)
+        if bootstrap.supports_split_brain_guard(self._profile, sts.image):
+            _write_split_brain_guard(
+                ctx.kube, self._profile, ctx.namespace, ctx.name, sts.config_map, enabled
+            )
 
     def _patch_statefulset(self, sts: StatefulSetView, annotations: Object, spec: Object) -> None:
         patch = {
@@ -220,7 +226,7 @@ class Bootstrap:
         self.changed = True
 
 
-def _get_stuck_code(state: BootstrapState) -> str:
+def _get_stuck_reason_code(state: BootstrapState) -> str:
     """Return the reason code of a problem that rarely resolves by itself; empty if there is none."""
     if isinstance(state.action, Wait) and state.action.blocked:
         return state.action.reason.code
@@ -228,11 +234,11 @@ def _get_stuck_code(state: BootstrapState) -> str:
     return evaluation.find_persistent_problem_code(state.health) or next(split_brain_codes, "")
 
 
-def _get_unfinished_join_code(state: BootstrapState) -> str:
+def _get_reason_code_if_join_unfinished(state: BootstrapState) -> str:
     return "voter_missing" if isinstance(state.action, FinishJoin) else ""
 
 
-def _get_default_image_error_code(state: BootstrapState) -> str:
+def _get_reason_code_if_default_image_fails(state: BootstrapState) -> str:
     """Return ``pod_image`` if the default image cannot be pulled, else an empty string."""
     sts = state.observation.sts
     is_default = sts is not None and settings.is_default_image(sts.image)
@@ -243,19 +249,20 @@ def _get_default_image_error_code(state: BootstrapState) -> str:
     )
 
 
-def _build_failure(state: BootstrapState, elapsed_seconds: float, params: Options) -> Refused:
+def _build_bootstrap_error(state: BootstrapState, elapsed_seconds: float, params: Options) -> Refused:
     """Return the error for a failed bootstrap, with the same result keys that ``pc_health`` returns."""
     observation, health, action = state
     wait_reason = Reason("bootstrap_unfinished", "Not all members have started.")
     if isinstance(action, (Wait, FinishJoin)):
         wait_reason = action.reason
     reason = next(
-        (candidate for candidate in health.reasons if candidate.code == _get_stuck_code(state)), wait_reason
+        (candidate for candidate in health.reasons if candidate.code == _get_stuck_reason_code(state)),
+        wait_reason,
     )
 
     hint = None
-    if _get_default_image_error_code(state):
-        hint = settings.format_published_image_hint(params["namespace"], params["name"])
+    if _get_reason_code_if_default_image_fails(state):
+        hint = settings.format_hint_to_use_published_image(params["namespace"], params["name"])
     elif reason.code in ("join_blocked", "split_brain"):
         hint = START_OVER_HINT
     health = evaluation.add_health_problems(health, [] if health.reasons else [reason])

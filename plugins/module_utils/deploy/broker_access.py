@@ -35,17 +35,17 @@ def build_connection_info(
         "cluster_name": str(config.get("cluster_name", "")) or None,
         "meta_addrs": addresses,
         "ids": {"first": max(FIRST_BROKER_ID, len(addresses) + 1), "last": LAST_BROKER_ID},
-        "client_labels": _find_client_labels(policy, profile) if policy_known else None,
+        "client_labels": _find_allowed_client_pod_labels(policy, profile) if policy_known else None,
         "ports": {
             "grpc": profile.grpc_port,
             "http": profile.http_port,
             "engine": preserved_settings.get_effective_settings(profile, member).get(ENGINE_PORT_KEY),
         },
     }
-    return {**info, "summary": _format_summary(info)}
+    return {**info, "summary": _format_connection_summary(info)}
 
 
-def _find_client_labels(policy: Object | None, profile: Profile) -> dict[str, str] | None:
+def _find_allowed_client_pod_labels(policy: Object | None, profile: Profile) -> dict[str, str] | None:
     """Return the labels that a broker pod needs so that the NetworkPolicy lets it connect.
 
     An empty result means that no labels are needed. None means that no set of labels is enough.
@@ -72,7 +72,7 @@ def _find_client_labels(policy: Object | None, profile: Profile) -> dict[str, st
     return None
 
 
-def _format_summary(broker: Object) -> str:
+def _format_connection_summary(broker: Object) -> str:
     labels = broker["client_labels"]
     label_text = (
         "unknown" if labels is None else ",".join(f"{key}={value}" for key, value in labels.items()) or "any"

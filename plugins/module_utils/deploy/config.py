@@ -56,9 +56,9 @@ def render_config_files(
     if generation > FIRST_GENERATION:
         base |= {**profile.build_log_config(), **profile.build_admin_config()}
         settings = defaults.build_new_cluster_settings(profile, overrides) if settings is None else settings
-        base = merge_settings(base, settings)
+        base = merge_settings_into_config(base, settings)
         if uses_dns_names is None:
-            uses_dns_names = bool(settings) and node_address.is_dns_name_safe(
+            uses_dns_names = bool(settings) and node_address.can_safely_register_dns_names(
                 settings | defaults.read_explicit_settings(profile, overrides)
             )
         if uses_dns_names:
@@ -72,7 +72,7 @@ def render_config_files(
     return files
 
 
-def merge_settings(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:
+def merge_settings_into_config(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:
     """Return a copy of the configuration in which each setting is written to its TOML table."""
     return _deep_merge(config, defaults.to_toml_tables(settings))
 
@@ -110,11 +110,11 @@ def render_config_with_overrides(
     _reject_admin_credentials("config.values", overrides, cluster.profile)
     _validate_keys_and_types("config.values", overrides, KEYS_BY_PROFILE[cluster.profile.name], version)
     _reject_managed_key_overrides(overrides, base)
-    _check_settings(cluster.profile, overrides)
+    _validate_numeric_settings(cluster.profile, overrides)
 
     merged = _deep_merge(base, overrides)
     _reject_default_mqtt_password(merged, cluster.profile)
-    _check_node_timeout(merged, cluster.profile)
+    _reject_unsafe_node_timeout(merged, cluster.profile)
 
     text = toml.render(merged)
     if toml.parse(text) != merged:
@@ -128,7 +128,7 @@ def render_config_with_overrides(
     return text
 
 
-def _check_settings(profile: Profile, overrides: Options) -> None:
+def _validate_numeric_settings(profile: Profile, overrides: Options) -> None:
     """Raise BadInput if a count is below 1, or if the engine port is out of range or already in use."""
     for path, value in defaults.read_explicit_settings(profile, overrides).items():
         if path == defaults.ENGINE_PORT_KEY and (
@@ -145,13 +145,15 @@ def _check_settings(profile: Profile, overrides: Options) -> None:
         raise BadInput(f"config.values.{path}", value, problem, hint, "config_invalid")
 
 
-def _check_node_timeout(merged: Options, profile: Profile) -> None:
+def _reject_unsafe_node_timeout(merged: Options, profile: Profile) -> None:
     """Raise BadInput if the node timeout could make a restarted member lose its messages.
 
     That can happen if members register DNS names, nodes can time out, and topics have only one replica.
     """
     settings = defaults.read_explicit_settings(profile, merged)
-    if node_address.has_address_placeholder(profile, merged) and not node_address.is_dns_name_safe(settings):
+    if node_address.is_configured_for_dns_names(
+        profile, merged
+    ) and not node_address.can_safely_register_dns_names(settings):
         raise BadInput(
             f"config.values.{defaults.NODE_TIMEOUT_KEY}",
             settings.get(defaults.NODE_TIMEOUT_KEY),
@@ -235,7 +237,7 @@ def find_unsupported_key(profile: Profile, config: Options, version: Version | N
     )
 
 
-def list_ignored_tables(profile: Profile, config: Options) -> list[str]:
+def list_ignored_toml_tables(profile: Profile, config: Options) -> list[str]:
     """Return the names of the TOML tables in the configuration that no server version reads."""
     keys = KEYS_BY_PROFILE[profile.name]
     return sorted(
@@ -412,7 +414,7 @@ def suggest_closest_name(name: str, known_names: t.Iterable[str]) -> str:
     return f"Did you mean {matches[0]}?" if matches else f"Use one of: {', '.join(sorted(known_names))}."
 
 
-def list_unreferenced_copies(
+def list_unreferenced_config_copies(
     objects: t.Iterable[Object],
     cluster_name: str,
     templates: t.Iterable[Object],

@@ -26,7 +26,7 @@ def resolve_mounted_config(
 ) -> tuple[str, t.Mapping[str, str]]:
     """Return the name of the ConfigMap that the members mount, and its files."""
     if params["config"]:
-        mounted = plan_config_maps(cluster, params, facts)[-1]
+        mounted = build_desired_config_maps(cluster, params, facts)[-1]
         return mounted["metadata"]["name"], mounted["data"]
 
     name = _resolve_config_map_name(cluster, params["statefulset"], facts)
@@ -45,7 +45,7 @@ def resolve_mounted_config(
     return name, config_map.get("data", {})
 
 
-def plan_config_maps(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
+def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
     """Return the ConfigMaps that the deployment should write.
 
     An older release of this collection may have rendered the same options differently. In that case the
@@ -87,9 +87,10 @@ def plan_config_maps(cluster: ClusterSpec, params: Options, facts: DeployFacts) 
 
     desired = _build_member_config_from_files(params, facts, acceptable[0])
     for files in existing if has_started else ():
-        same_settings = preserved_settings.has_same_settings(profile, files, desired)
+        same_settings = preserved_settings.has_same_effective_settings(profile, files, desired)
         if same_settings and any(
-            preserved_settings.has_same_content(profile, files, candidate) for candidate in acceptable
+            preserved_settings.is_same_config_apart_from_preserved_settings(profile, files, candidate)
+            for candidate in acceptable
         ):
             return render.build_config_maps(cluster, files, config["versioned"])
     return render.build_config_maps(cluster, acceptable[0], config["versioned"])
@@ -103,7 +104,7 @@ def _can_use_dns_names(profile: Profile, facts: DeployFacts, settings: Settings)
     # lacks.
     if not settings or any(config.is_mutable for config in without_dns_name):
         return False
-    return node_address.is_dns_name_safe(settings, is_replicated=not without_dns_name)
+    return node_address.can_safely_register_dns_names(settings, is_replicated=not without_dns_name)
 
 
 def _build_member_config_from_files(
@@ -157,14 +158,18 @@ def _list_current_settings(cluster: ClusterSpec, facts: DeployFacts) -> list[Set
     ]
 
 
-def list_settings_refusals(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Refused]:
+def check_raft_group_counts_unchanged(
+    cluster: ClusterSpec, params: Options, facts: DeployFacts
+) -> list[Refused]:
     """Check that the desired configuration keeps the number of raft groups; return one error per change."""
     if not params["config"] and not params["statefulset"]:
         return []
     settings = preserved_settings.get_effective_settings(
         cluster.profile, build_desired_member_config(cluster, params, facts)
     )
-    return preserved_settings.check_raft_group_counts(_list_current_settings(cluster, facts), settings)
+    return preserved_settings.check_raft_group_counts_unchanged(
+        _list_current_settings(cluster, facts), settings
+    )
 
 
 def build_desired_member_config(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> MemberConfig:
@@ -177,7 +182,7 @@ def list_required_engine_ports(cluster: ClusterSpec, params: Options, facts: Dep
     if facts.server_never_ran:
         facts = replace(facts, active_configs=plan.NO_ACTIVE_CONFIGS)
     configs = facts.active_configs.configs
-    if not plan.is_adopted(cluster, facts):
+    if not plan.must_keep_existing_pod_template(cluster, facts):
         configs += (build_desired_member_config(cluster, params, facts),)
     policy = next(
         (policy for policy in facts.network_policies if policy["metadata"]["name"] == cluster.name), None

@@ -102,7 +102,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     kept_secret_names = tuple(
         admin_secret_name for obj in secrets if obj["metadata"]["name"] == admin_secret_name
     )
-    temporary_copies = tuple(_iter_temporary_copies(kube, namespace, name))
+    temporary_copies = tuple(_iter_leftover_volume_copy_objects(kube, namespace, name))
 
     pod_or_template = (statefulset["spec"].get("template") if statefulset else next(iter(pods), None)) or {}
     labels = (pod_or_template.get("metadata") or {}).get("labels") or {"app": "robustmq", "component": name}
@@ -153,7 +153,7 @@ def _list_config_maps(kube: Kube, namespace: str, name: str) -> list[Object]:
     return [config_map for config_map in labelled if name_pattern.fullmatch(config_map["metadata"]["name"])]
 
 
-def _iter_temporary_copies(kube: Kube, namespace: str, name: str) -> t.Iterator[Object]:
+def _iter_leftover_volume_copy_objects(kube: Kube, namespace: str, name: str) -> t.Iterator[Object]:
     """Yield the pods, PVCs and snapshots that an interrupted member replacement used to copy a volume.
 
     Kinds that this account cannot list are skipped.
@@ -211,7 +211,7 @@ def filter_retained_volumes(
     return {name: pvc_name for _created, name, pvc_name in sorted(retained)}
 
 
-def list_kept_storage(
+def list_kept_pvcs_and_volumes(
     pvcs: t.Sequence[Object], retained_volumes: t.Mapping[str, str]
 ) -> list[dict[str, str]]:
     """Return the storage that remains after the cluster is destroyed.
@@ -231,7 +231,9 @@ def list_kept_storage(
     ]
 
 
-def format_kept_summary(kept_storage: t.Iterable[t.Mapping[str, str]], other_kept: t.Iterable[str]) -> str:
+def format_summary_of_kept_objects(
+    kept_storage: t.Iterable[t.Mapping[str, str]], other_kept: t.Iterable[str]
+) -> str:
     """Return one line that lists the kept storage, the other kept objects, and what is never deleted."""
     storage_names = [" ".join(filter(None, (entry["claim"], entry["volume"]))) for entry in kept_storage]
     listing = (
@@ -336,7 +338,7 @@ def wait_for_pod_deletion(
         ]
         return _format_object_names("pod", remaining)
 
-    return _wait_until_empty(
+    return _wait_until_no_objects_remain(
         list_remaining,
         timeout_seconds,
         lambda seconds: kube.wait_for_change("Pod", namespace, resource_version, seconds),
@@ -357,7 +359,7 @@ def wait_for_pvc_deletion(
         return _format_object_names("PVC", [pvc for pvc in pvcs if pvc["metadata"]["uid"] in uids])
 
     # Poll, because an account that may list PVCs is not always allowed to watch them.
-    return _wait_until_empty(
+    return _wait_until_no_objects_remain(
         list_remaining, timeout_seconds, lambda seconds: time.sleep(min(seconds, PVC_POLL_SECONDS))
     )
 
@@ -366,7 +368,7 @@ def _format_object_names(kind: str, objects: t.Iterable[Object]) -> list[str]:
     return [f"{kind} {obj['metadata']['name']}" for obj in objects]
 
 
-def _wait_until_empty(
+def _wait_until_no_objects_remain(
     list_remaining: t.Callable[[], list[str]], timeout_seconds: float, pause: t.Callable[[float], None]
 ) -> list[str]:
     """Poll ``list_remaining`` and return its last result, which is empty unless the timeout expired."""
@@ -375,7 +377,7 @@ def _wait_until_empty(
     ).last_observation
 
 
-def mark_volumes_retired(
+def mark_volumes_no_longer_needed(
     kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: bool
 ) -> list[str]:
     """Annotate retained PersistentVolumes as no longer needed, because the user had their PVCs deleted.
@@ -419,17 +421,17 @@ def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) ->
         raise_first(list(check_terminating_pvcs(ctx.kube, resources.pvcs)))
         pvc_owner = find_statefulset_owning_pvcs(resources)
     to_delete = [*resources.objects, *pvcs, *resources.temporary_copies]
-    kept_storage = _find_kept_storage(ctx, resources, pvcs)
+    kept_storage = _find_kept_pvcs_and_volumes(ctx, resources, pvcs)
     result: dict[str, t.Any] = {
         "changed": bool(to_delete),
         "actions": [
-            *_build_actions("retain", [pvc_owner] if pvc_owner else []),
-            *_build_actions("delete", to_delete),
+            *_build_action_entries("retain", [pvc_owner] if pvc_owner else []),
+            *_build_action_entries("delete", to_delete),
         ],
         "kept": kept_storage,
         "kept_secrets": list(resources.kept_secret_names),
         "kept_copies": [],
-        "summary": format_kept_summary(
+        "summary": format_summary_of_kept_objects(
             kept_storage, [*resources.kept_secret_names, *resources.unrelated_objects]
         ),
     }
@@ -441,21 +443,21 @@ def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) ->
     for pvc in pvcs:
         delete_pvc(ctx.kube, pvc, dry_run=True)
     if ctx.check_mode:
-        return _retire_retained_volumes(ctx, resources, result)
+        return _mark_retained_volumes_no_longer_needed(ctx, resources, result)
 
     if not ctx.params["delete_claims"]:
         _preserve_pvcs(ctx, resources, pvc_owner)
-    kept_copies = _remove_temporary_copies(ctx, resources.temporary_copies)
+    kept_copies = _delete_leftover_volume_copy_objects(ctx, resources.temporary_copies)
     result |= {
         "actions": [
             action for action in result["actions"] if f"{action['kind']} {action['name']}" not in kept_copies
         ],
         "kept_copies": kept_copies,
-        "summary": format_kept_summary(
+        "summary": format_summary_of_kept_objects(
             kept_storage, [*resources.kept_secret_names, *resources.unrelated_objects, *kept_copies]
         ),
     }
-    if remaining := _delete_and_wait(ctx, resources, pvcs):
+    if remaining := _delete_objects_and_wait(ctx, resources, pvcs):
         finalizers = describe_blocking_finalizers(ctx.kube, ctx.namespace, ctx.name, resources.pod_uids)
         text = " ".join(
             filter(
@@ -466,10 +468,10 @@ def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) ->
         raise TimedOut(
             text, "Find out what blocks the deletion of these objects, then run the playbook again.", result
         )
-    return _retire_retained_volumes(ctx, resources, result)
+    return _mark_retained_volumes_no_longer_needed(ctx, resources, result)
 
 
-def _retire_retained_volumes(
+def _mark_retained_volumes_no_longer_needed(
     ctx: ModuleContext, resources: ClusterResources, result: dict[str, t.Any]
 ) -> dict[str, t.Any]:
     """If ``delete_claims`` is set, annotate the retained PersistentVolumes as no longer needed.
@@ -479,7 +481,7 @@ def _retire_retained_volumes(
     if not ctx.params["delete_claims"]:
         return result
     retained_volumes = find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, resources.pvc_template_names)
-    marked = mark_volumes_retired(ctx.kube, ctx.namespace, retained_volumes, ctx.check_mode)
+    marked = mark_volumes_no_longer_needed(ctx.kube, ctx.namespace, retained_volumes, ctx.check_mode)
     actions = [{"action": "give up", "kind": "PersistentVolume", "name": name} for name in marked]
     return {**result, "changed": result["changed"] or bool(marked), "actions": [*result["actions"], *actions]}
 
@@ -488,12 +490,12 @@ def _preserve_pvcs(ctx: ModuleContext, resources: ClusterResources, pvc_owner: O
     with contextlib.suppress(PcError):  # the annotations are optional and must not block the destroy
         write_data_annotations(ctx.kube, ctx.namespace, resources.data_annotations)
     with contextlib.suppress(PcError):
-        retry_on_conflict(lambda: _record_settings_on_pvcs(ctx, resources))
+        retry_on_conflict(lambda: _save_settings_in_pvc_annotations(ctx, resources))
     if pvc_owner:
         retain_pvcs(ctx.kube, pvc_owner, resources.pod_uids, ctx.params["wait_timeout"])
 
 
-def _record_settings_on_pvcs(ctx: ModuleContext, resources: ClusterResources) -> None:
+def _save_settings_in_pvc_annotations(ctx: ModuleContext, resources: ClusterResources) -> None:
     """Save the server settings in an annotation on each PVC.
 
     A later deployment on these PVCs must use the same settings, and the ConfigMaps are about to be deleted.
@@ -516,12 +518,14 @@ def _record_settings_on_pvcs(ctx: ModuleContext, resources: ClusterResources) ->
     pvc_uids = {obj["metadata"]["uid"] for obj in resources.pvcs}
     for pvc in ctx.kube.list_objects("PersistentVolumeClaim", ctx.namespace).items:
         if pvc["metadata"]["uid"] in pvc_uids and (
-            patch := preserved_settings.build_pvc_settings_patch(pvc, settings)
+            patch := preserved_settings.build_settings_annotation_patch(pvc, settings)
         ):
             ctx.kube.merge_patch("PersistentVolumeClaim", ctx.namespace, pvc["metadata"]["name"], patch)
 
 
-def _delete_and_wait(ctx: ModuleContext, resources: ClusterResources, pvcs: list[Object]) -> list[str]:
+def _delete_objects_and_wait(
+    ctx: ModuleContext, resources: ClusterResources, pvcs: list[Object]
+) -> list[str]:
     """Delete the objects and PVCs, and return those that still exist at the timeout.
 
     NetworkPolicies and admission policies are deleted last, so that they protect the pods until the end.
@@ -539,7 +543,7 @@ def _delete_and_wait(ctx: ModuleContext, resources: ClusterResources, pvcs: list
     return wait_for_pvc_deletion(ctx.kube, ctx.namespace, pvcs, ctx.params["wait_timeout"])
 
 
-def _remove_temporary_copies(ctx: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
+def _delete_leftover_volume_copy_objects(ctx: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
     """Delete the pods, PVCs and snapshots, with their storage, that a member replacement left behind.
 
     Return the kind and name of each object that could not be deleted.
@@ -554,13 +558,15 @@ def _remove_temporary_copies(ctx: ModuleContext, copies: t.Sequence[Object]) -> 
     return not_removed
 
 
-def _build_actions(action: str, objects: list[Object]) -> list[dict[str, str]]:
+def _build_action_entries(action: str, objects: list[Object]) -> list[dict[str, str]]:
     return [{"action": action, "kind": obj["kind"], "name": obj["metadata"]["name"]} for obj in objects]
 
 
-def _find_kept_storage(
+def _find_kept_pvcs_and_volumes(
     ctx: ModuleContext, resources: ClusterResources, pvcs_to_delete: list[Object]
 ) -> list[dict[str, str]]:
     """Return the PVCs that are not deleted, and the retained volumes that no longer have a PVC."""
     retained_volumes = find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, resources.pvc_template_names)
-    return list_kept_storage([pvc for pvc in resources.pvcs if pvc not in pvcs_to_delete], retained_volumes)
+    return list_kept_pvcs_and_volumes(
+        [pvc for pvc in resources.pvcs if pvc not in pvcs_to_delete], retained_volumes
+    )

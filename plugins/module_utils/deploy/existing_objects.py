@@ -27,7 +27,9 @@ def check_immutable_fields(
 
     :param pvcs: the member PVCs that exist.
     """
-    yield from _check_pvc_template(statefulset, desired["spec"]["volumeClaimTemplates"][0]["spec"], pvcs)
+    yield from _check_pvc_template_unchanged(
+        statefulset, desired["spec"]["volumeClaimTemplates"][0]["spec"], pvcs
+    )
     for key in IMMUTABLE_STATEFULSET_FIELDS:
         current_value = statefulset["spec"].get(key)
         if current_value != desired["spec"][key]:
@@ -41,7 +43,7 @@ def check_immutable_fields(
             )
 
 
-def check_start_ordinal(statefulset: Object, desired: Object) -> t.Iterator[Refused]:
+def check_start_ordinal_unchanged(statefulset: Object, desired: Object) -> t.Iterator[Refused]:
     """Yield an error if the StatefulSet's first ordinal would change, because raft ids depend on it."""
     current_start, desired_start = (get_desired_ordinals(sts).start for sts in (statefulset, desired))
     if current_start != desired_start:
@@ -56,7 +58,7 @@ def check_start_ordinal(statefulset: Object, desired: Object) -> t.Iterator[Refu
         yield Refused("set_immutable", text, hint)
 
 
-def must_keep_pod_template(profile: Profile) -> bool:
+def would_new_template_change_raft_ids(profile: Profile) -> bool:
     """Return whether switching to this collection's pod template would change the members' raft ids.
 
     That template uses the pod ordinal as the raft id. An adopted cluster may number its members differently.
@@ -81,7 +83,7 @@ def build_raft_id_mismatch_error(profile: Profile) -> Refused:
     return Refused("set_immutable", text, hint)
 
 
-def _check_pvc_template(
+def _check_pvc_template_unchanged(
     statefulset: Object, desired_spec: Object, pvcs: t.Iterable[Object]
 ) -> t.Iterator[Refused]:
     templates = statefulset["spec"].get("volumeClaimTemplates") or []

@@ -182,7 +182,7 @@ def _check_majority_has_data(
         )
 
 
-def list_replica_change_refusals(
+def iter_replica_count_change_errors(
     cluster: ClusterSpec,
     current_replicas: int,
     pvcs: t.Mapping[str, Object],

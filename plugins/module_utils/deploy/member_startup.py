@@ -133,15 +133,15 @@ def delete_outdated_unready_pods(
         if (
             facts.server_never_ran
             and ordinal == cluster.ordinals[0]
-            and unused_volumes.has_never_started(pod)
+            and unused_volumes.has_pod_never_started(pod)
         ):
-            _record_first_pod(kube, cluster, pod)
+            _annotate_pvc_with_first_pod(kube, cluster, pod)
     return [
         {"action": "replace", "kind": "Pod", "name": pod["metadata"]["name"]} for pod in outdated.values()
     ]
 
 
-def _record_first_pod(kube: Kube, cluster: ClusterSpec, deleted_pod: Object) -> None:
+def _annotate_pvc_with_first_pod(kube: Kube, cluster: ClusterSpec, deleted_pod: Object) -> None:
     """Wait for the pod that replaces ``deleted_pod``, and annotate the PVC with the new pod's UID.
 
     The annotation shows that no earlier pod ran a server on the PVC. A later deployment may therefore still
@@ -151,7 +151,7 @@ def _record_first_pod(kube: Kube, cluster: ClusterSpec, deleted_pod: Object) -> 
         pvcs = kube.list_objects("PersistentVolumeClaim", cluster.namespace).items
         pvc = next((pvc for pvc in pvcs if pvc["metadata"]["name"] == cluster.pvcs[0]), None)
         pod = (
-            unused_volumes.find_mounting_pod(pvc, kube.list_objects("Pod", cluster.namespace).items)
+            unused_volumes.find_pod_that_mounts_pvc(pvc, kube.list_objects("Pod", cluster.namespace).items)
             if pvc
             else None
         )
@@ -159,12 +159,12 @@ def _record_first_pod(kube: Kube, cluster: ClusterSpec, deleted_pod: Object) -> 
             return
         if pod and pod["metadata"]["uid"] != deleted_pod["metadata"]["uid"]:
             with contextlib.suppress(Conflict):
-                patch = unused_volumes.build_first_pod_patch(pvc, pod)
+                patch = unused_volumes.build_first_pod_annotation_patch(pvc, pod)
                 kube.merge_patch("PersistentVolumeClaim", cluster.namespace, cluster.pvcs[0], patch)
                 return
 
 
-def check_statefulset_terminating(statefulset: Object | None) -> list[Refused]:
+def check_statefulset_not_terminating(statefulset: Object | None) -> list[Refused]:
     """Return an error if the StatefulSet is being deleted; otherwise an empty list.
 
     Such a StatefulSet is waiting for its pods to be deleted or for a finalizer, so nothing is written to it.
@@ -208,7 +208,7 @@ def adopt_orphaned_pods(
     :raises Refused: neither template matches the pods, or the number of members differs.
     """
     sts_change = next(change for change in changes if change.desired["kind"] == "StatefulSet")
-    _check_orphan_count(cluster, facts)
+    _check_orphaned_pod_count(cluster, facts)
 
     revisions = {
         revision["metadata"]["name"]: get_revision_template(revision)
@@ -238,7 +238,7 @@ def adopt_orphaned_pods(
     raise _build_orphaned_pods_error(cluster, facts, fields)
 
 
-def _check_orphan_count(cluster: ClusterSpec, facts: DeployFacts) -> None:
+def _check_orphaned_pod_count(cluster: ClusterSpec, facts: DeployFacts) -> None:
     """Raise Refused if the new StatefulSet would add or remove members."""
     ordinals = set(facts.orphaned_pods)
     for name in facts.pvcs:
@@ -313,7 +313,7 @@ def is_scaled_in_with_volumes_intact(
     return not replicas and next_pvc_name not in pvcs
 
 
-def build_scaled_in_template_error(cluster: ClusterSpec, change: ObjectChange) -> Refused:
+def build_error_for_update_while_scaled_in(cluster: ClusterSpec, change: ObjectChange) -> Refused:
     """Return the error for changing the pod template while the StatefulSet is scaled in.
 
     The change is rejected because the cluster's health cannot be checked while members are stopped.

@@ -127,13 +127,13 @@ def list_open_engine_ports(policy: Object | None, profile: Profile) -> list[int]
 
     The list is empty if the policy is missing or is not managed by this collection.
     """
-    rule = _find_engine_rule(policy, profile) if policy else None
+    rule = _find_engine_ingress_rule(policy, profile) if policy else None
     return [entry["port"] for entry in rule["ports"]] if rule else []
 
 
 def build_engine_ports_patch(policy: Object, profile: Profile, ports: t.Iterable[int]) -> Object:
     """Return the merge patch that replaces only the engine ports of a NetworkPolicy."""
-    engine_rule = _find_engine_rule(policy, profile) or {}
+    engine_rule = _find_engine_ingress_rule(policy, profile) or {}
     rules = [
         _build_ingress_rule(engine_rule["from"], *ports) if rule is engine_rule else rule
         for rule in policy["spec"]["ingress"]
@@ -144,7 +144,7 @@ def build_engine_ports_patch(policy: Object, profile: Profile, ports: t.Iterable
     }
 
 
-def _find_engine_rule(policy: Object, profile: Profile) -> Object | None:
+def _find_engine_ingress_rule(policy: Object, profile: Profile) -> Object | None:
     """Return the NetworkPolicy's ingress rule for the storage engine; None if there is none.
 
     That is the rule that lets members reach ports other than gRPC and HTTP.

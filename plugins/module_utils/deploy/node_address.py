@@ -27,7 +27,7 @@ ADDRESS_PLACEHOLDER = False
 ServerConfig = t.Mapping[str, t.Any]
 
 
-def has_address_placeholder(profile: Profile, config: ServerConfig) -> bool:
+def is_configured_for_dns_names(profile: Profile, config: ServerConfig) -> bool:
     """Return whether this configuration makes each member register its DNS name."""
     return (
         bool(profile.advertised_address_key)
@@ -35,7 +35,7 @@ def has_address_placeholder(profile: Profile, config: ServerConfig) -> bool:
     )
 
 
-def is_dns_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
+def can_safely_register_dns_names(settings: Settings, is_replicated: bool = True) -> bool:
     """Return whether members can register their DNS names without the risk of losing messages.
 
     A member that returns under the same name after its node timeout resets the shards that only it stores.
@@ -46,13 +46,13 @@ def is_dns_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
     return not defaults.has_failover(settings) or (is_replicated and settings.get(TOPIC_REPLICAS_KEY, 1) > 1)
 
 
-def build_env(cluster: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
+def build_dns_name_env_var(cluster: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
     """Return the environment variable that gives each member its own DNS name.
 
     The result is empty if the configuration files do not use DNS names.
     """
     profile = cluster.profile
-    if not has_address_placeholder(profile, preserved_settings.parse_config(profile, files)):
+    if not is_configured_for_dns_names(profile, preserved_settings.parse_config(profile, files)):
         return {}
     domain = f"{cluster.headless_service_name}.{cluster.namespace}.svc.{cluster.domain}"
     # Kubernetes expands the id, which is the pod's ordinal. The server needs a TOML string.
@@ -60,7 +60,9 @@ def build_env(cluster: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
     return {profile.advertised_address_env_var: f'"{host}"'}
 
 
-def list_warnings(profile: Profile, member: MemberConfig, has_single_copies: bool) -> list[Reason]:
+def list_unsafe_restart_warnings(
+    profile: Profile, member: MemberConfig, has_single_copies: bool
+) -> list[Reason]:
     """Return a warning if restarting a member can stop message delivery or lose stored messages.
 
     :param has_single_copies: some message shards are stored on only one member.

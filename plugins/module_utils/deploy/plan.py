@@ -141,7 +141,7 @@ def check_preconditions(
     """Return all failed preconditions that can be detected without a dry run; empty if there are none."""
     refusals = [build_permission_error(permission) for permission in facts.missing_permissions]
     if any("namespace" in obj["metadata"] for obj in desired_objects):
-        refusals += _check_namespace_terminating(facts)
+        refusals += _check_namespace_not_terminating(facts)
 
     if facts.statefulset:
         unfinished = check_unfinished_operations(
@@ -155,7 +155,7 @@ def check_preconditions(
 
     by_kind = {obj["kind"]: obj for obj in desired_objects}
     if facts.statefulset and not facts.server_never_ran:
-        refusals += _check_profile(cluster, facts.statefulset, facts.is_first_start_unfinished)
+        refusals += _check_profile_unchanged(cluster, facts.statefulset, facts.is_first_start_unfinished)
     if "StorageClass" in by_kind:
         drivers = facts.csi_drivers if require_driver else None
         refusals += storage_class.check_storage_class(
@@ -163,7 +163,9 @@ def check_preconditions(
         )
     if "StatefulSet" in by_kind:
         refusals += _check_cluster_domain(cluster, facts)
-        refusals += _check_statefulset(cluster, by_kind["StatefulSet"], facts, "StorageClass" in by_kind)
+        refusals += _check_statefulset_preconditions(
+            cluster, by_kind["StatefulSet"], facts, "StorageClass" in by_kind
+        )
     return refusals
 
 
@@ -186,7 +188,7 @@ def check_object_count_quotas(changes: t.Iterable[ObjectChange], quotas: t.Itera
     ]
 
 
-def find_template_change(changes: t.Iterable[ObjectChange]) -> ObjectChange | None:
+def find_pod_template_change(changes: t.Iterable[ObjectChange]) -> ObjectChange | None:
     """Return the change that modifies an existing StatefulSet's pod template; None if there is none."""
     for change in changes:
         if (
@@ -295,7 +297,7 @@ def build_permission_error(permission: str) -> Refused:
     )
 
 
-def _check_namespace_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
+def _check_namespace_not_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
     if facts.namespace and facts.namespace.get("status", {}).get("phase") == "Terminating":
         name = facts.namespace["metadata"]["name"]
         yield Refused(
@@ -305,7 +307,7 @@ def _check_namespace_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
         )
 
 
-def _check_profile(
+def _check_profile_unchanged(
     cluster: ClusterSpec, statefulset: Object, is_first_start_unfinished: bool
 ) -> t.Iterator[Refused]:
     """Yield an error if the deployment would switch an existing StatefulSet to another server profile.
@@ -344,7 +346,7 @@ def _check_cluster_domain(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterato
         yield Refused("domain_differs", text, hint)
 
 
-def _check_statefulset(
+def _check_statefulset_preconditions(
     cluster: ClusterSpec, desired: Object, facts: DeployFacts, creates_storage_class: bool
 ) -> t.Iterator[Refused]:
     statefulset = facts.statefulset
@@ -363,7 +365,7 @@ def _check_statefulset(
         yield Refused(
             "class_missing",
             text,
-            f"{storage_class.format_alternatives_hint(facts.storage_classes)} Or create the missing"
+            f"{storage_class.format_available_classes_hint(facts.storage_classes)} Or create the missing"
             " StorageClass with the ``storage`` role.",
         )
 
@@ -372,22 +374,22 @@ def _check_statefulset(
     if (statefulset is None or facts.is_first_start_unfinished) and not facts.orphaned_pods:
         yield from _check_data_compatibility(cluster, spec["template"], facts)
     if statefulset is None:
-        yield from _check_pending_recreate(cluster, facts)
+        yield from _check_no_statefulset_recreation_pending(cluster, facts)
         yield from leftover_volumes.check_pvcs_match_template(cluster, pvc_spec, facts.pvcs)
         if not facts.orphaned_pods:  # the quota already counts orphaned pods
             yield from _check_resource_quotas(cluster, desired, facts)
         resources = spec["template"]["spec"]["containers"][0]["resources"]
-        yield from check_requests_fit_a_node(resources.get("requests", {}), facts.nodes or ())
+        yield from check_resource_requests_fit_on_a_node(resources.get("requests", {}), facts.nodes or ())
         return
 
     replicas = get_bootstrap_replica_count(statefulset) or statefulset["spec"].get("replicas")
     if replicas != cluster.replicas and not facts.is_scaled_in:
-        yield from leftover_volumes.list_replica_change_refusals(
+        yield from leftover_volumes.iter_replica_count_change_errors(
             cluster, replicas, facts.pvcs, facts.leftover_volumes
         )
     yield from existing_objects.check_immutable_fields(statefulset, desired, facts.list_member_pvcs(cluster))
     if not facts.server_never_ran:
-        yield from existing_objects.check_start_ordinal(statefulset, desired)
+        yield from existing_objects.check_start_ordinal_unchanged(statefulset, desired)
 
 
 def _check_data_compatibility(
@@ -429,7 +431,7 @@ def _check_data_compatibility(
     )
 
 
-def _check_pending_recreate(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
+def _check_no_statefulset_recreation_pending(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
     if facts.is_recreate_pending:
         text = (
             f"StatefulSet {cluster.name} was deleted so that it can be recreated with larger PVCs. ConfigMap"
@@ -493,7 +495,7 @@ def choose_spread_constraints(
     )
 
 
-def check_requests_fit_a_node(
+def check_resource_requests_fit_on_a_node(
     requests: t.Mapping[str, t.Any], all_nodes: t.Iterable[Object]
 ) -> t.Iterator[Refused]:
     """Yield an error for each resource request that no node could satisfy, even if the node were empty."""
@@ -552,13 +554,13 @@ def is_externally_created(statefulset: Object | None) -> bool:
     return True
 
 
-def is_adopted(cluster: ClusterSpec, facts: DeployFacts) -> bool:
+def must_keep_existing_pod_template(cluster: ClusterSpec, facts: DeployFacts) -> bool:
     """Return whether this deployment must leave the existing pod template and configuration unchanged.
 
     That is the case if another tool created the StatefulSet, or if this collection's pod template would
     change the members' raft ids.
     """
-    return is_externally_created(facts.statefulset) or existing_objects.must_keep_pod_template(
+    return is_externally_created(facts.statefulset) or existing_objects.would_new_template_change_raft_ids(
         cluster.profile
     )
 

@@ -108,7 +108,7 @@ def read_settings_from_pvcs(profile: Profile, pvcs: t.Iterable[Object], image: s
     return {path: implied[path] for path in (TOPIC_REPLICAS_KEY, NODE_TIMEOUT_KEY) if implied}
 
 
-def build_pvc_settings_patch(pvc: Object, settings: Settings) -> Object | None:
+def build_settings_annotation_patch(pvc: Object, settings: Settings) -> Object | None:
     """Return the merge patch that records the settings on a PVC; None if there is nothing to write."""
     text = json.dumps(settings, sort_keys=True)
     meta = pvc["metadata"]
@@ -119,7 +119,9 @@ def build_pvc_settings_patch(pvc: Object, settings: Settings) -> Object | None:
     }
 
 
-def has_same_content(profile: Profile, existing: ConfigFiles, desired: ConfigFiles) -> bool:
+def is_same_config_apart_from_preserved_settings(
+    profile: Profile, existing: ConfigFiles, desired: ConfigFiles
+) -> bool:
     """Return whether two sets of rendered configuration files are equivalent.
 
     Key order is ignored. So are the settings that a cluster keeps from its first deployment, such as the raft
@@ -134,14 +136,14 @@ def has_same_content(profile: Profile, existing: ConfigFiles, desired: ConfigFil
     )
 
 
-def has_same_settings(profile: Profile, existing: ConfigFiles, desired: MemberConfig) -> bool:
+def has_same_effective_settings(profile: Profile, existing: ConfigFiles, desired: MemberConfig) -> bool:
     """Return whether a member would use the desired settings if it started with the existing files."""
     return get_effective_settings(profile, desired._replace(files=existing)) == get_effective_settings(
         profile, desired
     )
 
 
-def check_raft_group_counts(current: t.Iterable[Settings], desired: Settings) -> list[Refused]:
+def check_raft_group_counts_unchanged(current: t.Iterable[Settings], desired: Settings) -> list[Refused]:
     """Return an error for each setting that would change the number of raft groups.
 
     A member that already has data never creates more groups, but it would route writes by the new number

@@ -17,7 +17,7 @@ from . import config
 from .settings import ClusterSpec
 
 
-def find_unused_copies(
+def find_unused_config_copies(
     kube: Kube, cluster: ClusterSpec, pending_template: Object | None, current: t.Container[KindAndName]
 ) -> list[Object]:
     """Return the immutable ConfigMap and Secret copies that no StatefulSet revision references.
@@ -37,7 +37,7 @@ def find_unused_copies(
         objects = [
             obj for kind in kinds for obj in kube.list_objects(kind, cluster.namespace, selector).items
         ]
-        if not any(_is_outdated_copy(obj, cluster, current) for obj in objects):
+        if not any(_is_outdated_config_copy(obj, cluster, current) for obj in objects):
             return []
         revisions = history.list_owned_revisions(
             kube.list_objects("ControllerRevision", cluster.namespace).items, statefulset
@@ -48,16 +48,16 @@ def find_unused_copies(
     templates = [statefulset["spec"]["template"], *map(history.get_revision_template, revisions)]
     if pending_template:
         templates.append(pending_template)
-    return config.list_unreferenced_copies(objects, cluster.name, templates, current)
+    return config.list_unreferenced_config_copies(objects, cluster.name, templates, current)
 
 
-def _is_outdated_copy(obj: Object, cluster: ClusterSpec, current: t.Container[KindAndName]) -> bool:
+def _is_outdated_config_copy(obj: Object, cluster: ClusterSpec, current: t.Container[KindAndName]) -> bool:
     """Return whether the object is an immutable ConfigMap or Secret copy of an earlier configuration."""
     kind_and_name = (obj["kind"], obj["metadata"]["name"])
     return names.is_per_revision_secret_or_config_map(obj, cluster.name) and kind_and_name not in current
 
 
-def delete_unused_copies(
+def delete_unused_config_copies(
     ctx: ModuleContext,
     cluster: ClusterSpec,
     pending_template: Object | None,
@@ -69,13 +69,13 @@ def delete_unused_copies(
     pod template, so those copies would briefly look unused. Return the deleted objects.
     """
     kube = ctx.kube
-    if not find_unused_copies(kube, cluster, pending_template, current):
+    if not find_unused_config_copies(kube, cluster, pending_template, current):
         return []
 
     deleted = []
     try:
         with run_with_lease(ctx, "prune", lease_wait_seconds=0.0):
-            for obj in find_unused_copies(kube, cluster, pending_template, current):
+            for obj in find_unused_config_copies(kube, cluster, pending_template, current):
                 kube.delete(obj)
                 deleted.append(obj)
     except (Refused, Conflict, Forbidden):

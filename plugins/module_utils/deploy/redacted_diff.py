@@ -16,7 +16,7 @@ HIDDEN_VALUE = "..."
 LAST_APPLIED_ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
 
 
-def build_before_and_after(current: Object | None, dry_run_result: Object) -> tuple[Object, Object]:
+def redact_old_and_new_object(current: Object | None, dry_run_result: Object) -> tuple[Object, Object]:
     """Return redacted versions of an object before and after a change, for display in a diff."""
     if current is None:
         return {}, _redact_object(dry_run_result, {})

@@ -95,7 +95,7 @@ def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
     profile = cluster.profile
     warnings = []
 
-    ignored_tables = deploy_config.list_ignored_tables(profile, config["values"]) if config else []
+    ignored_tables = deploy_config.list_ignored_toml_tables(profile, config["values"]) if config else []
     if ignored_tables:
         warnings.append(
             "These TOML tables in config.values have no effect, because no version of the server reads them:"
@@ -145,12 +145,12 @@ def build_namespace(cluster: ClusterSpec) -> Object:
 
 def build_config_maps(cluster: ClusterSpec, files: t.Mapping[str, str], versioned: bool) -> list[Object]:
     """Return the ConfigMap with the configuration files and, if ``versioned`` is set, its immutable copy."""
-    unversioned = _build_object(cluster, "v1", "ConfigMap", cluster.config_map_name, data=files)
+    unversioned = _build_kubernetes_object(cluster, "v1", "ConfigMap", cluster.config_map_name, data=files)
     if not versioned:
         return [unversioned]
     return [
         unversioned,
-        _build_object(
+        _build_kubernetes_object(
             cluster,
             "v1",
             "ConfigMap",
@@ -177,7 +177,7 @@ def build_pdb(cluster: ClusterSpec) -> Object:
     that member even if the others are unhealthy, and its local volume could be lost with the node.
     """
     spec = {"maxUnavailable": 1, "selector": {"matchLabels": cluster.labels}}
-    return _build_object(cluster, "policy/v1", "PodDisruptionBudget", cluster.name, spec=spec)
+    return _build_kubernetes_object(cluster, "policy/v1", "PodDisruptionBudget", cluster.name, spec=spec)
 
 
 def build_statefulset(
@@ -197,7 +197,7 @@ def build_statefulset(
         not use them.
     """
     profile = cluster.profile
-    credential_env = admin_credentials.build_env_vars(profile, admin_secret_name)
+    credential_env = admin_credentials.build_credential_env_vars(profile, admin_secret_name)
     annotations = stringify_values("statefulset.annotations", options["annotations"])
     template = {
         "metadata": {"labels": cluster.labels, **_drop_empty_fields(annotations=annotations)},
@@ -222,7 +222,7 @@ def build_statefulset(
     }
     if profile.first_ordinal:
         spec["ordinals"] = {"start": profile.first_ordinal}
-    statefulset = _build_object(cluster, "apps/v1", "StatefulSet", cluster.name, spec=spec)
+    statefulset = _build_kubernetes_object(cluster, "apps/v1", "StatefulSet", cluster.name, spec=spec)
     # Annotate the StatefulSet itself, because annotating the pod template would restart the members.
     statefulset["metadata"]["annotations"] = {PROFILE_ANNOTATION: profile.name}
     if profile.first_ordinal != PROFILES[profile.name].first_ordinal:
@@ -241,7 +241,7 @@ def _build_pod_spec(
     profile = cluster.profile
     address_env = [
         {"name": name, "value": value}
-        for name, value in node_address.build_env(cluster, files).items()
+        for name, value in node_address.build_dns_name_env_var(cluster, files).items()
         if name not in options["env"]
     ]
     env = [*_build_env_vars(profile, options["env"], generation), *address_env, *extra_env]
@@ -381,13 +381,13 @@ def adapt_readiness_probe_to_version(profile: Profile, container: Object, versio
         return
 
     for handler_type, handler_fields in old_handler.items():
-        if not _has_fields(probe.get(handler_type), handler_fields):
+        if not _has_expected_fields(probe.get(handler_type), handler_fields):
             return
     other_fields = {key: value for key, value in probe.items() if key not in old_handler}
     container["readinessProbe"] = {**other_fields, **new_handler}
 
 
-def _has_fields(current: object, expected: Object) -> bool:
+def _has_expected_fields(current: object, expected: Object) -> bool:
     """Return whether ``current`` has all expected fields. Defaults that the API server added are ignored."""
     if not isinstance(current, dict):
         return False
@@ -411,7 +411,9 @@ def _build_env_vars(profile: Profile, user_env: Options, generation: int) -> lis
     return env
 
 
-def _build_object(cluster: ClusterSpec, api_version: str, kind: str, name: str, **fields: t.Any) -> Object:
+def _build_kubernetes_object(
+    cluster: ClusterSpec, api_version: str, kind: str, name: str, **fields: t.Any
+) -> Object:
     metadata = {"name": name, "namespace": cluster.namespace, "labels": cluster.labels}
     return copy.deepcopy({"apiVersion": api_version, "kind": kind, "metadata": metadata, **fields})
 

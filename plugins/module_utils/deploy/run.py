@@ -51,10 +51,10 @@ class DeployPlan:
     @property
     def template_change(self) -> plan.ObjectChange | None:
         """Return the StatefulSet's change if its pod template differs; otherwise None."""
-        return plan.find_template_change(self.changes)
+        return plan.find_pod_template_change(self.changes)
 
     @property
-    def staged_template_change(self) -> plan.ObjectChange | None:
+    def deferred_template_change(self) -> plan.ObjectChange | None:
         """Return the pod template change if it needs a rolling update; otherwise None.
 
         This module does not write such a change. The members are updated later, with health checks.
@@ -67,12 +67,12 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     deploy_plan = _build_plan(ctx)
     if not ctx.check_mode:
         _apply_plan(ctx, deploy_plan)
-    revive_actions = _revive_members(ctx, deploy_plan)
+    revive_actions = _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan)
     with report_changed_on_error(
         bool(revive_actions) or any(change.action != "unchanged" for change in deploy_plan.changes)
     ):
         started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
-    result = _finalize_and_build_result(ctx, deploy_plan, revive_actions)
+    result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
     return {**result, "changed": result["changed"] or started}
 
 
@@ -98,34 +98,38 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
     render.validate_options(cluster, params, is_image_specified)
     # A deployment defines the object defaults itself and does not inherit them from the StatefulSet.
     ctx.object_defaults.inherit_from_statefulset(None)
-    facts = replace(apply.read_facts(ctx.kube, cluster, params), is_image_specified=is_image_specified)
+    facts = replace(apply.read_deploy_facts(ctx.kube, cluster, params), is_image_specified=is_image_specified)
     existing_objects.set_default_openshift_user(
         sts_options, facts.namespace, None if facts.is_first_start_unfinished else facts.statefulset
     )
     if not is_image_specified:
         existing_objects.keep_current_image(sts_options, facts.statefulset, cluster.profile.container_name)
 
-    changes, force = _check_and_dry_run(ctx, cluster, facts)
+    changes, force = _check_preconditions_and_dry_run(ctx, cluster, facts)
     deploy_plan = DeployPlan(cluster, facts, changes, [], force)
-    if deploy_plan.staged_template_change and facts.is_scaled_in:
+    if deploy_plan.deferred_template_change and facts.is_scaled_in:
         raise_first(
-            [member_startup.build_scaled_in_template_error(cluster, deploy_plan.staged_template_change)]
+            [
+                member_startup.build_error_for_update_while_scaled_in(
+                    cluster, deploy_plan.deferred_template_change
+                )
+            ]
         )
-    if deploy_plan.staged_template_change and not params["stage"]:
-        raise_first([plan.build_template_changed_error(deploy_plan.staged_template_change)])
+    if deploy_plan.deferred_template_change and not params["stage"]:
+        raise_first([plan.build_template_changed_error(deploy_plan.deferred_template_change)])
     if (
-        deploy_plan.staged_template_change
-        and deploy_plan.staged_template_change.current
+        deploy_plan.deferred_template_change
+        and deploy_plan.deferred_template_change.current
         and not is_image_specified
     ):
         refusal = existing_objects.check_unfinished_image_update(
-            deploy_plan.staged_template_change.current,
+            deploy_plan.deferred_template_change.current,
             facts.list_reusable_pvcs(cluster),
             sts_options["image"],
         )
         raise_first([refusal] if refusal else [])
     if sts_options:
-        deploy_plan.pvc_guard_changes = apply.plan_pvc_guard_changes(
+        deploy_plan.pvc_guard_changes = apply.plan_pvc_finalizer_changes(
             ctx.kube, cluster, sts_options["guard_claims"], facts
         )
     return deploy_plan
@@ -134,7 +138,7 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
 def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     """Write all planned changes except a pod template change that needs a rolling update."""
     facts_with_namespace = replace(deploy_plan.facts, namespace={})
-    deploy_plan.changes = admission_checks.create_namespace_and_dry_run(
+    deploy_plan.changes = admission_checks.create_namespace_and_dry_run_objects(
         ctx.kube,
         deploy_plan.changes,
         lambda objects: apply.dry_run_objects(
@@ -142,8 +146,8 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
         ),
     )
     # Patch the PVCs first, while the resourceVersions that were read are still current.
-    apply.apply_pvc_guard_changes(ctx.kube, deploy_plan.pvc_guard_changes)
-    staged_change = deploy_plan.staged_template_change
+    apply.apply_pvc_finalizer_changes(ctx.kube, deploy_plan.pvc_guard_changes)
+    staged_change = deploy_plan.deferred_template_change
     changes = [change for change in deploy_plan.changes if change is not staged_change]
     sts_changes = [change for change in changes if change.desired["kind"] == "StatefulSet"]
     apply.apply_changes(
@@ -153,11 +157,11 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     if (
         sts_options
         and facts.needs_bootstrap
-        and bootstrap.supports_join_guard(cluster.profile, sts_options["image"])
+        and bootstrap.supports_split_brain_guard(cluster.profile, sts_options["image"])
     ):
         name, files = config_plan.resolve_mounted_config(cluster, ctx.params, facts)
         bootstrap_run.make_config_map_mutable(
-            ctx.kube, cluster, name, files, bootstrap.count_started_members(facts.statefulset)
+            ctx.kube, cluster, name, files, bootstrap.get_replicas_to_resume_with(facts.statefulset)
         )
     apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
     if any(change.current and is_blocking_evictions(change.current) for change in deploy_plan.changes):
@@ -175,7 +179,9 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
         ctx.kube.merge_patch("StatefulSet", ctx.namespace, ctx.name, patch)  # the other changes are staged
 
 
-def _revive_members(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[dict[str, str]]:
+def _replace_stuck_pods_and_undo_scale_in(
+    ctx: ModuleContext, deploy_plan: DeployPlan
+) -> list[dict[str, str]]:
     """Start members that would otherwise stay down, and return the actions that were taken.
 
     During a cluster's first start, unready pods with an outdated pod template are deleted. A StatefulSet that
@@ -195,7 +201,7 @@ def _revive_members(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[dict[st
     return actions
 
 
-def _finalize_and_build_result(
+def _finish_deployment_and_build_result(
     ctx: ModuleContext, deploy_plan: DeployPlan, revive_actions: list[dict[str, str]]
 ) -> dict[str, t.Any]:
     """Finish the deployment and return the module result.
@@ -203,19 +209,25 @@ def _finalize_and_build_result(
     This deletes the unused ConfigMap and Secret copies, and records the members' PVCs in annotations.
     """
     params, sts_options = ctx.params, ctx.params["statefulset"]
-    cluster, facts, staged_change = deploy_plan.cluster, deploy_plan.facts, deploy_plan.staged_template_change
+    cluster, facts, staged_change = (
+        deploy_plan.cluster,
+        deploy_plan.facts,
+        deploy_plan.deferred_template_change,
+    )
     template = staged_change.dry_run_result["spec"]["template"] if staged_change else {}
-    pruned = _prune_unused_copies(ctx, cluster, facts, deploy_plan.changes, template) if sts_options else []
+    pruned = (
+        _prune_unused_config_copies(ctx, cluster, facts, deploy_plan.changes, template) if sts_options else []
+    )
     is_bootstrapping = (
         facts.needs_bootstrap and bool(sts_options) and not _should_continue_bootstrap(ctx, deploy_plan)
     )
     pvc_record_result, annotated_pvcs, unannotated_pvcs = (
-        _record_pvcs(ctx, deploy_plan, is_bootstrapping)
+        _record_pvcs_in_annotations(ctx, deploy_plan, is_bootstrapping)
         if params["record_claims"]
         else (PvcRecordResult(), [], [])
     )
     if ctx.check_mode and sts_options and params["record_claims"]:
-        annotated_pvcs += apply.list_uncreated_pvcs(cluster, facts)
+        annotated_pvcs += apply.list_pvcs_not_yet_created(cluster, facts)
 
     creates_network_policy = sts_options and sts_options["network_policy"] and facts.statefulset is None
     enforcement_warnings = (
@@ -226,7 +238,9 @@ def _finalize_and_build_result(
         change for change in deploy_plan.pvc_guard_changes if change.action != "unchanged"
     ]
     differing = [change for change in changes if change.action != "unchanged"]
-    mask_secret_name = admin_credentials.build_secret_name_masker(cluster, facts.admin_secret, ctx.check_mode)
+    mask_secret_name = admin_credentials.make_secret_hash_redactor(
+        cluster, facts.admin_secret, ctx.check_mode
+    )
     actions = [
         {
             "action": change.action,
@@ -248,7 +262,7 @@ def _finalize_and_build_result(
         "template": template,
         "bootstrapping": is_bootstrapping,
         "broker": _build_broker_connection_info(ctx, deploy_plan) if sts_options else None,
-        "unguarded": apply.list_uncreated_pvcs(cluster, facts)
+        "unguarded": apply.list_pvcs_not_yet_created(cluster, facts)
         if sts_options and sts_options["guard_claims"]
         else [],
         "unrecorded": sorted({*pvc_record_result.unrecorded_pvcs, *unannotated_pvcs}),
@@ -259,7 +273,7 @@ def _finalize_and_build_result(
             *pvc_record.build_record_actions(ctx.name, pvc_record_result),
             *data_annotations.build_pvc_record_actions(annotated_pvcs),
         ],
-        "admin_secret": admin_credentials.build_secret_result(
+        "admin_secret": admin_credentials.build_admin_secret_summary(
             facts.admin_secret, {change.desired["kind"] for change in changes}
         ),
         "diff": [_build_diff(change, mask_secret_name) for change in differing],
@@ -286,7 +300,7 @@ def _build_broker_connection_info(ctx: ModuleContext, deploy_plan: DeployPlan) -
     """Return the settings that a broker needs to connect after this deployment."""
     cluster, facts, statefulset = deploy_plan.cluster, deploy_plan.facts, deploy_plan.facts.statefulset
     config = config_plan.build_desired_member_config(cluster, ctx.params, facts)
-    if statefulset and plan.is_adopted(cluster, facts):
+    if statefulset and plan.must_keep_existing_pod_template(cluster, facts):
         (config,) = active_config.read_member_configs(
             ctx.kube, cluster.profile, cluster.namespace, [statefulset["spec"]["template"]]
         )
@@ -301,7 +315,7 @@ def _build_broker_connection_info(ctx: ModuleContext, deploy_plan: DeployPlan) -
     return broker_access.build_connection_info(cluster.profile, config, policy, policy_known=True)
 
 
-def _record_pvcs(
+def _record_pvcs_in_annotations(
     ctx: ModuleContext, deploy_plan: DeployPlan, is_bootstrapping: bool
 ) -> tuple[PvcRecordResult, list[str], list[str]]:
     """Record in annotations which PVC each member uses, and which server image writes to each PVC.
@@ -331,7 +345,7 @@ def _is_bootstrapping(ctx: ModuleContext) -> bool:
     return bool(names.get_bootstrap_replica_count(ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) or {}))
 
 
-def _prune_unused_copies(
+def _prune_unused_config_copies(
     ctx: ModuleContext,
     cluster: settings.ClusterSpec,
     facts: plan.DeployFacts,
@@ -349,13 +363,13 @@ def _prune_unused_copies(
         )
     pending_template = {"spec": template["spec"]} if template else None
     if ctx.check_mode:
-        unused = prune.find_unused_copies(ctx.kube, cluster, pending_template, current)
+        unused = prune.find_unused_config_copies(ctx.kube, cluster, pending_template, current)
     else:
-        unused = prune.delete_unused_copies(ctx, cluster, pending_template, current)
+        unused = prune.delete_unused_config_copies(ctx, cluster, pending_template, current)
     return [{"action": "delete", "kind": obj["kind"], "name": obj["metadata"]["name"]} for obj in unused]
 
 
-def _check_and_dry_run(
+def _check_preconditions_and_dry_run(
     ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts
 ) -> tuple[list[plan.ObjectChange], bool]:
     """Check the preconditions and dry-run all objects.
@@ -366,21 +380,21 @@ def _check_and_dry_run(
     :raises Refused: a precondition failed, or another tool created the StatefulSet and ``adopt`` is not set.
     """
     params, statefulset = ctx.params, facts.statefulset
-    raise_first(member_startup.check_statefulset_terminating(statefulset))
+    raise_first(member_startup.check_statefulset_not_terminating(statefulset))
     objects = apply.build_desired_objects(cluster, params, facts)
     require_driver = bool(params["storage"] and params["storage"]["require_driver"])
     refusals = [
         *plan.check_preconditions(cluster, facts, objects, require_driver),
-        *config_plan.list_settings_refusals(cluster, params, facts),
+        *config_plan.check_raft_group_counts_unchanged(cluster, params, facts),
     ]
     raise_first(ignore_node_size_if_autoscaled(ctx.kube, refusals))
-    if statefulset is None or not plan.is_adopted(cluster, facts):
+    if statefulset is None or not plan.must_keep_existing_pod_template(cluster, facts):
         changes = apply.dry_run_objects(ctx.kube, cluster, objects, facts, params["force"])
         if facts.namespace is not None:
-            admission_checks.check_member_admission(
+            admission_checks.check_pod_and_pvc_admission(
                 ctx.kube, changes, bool(facts.orphaned_pods or facts.list_reusable_pvcs(cluster))
             )
-        return apply.avoid_needless_template_change(
+        return apply.keep_pod_template_if_options_unchanged(
             ctx.kube, cluster, params, facts, changes, params["force"]
         ), params["force"]
     changes = apply.dry_run_objects(
@@ -400,8 +414,8 @@ def _build_diff(change: plan.ObjectChange, mask_secret_name: t.Callable[[str], s
     header = mask_secret_name(f"{change.desired['kind']} {change.desired['metadata']['name']}")
     before, after = (
         mask_secret_name(yaml.safe_dump(obj, sort_keys=True)) if obj else ""
-        for obj in redacted_diff.build_before_and_after(
-            change.current, bootstrap.preview_after_bootstrap(change.dry_run_result)
+        for obj in redacted_diff.redact_old_and_new_object(
+            change.current, bootstrap.predict_object_after_bootstrap(change.dry_run_result)
         )
     )
     return {"before_header": header, "after_header": header, "before": before, "after": after}

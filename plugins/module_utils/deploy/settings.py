@@ -158,7 +158,7 @@ def is_default_image(value: str) -> bool:
     return value.removeprefix("docker.io/") == DEFAULT_IMAGE
 
 
-def format_published_image_hint(namespace: str, name: str) -> str:
+def format_hint_to_use_published_image(namespace: str, name: str) -> str:
     """Return the hint for a first deployment that failed because the default image is not published.
 
     The hint contains the command that deploys a published image instead.

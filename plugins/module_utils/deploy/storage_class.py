@@ -90,14 +90,14 @@ def parse_parameters(provisioner: str, configured: Options | None) -> dict[str, 
     return parameters
 
 
-def format_alternatives_hint(classes: t.Sequence[Object] | None) -> str:
+def format_available_classes_hint(classes: t.Sequence[Object] | None) -> str:
     """Return a hint that lists the available StorageClasses and the variables that select one.
 
     :param classes: the cluster's StorageClasses; None if they are unknown.
     """
     ordered = sorted(
         classes or (),
-        key=lambda storage_class: (not _is_default(storage_class), storage_class["metadata"]["name"]),
+        key=lambda storage_class: (not _is_default_class(storage_class), storage_class["metadata"]["name"]),
     )
     name = ordered[0]["metadata"]["name"] if ordered else "NAME"
     variables = f"-e pc_storage_class={name} -e pc_storage_class_managed=false"
@@ -110,13 +110,13 @@ def format_alternatives_hint(classes: t.Sequence[Object] | None) -> str:
         )
     listing = ", ".join(
         f"{storage_class['metadata']['name']}"
-        f" ({storage_class['provisioner']}{', default' * _is_default(storage_class)})"
+        f" ({storage_class['provisioner']}{', default' * _is_default_class(storage_class)})"
         for storage_class in ordered
     )
     return f"Available StorageClasses: {listing}. Select one with ``{variables}``."
 
 
-def _is_default(storage_class: Object) -> bool:
+def _is_default_class(storage_class: Object) -> bool:
     return (storage_class["metadata"].get("annotations") or {}).get(DEFAULT_CLASS_ANNOTATION) == "true"
 
 
@@ -143,7 +143,7 @@ def check_storage_class(
         ]
         installed = ", ".join(sorted(drivers)) or "none"
         hint = (
-            f"{format_alternatives_hint(usable)} Alternatively, install the missing CSI driver, or choose"
+            f"{format_available_classes_hint(usable)} Alternatively, install the missing CSI driver, or choose"
             f" another driver with ``pc_storage_provisioner``. Installed CSI drivers: {installed}. For a"
             " provisioner that is not a CSI driver, set ``pc_storage_require_driver=false``."
         )

@@ -18,12 +18,12 @@ from ..volumes import data_annotations
 CREATED_TOGETHER_SECONDS = 3
 
 
-def has_server_never_run(pvcs: t.Iterable[Object], pods: t.Sequence[Object]) -> bool:
+def are_pvcs_untouched_by_server(pvcs: t.Iterable[Object], pods: t.Sequence[Object]) -> bool:
     """Return True only if it is certain that no RobustMQ server has ever run on these PVCs."""
-    return all(_is_unused(pvc, find_mounting_pod(pvc, pods)) for pvc in pvcs)
+    return all(_is_pvc_untouched_by_server(pvc, find_pod_that_mounts_pvc(pvc, pods)) for pvc in pvcs)
 
 
-def find_mounting_pod(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
+def find_pod_that_mounts_pvc(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
     """Return the pod that mounts the PVC, if there is one."""
     for pod in pods:
         mounted = (volume.get("persistentVolumeClaim", {}) for volume in pod["spec"].get("volumes") or ())
@@ -32,7 +32,7 @@ def find_mounting_pod(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
     return None
 
 
-def build_first_pod_patch(pvc: Object, pod: Object) -> Object:
+def build_first_pod_annotation_patch(pvc: Object, pod: Object) -> Object:
     """Return the merge patch that annotates the PVC with the pod's UID.
 
     The annotation shows that no earlier pod has run a server on the PVC.
@@ -41,7 +41,7 @@ def build_first_pod_patch(pvc: Object, pod: Object) -> Object:
     return {"metadata": {"resourceVersion": pvc["metadata"]["resourceVersion"], "annotations": annotations}}
 
 
-def _is_unused(pvc: Object, pod: Object | None) -> bool:
+def _is_pvc_untouched_by_server(pvc: Object, pod: Object | None) -> bool:
     spec, meta = pvc["spec"], pvc["metadata"]
     if (
         spec.get("dataSource")
@@ -52,10 +52,15 @@ def _is_unused(pvc: Object, pod: Object | None) -> bool:
     if not spec.get("volumeName"):
         return True
     is_newly_provisioned = spec["volumeName"].endswith(meta["uid"])  # a reused volume can contain any data
-    return is_newly_provisioned and pod is not None and _is_first_pod(pvc, pod) and has_never_started(pod)
+    return (
+        is_newly_provisioned
+        and pod is not None
+        and _is_first_pod_to_mount_pvc(pvc, pod)
+        and has_pod_never_started(pod)
+    )
 
 
-def _is_first_pod(pvc: Object, pod: Object) -> bool:
+def _is_first_pod_to_mount_pvc(pvc: Object, pod: Object) -> bool:
     if (pvc["metadata"].get("annotations") or {}).get(names.FIRST_POD_ANNOTATION) == pod["metadata"]["uid"]:
         return True
     pvc_created, pod_created = (
@@ -66,7 +71,7 @@ def _is_first_pod(pvc: Object, pod: Object) -> bool:
     return abs(pod_created - pvc_created) <= CREATED_TOGETHER_SECONDS
 
 
-def has_never_started(pod: Object) -> bool:
+def has_pod_never_started(pod: Object) -> bool:
     """Return whether the pod is unscheduled, or the kubelet reports that it could not start the server."""
     if not pod["spec"].get("nodeName"):
         return True

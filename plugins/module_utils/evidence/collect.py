@@ -46,7 +46,7 @@ class CollectedItems:
         return self.content_by_path.get(archive_path)
 
 
-def collect_items(ctx: ModuleContext, client: CliClient, tail: int) -> CollectedItems:
+def collect_bundle_items(ctx: ModuleContext, client: CliClient, tail: int) -> CollectedItems:
     """Collect the content of the support bundle.
 
     That is the cluster's health report, Kubernetes objects, events, logs, receipts (operation records) and
@@ -64,7 +64,7 @@ def collect_items(ctx: ModuleContext, client: CliClient, tail: int) -> Collected
             collected.collect_item,
             "events.json",
             client.get_objects,
-            selection.get_qualified_resource("Event"),
+            selection.get_qualified_resource_name("Event"),
         )
         statefulsets = (
             collected.collect_item(
@@ -90,8 +90,8 @@ def collect_items(ctx: ModuleContext, client: CliClient, tail: int) -> Collected
         config_maps = futures["ConfigMap"].result() or []
         revisions = futures["ControllerRevision"].result() or []
 
-        for kind, names in selection.find_backing_objects(pods, pvcs).items():
-            resources = [f"{selection.get_qualified_resource(kind)}/{name}" for name in names]
+        for kind, names in selection.find_nodes_and_storage_in_use(pods, pvcs).items():
+            resources = [f"{selection.get_qualified_resource_name(kind)}/{name}" for name in names]
             pool.submit(
                 collected.collect_item, selection.get_archive_path(kind), client.get_objects, *resources
             )
@@ -115,7 +115,7 @@ def collect_items(ctx: ModuleContext, client: CliClient, tail: int) -> Collected
 
 
 def _fetch_statefulset(client: CliClient, name: str) -> list[Object]:
-    statefulsets = client.get_objects(f"{selection.get_qualified_resource('StatefulSet')}/{name}")
+    statefulsets = client.get_objects(f"{selection.get_qualified_resource_name('StatefulSet')}/{name}")
     if not statefulsets:
         raise Unreachable(f"StatefulSet {name} does not exist.")
     return statefulsets
@@ -124,7 +124,7 @@ def _fetch_statefulset(client: CliClient, name: str) -> list[Object]:
 def _fetch_cluster_objects(client: CliClient, kind: str, cluster: selection.ClusterIdentity) -> list[Object]:
     return [
         obj
-        for obj in client.get_objects(selection.get_qualified_resource(kind))
+        for obj in client.get_objects(selection.get_qualified_resource_name(kind))
         if selection.belongs_to_cluster(kind, obj, cluster)
     ]
 

@@ -18,10 +18,10 @@ from ..errors import BadInput, PcError
 from ..redact import Redactor
 from ..server.profiles import Profile
 from . import collect, oc, selection
-from .collect import collect_items
+from .collect import collect_bundle_items
 
 
-def collect_evidence(ctx: ModuleContext) -> dict[str, t.Any]:
+def collect_support_bundle(ctx: ModuleContext) -> dict[str, t.Any]:
     """Collect the support bundle, redact its secrets, write the archive and return the module's result."""
     params, now = ctx.params, datetime.now(UTC)
     if params["tail"] < 1:
@@ -48,7 +48,7 @@ def collect_evidence(ctx: ModuleContext) -> dict[str, t.Any]:
                 "notes": selection.list_bundle_limitations(profile),
             }
         collect.ensure_writable_directory(directory)
-        collected = collect_items(
+        collected = collect_bundle_items(
             ctx, oc.CliClient(binary_path, connection, ctx.namespace, params["item_timeout"]), params["tail"]
         )
     redactor = Redactor(

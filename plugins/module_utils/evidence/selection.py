@@ -45,7 +45,7 @@ class ContainerLog(t.NamedTuple):
         return f"logs/{self.pod}/{self.container}{'.previous' if self.is_previous else ''}.log"
 
 
-def get_qualified_resource(kind: str) -> str:
+def get_qualified_resource_name(kind: str) -> str:
     """Return the kind's resource name with its API group, which is unambiguous for ``oc`` and ``kubectl``."""
     group, plural = rest.get_group_and_plural(kind)
     return f"{plural}.{group}" if group else plural
@@ -94,7 +94,7 @@ def belongs_to_cluster(kind: str, obj: Object, cluster: ClusterIdentity) -> bool
     return has_name_prefix and labels.get("component", cluster.name) == cluster.name
 
 
-def find_backing_objects(pods: list[Object], pvcs: list[Object]) -> dict[str, list[str]]:
+def find_nodes_and_storage_in_use(pods: list[Object], pvcs: list[Object]) -> dict[str, list[str]]:
     """Return the names of the Nodes, PersistentVolumes and StorageClasses that the members use, by kind."""
     names_by_kind = {
         "Node": {pod["spec"].get("nodeName") for pod in pods},

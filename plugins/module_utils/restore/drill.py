@@ -101,7 +101,7 @@ class RestoreTester:
         cluster_spec = ClusterSpec(
             self.scratch_namespace, journal.name, journal.replicas, "cluster.local", self.profile
         )
-        admin_secrets = admin_secret.build_throwaway_secrets(cluster_spec, statefulset)
+        admin_secrets = admin_secret.build_restore_test_secrets(cluster_spec, statefulset)
         for secret in admin_secrets:
             self._create_with_drill_labels(secret)
 

@@ -46,7 +46,7 @@ def dry_run_drill_objects(
     cluster_spec = ClusterSpec(
         journal.scratch_namespace, journal.name, journal.replicas, "cluster.local", profile
     )
-    admin_secrets = admin_secret.build_throwaway_secrets(cluster_spec, statefulset)
+    admin_secrets = admin_secret.build_restore_test_secrets(cluster_spec, statefulset)
     _check_secrets_readable(
         kube, journal, statefulset, [secret["metadata"]["name"] for secret in admin_secrets]
     )

@@ -136,7 +136,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     cluster_spec = settings.ClusterSpec(ctx.namespace, ctx.name, journal.replicas, "cluster.local", profile)
     if not refusals:
         manifest_with_services = manifest_objects.add_missing_services(manifest, cluster_spec)
-        manifest = admin_secret.add_missing_secrets_to_manifest(
+        manifest = admin_secret.add_missing_secrets_to_backup_manifest(
             ctx.kube, cluster_spec, manifest_with_services, target.statefulset, params["admin_secret"]
         )
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)

@@ -19,7 +19,7 @@ from ..cluster.raft import HealthLimits
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
 from ..deploy import node_address
-from ..deploy.active_config import read_broker_access, read_template_config
+from ..deploy.active_config import read_broker_connection_info, read_pod_template_config
 from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
@@ -95,9 +95,9 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     )
     broker = None
     if statefulset:
-        config = read_template_config(ctx.kube, observer.profile, statefulset)
-        broker = read_broker_access(ctx.kube, observer.profile, statefulset["metadata"], config)
-        warnings += node_address.list_warnings(observer.profile, config, bool(single_copies))
+        config = read_pod_template_config(ctx.kube, observer.profile, statefulset)
+        broker = read_broker_connection_info(ctx.kube, observer.profile, statefulset["metadata"], config)
+        warnings += node_address.list_unsafe_restart_warnings(observer.profile, config, bool(single_copies))
     for warning in warnings:
         health = evaluation.add_health_warning(health, warning)
     return _build_result_or_fail(wait_result, health, single_copies, broker, params)

@@ -64,7 +64,7 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     change = active_config.TemplateChange(kube, ctx.profile, statefulset, template, rebuilt_config_maps)
     # An unfinished rollout skips these checks: if it changed the raft groups, that change must be undone.
     if not history.has_unfinished_rollout(statefulset):
-        raise_first(change.list_refusals())
+        raise_first(change.check_raft_group_counts())
     details = {
         "warnings": change.open_engine_port(dry_run=True),
         "revision": target["metadata"]["name"],

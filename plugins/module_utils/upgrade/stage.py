@@ -15,7 +15,7 @@ from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
 from ..deploy import admission_checks
 from ..deploy.config import find_unsupported_key, parse_peer_addresses
-from ..deploy.plan import check_requests_fit_a_node
+from ..deploy.plan import check_resource_requests_fit_on_a_node
 from ..deploy.preserved_settings import MemberConfig
 from ..deploy.render import build_config_maps
 from ..deploy.settings import ClusterSpec
@@ -124,7 +124,7 @@ def check_preconditions(
         *checks.check_external_template_change(observation, namespace),
         *checks.check_members_schedulable(observation, {member.ordinal for member in observation.members}),
         *check_pods_can_start(kube, staged, planned_config_maps),
-        *check_requests_fit_a_node(requests, kube.list_objects("Node").items),
+        *check_resource_requests_fit_on_a_node(requests, kube.list_objects("Node").items),
         *checks.check_cluster_health(observation, health, observation.members[-1:], staged.statefulset),
     ]
     return ignore_node_size_if_autoscaled(kube, refusals)

@@ -70,7 +70,7 @@ def stage_template(ctx: ModuleContext) -> dict[str, t.Any]:
         change = active_config.TemplateChange(
             kube, ctx.profile, statefulset, staged.patched_statefulset["spec"]["template"], config_maps
         )
-        raise_first(change.list_refusals())
+        raise_first(change.check_raft_group_counts())
         plan["notes"] += resize_run.describe_resize_plan(
             ctx, statefulset, staged.patched_statefulset["spec"]["template"]
         )

@@ -140,7 +140,7 @@ def build_config_maps(
     if log_table:
         current = {**current, "log": log_table}
     config_text = config.render_config_with_overrides(
-        spec, config.merge_settings(current, preserved_settings or {}), overrides, version
+        spec, config.merge_settings_into_config(current, preserved_settings or {}), overrides, version
     )
 
     logger_files = config.render_logger_config(profile, log_level)

@@ -20,7 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
     CLUSTER_SPEC,
     ModuleContext,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import collect_evidence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import (
+    collect_support_bundle,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
     EVIDENCE_PERMISSIONS,
     Permission,
@@ -61,7 +63,7 @@ def collect(cluster: Cluster, dest: pathlib.Path, **options: t.Any) -> Object:
         for spec in (AUTH_SPEC, CLUSTER_SPEC, pc_evidence.SPEC)
         for name, option in spec.items()
     }
-    return collect_evidence(
+    return collect_support_bundle(
         ModuleContext({**defaults, "namespace": cluster.namespace, "dest": str(dest), **options}, False)
     )
 

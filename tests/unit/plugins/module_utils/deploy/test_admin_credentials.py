@@ -82,7 +82,7 @@ def overridden(text: str, environment: t.Mapping[str, str]) -> str:
 def variables(copy: dict[str, t.Any]) -> dict[str, str]:
     """What the kubelet makes of the template's variables and the copy."""
     found = {}
-    for each in admin_credentials.build_env_vars(V0_4, copy["metadata"]["name"]):
+    for each in admin_credentials.build_credential_env_vars(V0_4, copy["metadata"]["name"]):
         reference = each["valueFrom"]["secretKeyRef"]
         assert reference["name"] == copy["metadata"]["name"] and "optional" not in reference, (
             "a member without its login does not start"
@@ -101,7 +101,7 @@ def test_the_server_reads_what_the_secret_holds_whatever_is_in_it(
     text = overridden(
         CONFIG["server.toml"],
         {
-            **variables(admin_credentials.build_secret_copy(cluster("v0_4"), login)),
+            **variables(admin_credentials.build_immutable_secret_copy(cluster("v0_4"), login)),
             "ROBUST_MQ_SERVER_BROKER_ID": "3",
         },
     )
@@ -140,7 +140,8 @@ def test_quotes_signs_and_far_letters_come_through(text: str) -> None:
     assert (
         tomllib.loads(
             overridden(
-                CONFIG["server.toml"], variables(admin_credentials.build_secret_copy(cluster("v0_4"), login))
+                CONFIG["server.toml"],
+                variables(admin_credentials.build_immutable_secret_copy(cluster("v0_4"), login)),
             )
         )["admin"]["password"]
         == text
@@ -198,11 +199,11 @@ def test_what_cannot_be_a_login_is_refused_by_its_key_and_never_by_its_value(
 @given(password=TEXTS)
 def test_the_name_of_a_copy_tells_nothing_without_the_secret_of_the_tokens(password: str) -> None:
     one, two = (admin_credentials.Credentials("ops", password, JWT + more) for more in ("", "."))
-    names = [admin_credentials.build_secret_copy_name(cluster("v0_4"), login) for login in (one, two)]
+    names = [admin_credentials.build_immutable_secret_name(cluster("v0_4"), login) for login in (one, two)]
     assert names[0] != names[1] and all(
         cluster_names.is_admin_secret_copy(name, "placement-center") for name in names
     )
-    assert admin_credentials.build_secret_copy_name(cluster("v0_4"), one) == names[0]
+    assert admin_credentials.build_immutable_secret_name(cluster("v0_4"), one) == names[0]
     assert len(password) < 4 or password not in repr(one)
 
 
@@ -394,28 +395,28 @@ def test_a_broker_whose_first_user_has_everybodys_password_is_refused(
 
 
 def test_a_diff_shows_of_a_secret_its_keys_alone() -> None:
-    copy = admin_credentials.build_secret_copy(
+    copy = admin_credentials.build_immutable_secret_copy(
         cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
     )
     copy["metadata"]["annotations"] = {
         "kubectl.kubernetes.io/last-applied-configuration": json.dumps(copy["data"])
     }
-    told = json.dumps(redacted_diff.build_before_and_after(None, copy))
+    told = json.dumps(redacted_diff.redact_old_and_new_object(None, copy))
     assert all(key in told for key in GOOD) and not any(value in told for value in copy["data"].values())
 
 
 def test_a_plan_does_not_tell_a_name_that_is_random() -> None:
     new, known = (admin_credentials.AdminSecret(secret(**GOOD), is_new) for is_new in (True, False))
-    name = admin_credentials.build_secret_copy_name(
+    name = admin_credentials.build_immutable_secret_name(
         cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
     )
     assert (
-        admin_credentials.build_secret_name_masker(cluster("v0_4"), new, True)(f"Secret {name}")
+        admin_credentials.make_secret_hash_redactor(cluster("v0_4"), new, True)(f"Secret {name}")
         == "Secret placement-center-admin-<hash>"
     )
     assert (
-        admin_credentials.build_secret_name_masker(cluster("v0_4"), new, False)(name)
-        == admin_credentials.build_secret_name_masker(cluster("v0_4"), known, True)(name)
+        admin_credentials.make_secret_hash_redactor(cluster("v0_4"), new, False)(name)
+        == admin_credentials.make_secret_hash_redactor(cluster("v0_4"), known, True)(name)
         == name
     )
 
@@ -441,7 +442,7 @@ class Shelf:
         return obj
 
 
-OLD = admin_credentials.build_secret_copy(
+OLD = admin_credentials.build_immutable_secret_copy(
     cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
 )
 SET = apply.build_desired_objects(cluster("v0_4"), params(), facts(secret(**GOOD)))[-1]
@@ -468,7 +469,7 @@ def test_what_a_restore_makes_of_the_login(
 ) -> None:
     kept = json.dumps(PAPER)
     try:
-        found = admin_secret.add_missing_secrets_to_manifest(
+        found = admin_secret.add_missing_secrets_to_backup_manifest(
             t.cast(t.Any, Shelf(*there)), cluster("v0_4"), PAPER, SET if live else None, ""
         )
     except Refused as exc:
@@ -501,19 +502,22 @@ def test_a_login_whose_secret_is_gone_stays_what_members_have(
         admin_credentials.parse_credentials(found.secret)
         == admin_credentials.parse_credentials(secret(**GOOD))
     ) is known
-    assert admin_credentials.build_secret_result(found, {"Secret"})["made"] is not known
+    assert admin_credentials.build_admin_secret_summary(found, {"Secret"})["made"] is not known
 
 
 def test_who_may_not_know_whether_the_login_is_there_stops_no_member() -> None:
     shelf = t.cast(t.Any, Shelf(OLD, closed=True))
     with pytest.raises(Forbidden):
-        admin_secret.add_missing_secrets_to_manifest(shelf, cluster("v0_4"), PAPER, SET, "")
-    assert admin_secret.add_missing_secrets_to_manifest(shelf, cluster("contract"), PAPER, None, "") is PAPER
+        admin_secret.add_missing_secrets_to_backup_manifest(shelf, cluster("v0_4"), PAPER, SET, "")
+    assert (
+        admin_secret.add_missing_secrets_to_backup_manifest(shelf, cluster("contract"), PAPER, None, "")
+        is PAPER
+    )
 
 
 def test_a_drills_copies_get_a_login_that_nobody_is_told() -> None:
-    (one,), (two,) = (admin_secret.build_throwaway_secrets(cluster("v0_4"), SET) for _time in range(2))
+    (one,), (two,) = (admin_secret.build_restore_test_secrets(cluster("v0_4"), SET) for _time in range(2))
     assert one["metadata"]["name"] == two["metadata"]["name"] == OLD["metadata"]["name"]
     assert one["data"]["password"] != two["data"]["password"] and one["data"].keys() == OLD["data"].keys()
     bare = apply.build_desired_objects(cluster("contract"), params(), facts(None))[-1]
-    assert not admin_secret.build_throwaway_secrets(cluster("contract"), bare)
+    assert not admin_secret.build_restore_test_secrets(cluster("contract"), bare)

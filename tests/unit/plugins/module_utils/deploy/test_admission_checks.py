@@ -72,7 +72,7 @@ def opened(api: Api) -> list[ObjectChange]:
     def rehearse(objects: list[Object]) -> list[ObjectChange]:
         return [ObjectChange(each, None, api.apply(each, dry_run=True)) for each in objects]
 
-    return admission_checks.create_namespace_and_dry_run(t.cast(t.Any, api), STEPS, rehearse)
+    return admission_checks.create_namespace_and_dry_run_objects(t.cast(t.Any, api), STEPS, rehearse)
 
 
 def test_everything_is_rehearsed_once_the_namespace_is_there() -> None:
@@ -113,7 +113,9 @@ def test_who_may_not_remove_it_is_told_so() -> None:
 def test_a_namespace_that_is_there_is_left_alone() -> None:
     api = Api()
     assert (
-        admission_checks.create_namespace_and_dry_run(t.cast(t.Any, api), [STEPS[2]], lambda _objects: [])
+        admission_checks.create_namespace_and_dry_run_objects(
+            t.cast(t.Any, api), [STEPS[2]], lambda _objects: []
+        )
         == [STEPS[2]]
         and not api.done
     )
@@ -136,21 +138,21 @@ def test_what_is_wrong_with_an_object_is_learned_in_another_namespace_and_its_ru
     api = Api(apply_StatefulSet=error)
     if refused:
         with pytest.raises(InvalidObject):
-            admission_checks.dry_run_without_namespace(t.cast(t.Any, api), SET)
+            admission_checks.dry_run_before_namespace_exists(t.cast(t.Any, api), SET)
     else:
-        assert admission_checks.dry_run_without_namespace(t.cast(t.Any, api), SET).action == "create"
+        assert admission_checks.dry_run_before_namespace_exists(t.cast(t.Any, api), SET).action == "create"
 
 
 def test_a_right_that_is_missing_is_told_by_name() -> None:
     with pytest.raises(Refused, check=lambda error: mentions(error, "patch", "statefulsets", "n")):
-        admission_checks.dry_run_without_namespace(
+        admission_checks.dry_run_before_namespace_exists(
             t.cast(t.Any, Api(may_patch_statefulsets=Forbidden("no"))), SET
         )
 
 
 @pytest.mark.parametrize("error", [InvalidObject("the webhook does not support dry run"), Forbidden("no")])
 def test_a_pod_that_cannot_be_rehearsed_is_none_that_is_refused(error: PcError) -> None:
-    admission_checks.check_member_admission(t.cast(t.Any, Api(create_Pod=error)), [STEPS[2]])
+    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, Api(create_Pod=error)), [STEPS[2]])
 
 
 @pytest.mark.parametrize(
@@ -177,7 +179,7 @@ def test_the_account_of_a_new_namespace_is_waited_for(monkeypatch: pytest.Monkey
             'error looking up service account n/default: serviceaccount "default" not found'
         )
     )
-    admission_checks.check_member_admission(t.cast(t.Any, api), [STEPS[2]])
+    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, api), [STEPS[2]])
     assert len(api.done) > 1
 
 
@@ -196,6 +198,6 @@ def test_a_claim_is_rehearsed_as_the_controller_makes_it() -> None:
 
 def test_what_is_met_again_is_not_counted_twice() -> None:
     full = Api(create_Pod=InvalidObject("pods is forbidden: exceeded quota: q, requested: pods=1"))
-    admission_checks.check_member_admission(t.cast(t.Any, full), [STEPS[2]], already_in_quota=True)
+    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, full), [STEPS[2]], already_in_quota=True)
     with pytest.raises(InvalidObject, match="exceeded"):
-        admission_checks.check_member_admission(t.cast(t.Any, full), [STEPS[2]])
+        admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, full), [STEPS[2]])

@@ -64,10 +64,10 @@ def test_a_pod_goes_that_is_not_ready_and_stands_on_another_revision(found: t.An
 
 def test_a_set_that_somebody_has_deleted_is_left_to_whoever_keeps_it() -> None:
     meta: dict[str, t.Any] = {"name": "pc", "deletionTimestamp": "now", "finalizers": ["foregroundDeletion"]}
-    (refused,) = member_startup.check_statefulset_terminating({"metadata": meta})
+    (refused,) = member_startup.check_statefulset_not_terminating({"metadata": meta})
     assert refused.reason == "set_missing" and "foregroundDeletion" in str(refused)
     assert (
-        member_startup.check_statefulset_terminating({"metadata": {"name": "pc"}})
-        == member_startup.check_statefulset_terminating(None)
+        member_startup.check_statefulset_not_terminating({"metadata": {"name": "pc"}})
+        == member_startup.check_statefulset_not_terminating(None)
         == []
     )

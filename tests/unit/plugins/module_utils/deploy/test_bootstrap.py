@@ -40,7 +40,7 @@ WHOLE = recorded("whole").members
 
 def decide(*members: Member, target: int = 3) -> bootstrap.Action:
     seen: Observation = observation(members)
-    return bootstrap.decide(seen, evaluation.evaluate_health(seen, LIMITS), target)
+    return bootstrap.decide_next_action(seen, evaluation.evaluate_health(seen, LIMITS), target)
 
 
 def changed(original: Member, groups: t.Container[str] = (), **fields: t.Any) -> Member:
@@ -129,7 +129,7 @@ def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
     first = bootstrap.build_bootstrapping_statefulset(final, None)
     assert (first["spec"]["replicas"], get_bootstrap_replica_count(first)) == (1, 3)
     assert (
-        bootstrap.preview_after_bootstrap(first) == final
+        bootstrap.predict_object_after_bootstrap(first) == final
         and BOOTSTRAP_ANNOTATION not in final["metadata"]["annotations"]
     )
 
@@ -141,17 +141,17 @@ def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
 def test_the_join_guard_is_the_last_peer_and_leaves_no_trace() -> None:
     where = cluster("v0_4")
     files = config.render_config_files(where, {}, "", None)
-    guarded = bootstrap.set_join_guard(where.profile, files, True)
+    guarded = bootstrap.set_split_brain_guard(where.profile, files, True)
     assert max(config.parse_peer_addresses(where.profile, {"data": guarded}).items()) == (
         "999",
         "127.0.0.1:1228",
     )
-    assert bootstrap.set_join_guard(where.profile, guarded, False) == files
+    assert bootstrap.set_split_brain_guard(where.profile, guarded, False) == files
 
     plain, copy = render.build_config_maps(where, files, True)
-    assert bootstrap.differs_only_by_join_guard(where.profile, {"data": guarded}, copy)
-    assert not bootstrap.differs_only_by_join_guard(where.profile, {"data": files}, plain)
-    assert not bootstrap.differs_only_by_join_guard(where.profile, copy, copy)
+    assert bootstrap.differs_only_by_split_brain_guard(where.profile, {"data": guarded}, copy)
+    assert not bootstrap.differs_only_by_split_brain_guard(where.profile, {"data": files}, plain)
+    assert not bootstrap.differs_only_by_split_brain_guard(where.profile, copy, copy)
 
     commented = {"server.toml": "# ours\n" + files["server.toml"]}
-    assert bootstrap.set_join_guard(where.profile, commented, True) == commented
+    assert bootstrap.set_split_brain_guard(where.profile, commented, True) == commented

@@ -87,5 +87,5 @@ def test_what_no_revision_names_and_is_not_of_now_goes_and_nothing_that_is_no_co
         }
     }
     current = {("ConfigMap", "pc-config-0000000001"), ("Secret", "pc-admin-0000000001")}
-    gone = config.list_unreferenced_copies(there, "pc", [revision], current)
+    gone = config.list_unreferenced_config_copies(there, "pc", [revision], current)
     assert [o["metadata"]["name"] for o in gone] == ["pc-config-0000000002", "pc-admin-0000000002"]

@@ -8,8 +8,8 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.destroy import (
     filter_retained_volumes,
-    format_kept_summary,
-    list_kept_storage,
+    format_summary_of_kept_objects,
+    list_kept_pvcs_and_volumes,
 )
 
 from tests.messages import mentions
@@ -43,7 +43,7 @@ def test_volumes_that_stay_are_those_of_our_claims_that_nobody_deletes() -> None
 
 def test_claims_without_a_volume_are_each_named() -> None:
     claims = [claim("data-pc-1", "v1"), claim("data-pc-2"), claim("data-pc-3")]
-    assert list_kept_storage(claims, {"v1": "data-pc-1", "old": "data-pc-3"}) == [
+    assert list_kept_pvcs_and_volumes(claims, {"v1": "data-pc-1", "old": "data-pc-3"}) == [
         {"claim": "data-pc-1", "volume": "v1"},
         {"claim": "data-pc-2", "volume": ""},
         {"claim": "data-pc-3", "volume": ""},
@@ -52,8 +52,8 @@ def test_claims_without_a_volume_are_each_named() -> None:
 
 
 def test_what_stays_is_told_and_that_there_is_more_than_claims() -> None:
-    named = format_kept_summary(
+    named = format_summary_of_kept_objects(
         [{"claim": "data-pc-1", "volume": "v1"}, {"claim": "data-pc-2", "volume": ""}], ["pc-admin"]
     )
     assert mentions(named, "data-pc-1 v1, data-pc-2, pc-admin", "Backups", "receipts")
-    assert mentions(format_kept_summary([], []), "Backups", "receipts")
+    assert mentions(format_summary_of_kept_objects([], []), "Backups", "receipts")

@@ -176,5 +176,5 @@ class Left:
 @pytest.mark.parametrize("before, marked", [("", ["v"]), ("old", ["v"]), ("new", [])])
 def test_a_volume_is_given_up_with_the_claim_that_it_had_last(before: str, marked: list[str]) -> None:
     kube = Left("new", before)
-    assert destroy.mark_volumes_retired(t.cast(t.Any, kube), "n", {"v": NAMES[0]}, False) == marked
+    assert destroy.mark_volumes_no_longer_needed(t.cast(t.Any, kube), "n", {"v": NAMES[0]}, False) == marked
     assert kube.volume["metadata"]["annotations"] == {names.RETIRED_VOLUME_ANNOTATION: "new"}

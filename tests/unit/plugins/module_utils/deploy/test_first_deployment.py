@@ -124,7 +124,7 @@ VOLUMES = {
 
 @pytest.mark.parametrize("volume, pods, expected", VOLUMES.values(), ids=VOLUMES)
 def test_has_never_run(volume: t.Any, pods: list[t.Any], expected: bool) -> None:
-    assert unused_volumes.has_server_never_run([volume], pods) is expected
+    assert unused_volumes.are_pvcs_untouched_by_server([volume], pods) is expected
 
 
 def test_a_missing_driver_names_the_usable_classes_with_the_default_first() -> None:
@@ -147,7 +147,7 @@ def test_what_a_broker_needs() -> None:
     files = config.render_config_files(
         where, {"cluster_name": "mq", "storage_runtime": {"tcp_port": 2000}}, "", None
     )
-    member = MemberConfig("", bootstrap.set_join_guard(where.profile, files, True), PUBLISHED)
+    member = MemberConfig("", bootstrap.set_split_brain_guard(where.profile, files, True), PUBLISHED)
 
     def describe(clients: list[t.Any] | None, known: bool = True) -> t.Any:
         policy = (

@@ -133,10 +133,12 @@ def test_a_single_member_is_a_cluster_too() -> None:
 
 def test_a_set_that_was_scaled_away_says_first_what_it_lacks() -> None:
     claims = {f"data-pc-{o}": claim(o, 3) for o in (1, 2)}
-    assert [each.reason for each in leftover_volumes.list_replica_change_refusals(WHERE, 0, claims, {})] == [
+    assert [
+        each.reason for each in leftover_volumes.iter_replica_count_change_errors(WHERE, 0, claims, {})
+    ] == [
         "claim_missing",
         "replicas_changed",
     ]
-    assert [each.reason for each in leftover_volumes.list_replica_change_refusals(WHERE, 5, claims, {})] == [
-        "replicas_changed"
-    ]
+    assert [
+        each.reason for each in leftover_volumes.iter_replica_count_change_errors(WHERE, 5, claims, {})
+    ] == ["replicas_changed"]

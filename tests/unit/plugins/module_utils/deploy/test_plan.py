@@ -246,7 +246,9 @@ def test_another_template_is_refused_with_the_field_and_the_way() -> None:
     other = copy.deepcopy(CONTRACT_SET)
     other["spec"]["template"]["spec"]["containers"][0]["image"] = "robustmq/placement-center:0.4.0"
     step = ObjectChange(other, CONTRACT_SET, other)
-    assert plan.find_template_change([ObjectChange(CONTRACT_SET, CONTRACT_SET, CONTRACT_SET), step]) is step
+    assert (
+        plan.find_pod_template_change([ObjectChange(CONTRACT_SET, CONTRACT_SET, CONTRACT_SET), step]) is step
+    )
     refusal = plan.build_template_changed_error(step)
     assert (
         refusal.reason == "template_changed"

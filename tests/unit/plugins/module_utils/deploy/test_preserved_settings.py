@@ -120,7 +120,7 @@ def test_deploy_leaves_the_files_of_an_existing_cluster(patch: int, values: t.An
 def test_deleted_config_maps_are_created_as_they_were(explicit: bool) -> None:
     files = deployed(NOTHING) if explicit else implicit_files()
     facts = running(files, 6)
-    env = node_address.build_env(WHERE, files)
+    env = node_address.build_dns_name_env_var(WHERE, files)
     missing = ActiveConfigs((facts.active_configs.configs[0]._replace(files={}, env=env),))
     assert deployed(dataclasses.replace(facts, config_map=None, active_configs=missing)) == files
 
@@ -211,7 +211,9 @@ def test_an_upgrade_rejects_a_timeout_under_which_named_members_reset_shards():
     ],
 )
 def test_the_warning_about_restarts(files, has_single_copies, is_warned):
-    warnings = node_address.list_warnings(PROFILE, MemberConfig("", files, image(11)), has_single_copies)
+    warnings = node_address.list_unsafe_restart_warnings(
+        PROFILE, MemberConfig("", files, image(11)), has_single_copies
+    )
     assert [each.code for each in warnings] == ["restart_unsafe"] * is_warned
 
 
@@ -219,7 +221,7 @@ def kept_pvcs(recorded: t.Mapping[str, int]) -> DeployFacts:
     pvcs = {}
     for name in WHERE.pvcs:
         meta = {"name": name, "resourceVersion": "1", "annotations": {}}
-        patch = preserved_settings.build_pvc_settings_patch({"metadata": meta}, dict(recorded)) or {
+        patch = preserved_settings.build_settings_annotation_patch({"metadata": meta}, dict(recorded)) or {
             "metadata": meta
         }
         notes = {
@@ -254,7 +256,7 @@ def test_deploy_on_kept_pvcs_uses_the_recorded_values_or_the_defaults_of_their_i
 )
 def test_two_raft_groups(facts: DeployFacts, refused: bool) -> None:
     params = options(values={"meta_runtime": {"data_raft_group_num": 2}})
-    found = [each.reason for each in config_plan.list_settings_refusals(WHERE, params, facts)]
+    found = [each.reason for each in config_plan.check_raft_group_counts_unchanged(WHERE, params, facts)]
     assert found == ["raft_groups_changed"] * refused
 
 
@@ -286,7 +288,7 @@ def test_a_release_without_the_topic_keys_accepts_their_neutral_values() -> None
     del new["meta_runtime"]["meta_worker_threads"]
     assert config.find_unsupported_key(PROFILE, new, (0, 4, 4)) == ""
     assert TOPIC_REPLICAS_KEY in config.find_unsupported_key(
-        PROFILE, config.merge_settings(new, {TOPIC_REPLICAS_KEY: 3}), (0, 4, 4)
+        PROFILE, config.merge_settings_into_config(new, {TOPIC_REPLICAS_KEY: 3}), (0, 4, 4)
     )
 
 

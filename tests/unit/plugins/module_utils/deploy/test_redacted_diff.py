@@ -33,7 +33,7 @@ def test_of_a_variable_is_told_whether_its_value_stays() -> None:
     wanted = with_variables(KEPT="swordfish", CHANGED="marlin", API_TOKEN="marlin", NEW="marlin")
     live["metadata"].setdefault("annotations", {})[redacted_diff.LAST_APPLIED_ANNOTATION] = json.dumps(live)
 
-    before, after = redacted_diff.build_before_and_after(live, wanted)
+    before, after = redacted_diff.redact_old_and_new_object(live, wanted)
     assert variables(before) == dict.fromkeys(("KEPT", "CHANGED", "API_TOKEN"), REDACTED)
     assert variables(after) == {
         "KEPT": REDACTED,
@@ -47,6 +47,6 @@ def test_of_a_variable_is_told_whether_its_value_stays() -> None:
 def test_of_settings_the_secrets_are_hidden() -> None:
     text = 'port = 1\npassword = "swordfish"\nurl = "redis://me:swordfish@h"'
     made = {"kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"server.toml": text}}
-    before, after = redacted_diff.build_before_and_after(None, made)
+    before, after = redacted_diff.redact_old_and_new_object(None, made)
     assert before == {}
     assert after["data"]["server.toml"] == f'port = 1\npassword = {REDACTED}\nurl = "redis://me:{REDACTED}@h"'

@@ -62,7 +62,7 @@ def test_without_a_set_nobody_is_scaled_away() -> None:
 
 def test_on_another_template_they_come_back_by_a_command_that_is_named() -> None:
     live = {"spec": {"replicas": 0, "template": {"image": "a"}}}
-    refused = member_startup.build_scaled_in_template_error(
+    refused = member_startup.build_error_for_update_while_scaled_in(
         WHERE, ObjectChange({}, live, {"spec": {"template": {"image": "b"}}})
     )
     assert refused.reason == "template_changed" and "image" in str(refused)

@@ -72,7 +72,7 @@ def test_without_a_statefulset_pods_are_selected_by_label() -> None:
 
 
 def test_kinds_are_named_with_their_group() -> None:
-    assert (selection.get_qualified_resource("Pod"), selection.get_qualified_resource("Lease")) == (
+    assert (selection.get_qualified_resource_name("Pod"), selection.get_qualified_resource_name("Lease")) == (
         "pods",
         "leases.coordination.k8s.io",
     )
@@ -85,12 +85,12 @@ def test_each_node_volume_and_storage_class_is_listed_once() -> None:
         {"spec": {"volumeName": "v1", "storageClassName": "ssd"}},
         {"spec": {"storageClassName": "ssd"}},
     ]
-    assert selection.find_backing_objects(pods, pvcs) == {
+    assert selection.find_nodes_and_storage_in_use(pods, pvcs) == {
         "Node": ["n1"],
         "PersistentVolume": ["v1"],
         "StorageClass": ["ssd"],
     }
-    assert selection.find_backing_objects([{"spec": {}}], []) == {}
+    assert selection.find_nodes_and_storage_in_use([{"spec": {}}], []) == {}
 
 
 STATES = [
