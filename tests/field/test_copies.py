@@ -35,8 +35,10 @@ def test_a_volume_that_is_read_beside_its_server_keeps_its_label_of_selinux() ->
     """https://github.com/mariadb-operator/mariadb-operator/issues/1592: the backup's pod gave every file its
     own label, and the database could not read them any more.
     """
-    mover = jobs.MoverConfig("n", {}, {}, {"rclone": "r"})
-    pod = jobs.build_job(mover, jobs.build_hash_task("h", "data-pc-0", "node"))["spec"]["template"]["spec"]
+    mover = jobs.DataMoverConfig("n", {}, {}, {"rclone": "r"})
+    pod = jobs.build_job(mover, jobs.build_file_hashing_task("h", "data-pc-0", "node"))["spec"]["template"][
+        "spec"
+    ]
     (data,) = [each for each in pod["volumes"] if each["name"] == "data"]
     assert data["persistentVolumeClaim"]["readOnly"]
 
@@ -46,7 +48,7 @@ def test_no_autoscaler_takes_a_copy_away_from_its_node() -> None:
     it begins again elsewhere.
     """
     made = jobs.build_job(
-        jobs.MoverConfig("n", {}, {}, {"rclone": "r"}), jobs.build_hash_task("h", "data-pc-0")
+        jobs.DataMoverConfig("n", {}, {}, {"rclone": "r"}), jobs.build_file_hashing_task("h", "data-pc-0")
     )
     notes = made["spec"]["template"]["metadata"]["annotations"]
     assert notes["karpenter.sh/do-not-disrupt"] == "true"

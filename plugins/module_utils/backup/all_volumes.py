@@ -10,12 +10,12 @@ from ..aliases import Object
 from ..copies import commit_index
 from . import coverage, layout, manifests
 from .capture import CapturedVolumes
-from .layout import LogEnd
+from .layout import LastLogIndexBounds
 from .plan import GRADE_BY_SOURCE
 from .volume import VolumeCopy
 
 
-def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Object:
+def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object) -> Object:
     """Return a backup manifest that describes the volumes of all members.
 
     The result extends ``main_manifest``, which describes only the main volume. It adds the other volumes and
@@ -27,7 +27,7 @@ def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Ob
         for member in observation.members
     }
     log_ends = {
-        ordinal: _find_log_ends(captured, volume)
+        ordinal: _find_last_log_index_bounds(captured, volume)
         for ordinal, volume in captured.volumes.items()
         if not problems[ordinal]
     }
@@ -35,13 +35,13 @@ def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Ob
 
     member_ids = {member.ordinal: member.id for member in observation.members}
     shard_counts = Counter(shard.leader for shard in captured.shards or () if not shard.in_memory)
-    restore_layout = layout.choose_layout(
+    restore_layout = layout.choose_restore_layout(
         copies, {ordinal: shard_counts[node] for ordinal, node in member_ids.items()}
     )
     used_ordinals = set(restore_layout.copy_of.values())
 
     problem_messages = [f"Member {ordinal}: {problem}" for ordinal, problem in problems.items() if problem]
-    if restore_layout.members_without_own_copy and (mismatch := layout.explain_mismatch(copies)):
+    if restore_layout.members_without_own_copy and (mismatch := layout.explain_inconsistent_copies(copies)):
         problem_messages.append(mismatch)
     ids_with_own_copy = {
         node for ordinal, node in member_ids.items() if ordinal not in restore_layout.members_without_own_copy
@@ -53,7 +53,9 @@ def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Ob
     )
 
     longest_log_ends = {
-        group: LogEnd(*(max(log_ends[ordinal][group][side] for ordinal in used_ordinals) for side in (0, 1)))
+        group: LastLogIndexBounds(
+            *(max(log_ends[ordinal][group][side] for ordinal in used_ordinals) for side in (0, 1))
+        )
         for group in copies.leaders
     }
     are_all_opened = all(captured.volumes[ordinal].raft_state for ordinal in used_ordinals)
@@ -61,12 +63,12 @@ def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Ob
         **main_manifest,
         "schema": manifests.SCHEMA_ALL_VOLUMES,
         "level": main_manifest["level"] if are_all_opened else min(main_manifest["level"], 1),
-        "content": _add_log_spread_to_digest(
+        "content": _add_log_difference_to_unapplied_count(
             main_manifest["content"],
             [log_ends[ordinal] for ordinal in used_ordinals | {copies.caught_up_ordinals[0]}],
         ),
         "others": [
-            _describe_other_volume(volume)
+            _build_secondary_volume_entry(volume)
             for volume in captured.volumes.values()
             if volume.storage_location and not volume.is_main
         ],
@@ -79,10 +81,10 @@ def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Ob
     }
 
 
-def _describe_other_volume(volume: VolumeCopy) -> Object:
+def _build_secondary_volume_entry(volume: VolumeCopy) -> Object:
     return {
         **volume.to_manifest(),
-        **manifests.describe_files(volume.files),
+        **manifests.build_manifest_file_fields(volume.files),
         "grade": GRADE_BY_SOURCE[volume.source],
     }
 
@@ -98,7 +100,7 @@ def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Obje
         return "The member has no bound PVC to copy."
     if volume.is_main or volume.unusable_reason:
         return volume.unusable_reason
-    if incomplete := commit_index.find_incomplete_members(observation).get(ordinal):
+    if incomplete := commit_index.find_members_missing_records(observation).get(ordinal):
         return incomplete.message
     if any(
         group["voters"] != [sorted(member.id for member in observation.members)] for group in groups.values()
@@ -115,14 +117,16 @@ def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Obje
     return ""
 
 
-def _find_log_ends(captured: CapturedVolumes, volume: VolumeCopy) -> dict[str, LogEnd]:
+def _find_last_log_index_bounds(
+    captured: CapturedVolumes, volume: VolumeCopy
+) -> dict[str, LastLogIndexBounds]:
     """Return the lower and upper bound of the last log index of each raft group in a volume copy.
 
     The bounds are measured if a test server was started on the copy. Otherwise they are estimated from the
     indexes that the member reported before and after it was copied.
     """
     ordinal = volume.member.ordinal
-    observed = captured.estimate_log_ends(ordinal)
+    observed = captured.estimate_last_log_indexes(ordinal)
     if volume.raft_state is None:
         was_on_disk = volume.source == "cold" or (
             volume.source == "snapshot" and volume.run.disk_sync_seconds
@@ -134,11 +138,13 @@ def _find_log_ends(captured: CapturedVolumes, volume: VolumeCopy) -> dict[str, L
         raft_state = volume.raft_state[group]
         # A server started on a leader's copy resumes its term and appends entries that were not stored.
         at_least = raft_state["applied" if captured.leaders[group] == ordinal else "last_log"] or 0
-        ends[group] = LogEnd(at_least, min(end.at_most, raft_state["last_log"]))
+        ends[group] = LastLogIndexBounds(at_least, min(end.at_most, raft_state["last_log"]))
     return ends
 
 
-def _add_log_spread_to_digest(digest: Object | None, log_ends: list[dict[str, LogEnd]]) -> Object | None:
+def _add_log_difference_to_unapplied_count(
+    digest: Object | None, log_ends: list[dict[str, LastLogIndexBounds]]
+) -> Object | None:
     """Return the digest of the main copy's records, adjusted for copies whose raft logs differ in length.
 
     The digest's ``unapplied`` value counts the log entries that may still change the records after a restore.

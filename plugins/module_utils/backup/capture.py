@@ -21,7 +21,7 @@ from ..reasons import get_rule
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard, stores_messages
 from . import layout
-from .layout import CopySet, LogEnd, LogEndsByGroup
+from .layout import LastLogIndexBounds, LogEndsByGroup, VolumeCopySet
 from .steps import BackupRun, CopyContext
 from .volume import VolumeCopy
 
@@ -42,7 +42,7 @@ class CapturedVolumes:
     log_indexes_before: LogIndexes = field(default_factory=dict)  # read just before each member was copied
     log_indexes_after: LogIndexes = field(default_factory=dict)  # upper bound for each copy's last index
 
-    def build_copy_set(self, log_ends: t.Mapping[int, LogEndsByGroup]) -> CopySet:
+    def build_copy_set(self, log_ends: t.Mapping[int, LogEndsByGroup]) -> VolumeCopySet:
         """Return the facts needed to choose which volume copy each member is restored from.
 
         :param log_ends: for each usable copy, by ordinal, the last log index of each raft group.
@@ -52,7 +52,7 @@ class CapturedVolumes:
             ordinal for ordinal, volume in self.volumes.items() if ordinal in log_ends and volume.is_caught_up
         )
         ordinals = tuple(member.ordinal for member in observation.members)
-        return CopySet(
+        return VolumeCopySet(
             ordinals,
             self.leaders,
             log_ends,
@@ -60,14 +60,14 @@ class CapturedVolumes:
             observation.snapshot_behavior.lag_threshold_entries,
         )
 
-    def estimate_log_ends(self, ordinal: int) -> dict[str, LogEnd]:
+    def estimate_last_log_indexes(self, ordinal: int) -> dict[str, LastLogIndexBounds]:
         """Estimate the last log index of each raft group in one member's volume copy.
 
         The estimate assumes that all of the member's writes had reached the disk.
         """
         indexes_before = self.log_indexes_before.get(ordinal, {})
         return {
-            group: LogEnd(indexes_before.get(group, 0), end)
+            group: LastLogIndexBounds(indexes_before.get(group, 0), end)
             for group, end in self.log_indexes_after[ordinal].items()
         }
 
@@ -82,8 +82,8 @@ def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> Capt
     :raises Refused: every attempt failed, and the raft state changed during the last attempt.
     """
     for attempt in range(1, MAX_CAPTURE_ATTEMPTS + 1):
-        captured = _capture_once(run, previous_bytes, attempt)
-        changes = commit_index.list_raft_changes(
+        captured = _try_capture_volumes(run, previous_bytes, attempt)
+        changes = commit_index.list_raft_changes_during_copy(
             captured.main_copy.state_before, captured.main_copy.state_after
         )
         if run.options.source != "snapshot":
@@ -94,7 +94,7 @@ def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> Capt
 
         problem = changes[0].message if changes else ""
         if not problem and attempt < MAX_CAPTURE_ATTEMPTS:
-            problem = _explain_retryable_mismatch(captured)
+            problem = _explain_why_snapshots_need_retry(captured)
         if not problem:
             return captured
         run.log(f"discarding VolumeSnapshot {run.ref.object_name(f's{attempt}')}: {problem}")
@@ -139,7 +139,9 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
         _run_in_parallel(lambda volume: volume.verify(captured.main_copy, statefulset), [volume])
 
 
-def _capture_once(run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: int) -> CapturedVolumes:
+def _try_capture_volumes(
+    run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: int
+) -> CapturedVolumes:
     main_member, commit_indexes, state_before = run.raft_monitor.wait_for_caught_up_voter()
     observation, health = state_before
     observer = run.raft_monitor.observer
@@ -160,17 +162,17 @@ def _capture_once(run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: 
         caught_up = commit_index.find_caught_up_ordinals(observation, health, run.raft_monitor.limits)
         for member in observation.members:
             if member is not main_member and commit_index.has_usable_pvc(member):
-                volumes[member.ordinal] = _plan_other_volume_copy(
+                volumes[member.ordinal] = _plan_secondary_volume_copy(
                     run, member, member.ordinal in caught_up, previous_bytes
                 )
         _capture_followers_then_leaders(run, captured, attempt)
 
     captured.main_copy.state_after = run.raft_monitor.observe()
-    run.record_checker.read_after_copy(main_member)
+    run.record_checker.read_records_after_copy(main_member)
     return captured
 
 
-def _plan_other_volume_copy(
+def _plan_secondary_volume_copy(
     run: BackupRun, member: Member, is_caught_up: bool, previous_bytes: t.Mapping[int, int]
 ) -> VolumeCopy:
     """Return a VolumeCopy for one of the members that are copied in addition to the main member.
@@ -244,7 +246,7 @@ def _find_highest_log_indexes(indexes: LogIndexes, minimums: t.Mapping[str, int]
     }
 
 
-def _explain_retryable_mismatch(captured: CapturedVolumes) -> str:
+def _explain_why_snapshots_need_retry(captured: CapturedVolumes) -> str:
     """Return why the volume copies cannot be restored together, if new snapshots may fix the problem.
 
     New snapshots may help when a write arrived between the snapshots of two different raft leaders. Return an
@@ -255,11 +257,11 @@ def _explain_retryable_mismatch(captured: CapturedVolumes) -> str:
     ):
         return ""
     log_ends = {
-        ordinal: captured.estimate_log_ends(ordinal)
+        ordinal: captured.estimate_last_log_indexes(ordinal)
         for ordinal, volume in captured.volumes.items()
         if volume.is_caught_up
     }
-    return layout.explain_mismatch(captured.build_copy_set(log_ends))
+    return layout.explain_inconsistent_copies(captured.build_copy_set(log_ends))
 
 
 def _run_in_parallel(step: t.Callable[[VolumeCopy], None], volumes: t.Sequence[VolumeCopy]) -> None:
@@ -273,7 +275,7 @@ def _run_in_parallel(step: t.Callable[[VolumeCopy], None], volumes: t.Sequence[V
         try:
             step(volume)
         except PcError as error:
-            if volume.is_required or get_rule(error.reason).control_lost:
+            if volume.is_required_for_backup or get_rule(error.reason).control_lost:
                 raise
             volume.storage_location, volume.unusable_reason = {}, str(error)
 

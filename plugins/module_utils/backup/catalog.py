@@ -40,7 +40,7 @@ class RetentionPolicy:
         return bool(self.keep_last or self.keep_daily or self.keep_weekly)
 
 
-def select_expired_ids(backups: t.Sequence[RetentionCandidate], policy: RetentionPolicy) -> list[str]:
+def select_expired_backup_ids(backups: t.Sequence[RetentionCandidate], policy: RetentionPolicy) -> list[str]:
     """Return the IDs of the backups that the policy allows deleting, oldest first.
 
     Only verified backups count towards the policy's limits. An unverified backup expires once a newer
@@ -124,7 +124,7 @@ def build_backup_row(backup: StoredBackup, signing_keys: SigningKeys | None, now
     age_seconds = now - parse_timestamp(manifest["created"]).timestamp()
     manifest_fields = {name: manifest[name] for name in ("created", "grade", "method", "fence")}
     manifest_fields |= {
-        "bytes": manifests.total_bytes(manifest),
+        "bytes": manifests.compute_total_bytes(manifest),
         "complete": manifests.restores_every_member(manifest),
     }
     return {

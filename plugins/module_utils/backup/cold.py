@@ -42,7 +42,7 @@ HIGH_WRITE_RATE_HINT = (
 
 
 @dataclass
-class LogWindowMonitor:
+class StoppedMemberLagMonitor:
     """Checks that a member stopped for a cold copy can still catch up from the raft log when it restarts.
 
     The log keeps a limited number of entries, and the stopped member must not miss more than that number.
@@ -62,7 +62,7 @@ class LogWindowMonitor:
         self.write_rate = measure_write_rate(self.write_rate, *state)
         return state
 
-    def check_before_stop(self, ordinal: int) -> list[Refused]:
+    def check_write_rate_before_stop(self, ordinal: int) -> list[Refused]:
         """Check that the write rate is low enough to stop a member for the shortest possible copy.
 
         Return a failed precondition if the member would miss more entries than the raft log keeps, or else an
@@ -93,7 +93,7 @@ class LogWindowMonitor:
         )
         return [Refused(reason.code, reason.message, HIGH_WRITE_RATE_HINT)] if reason else []
 
-    def check_log_window(self) -> None:
+    def abort_if_member_lags_too_far(self) -> None:
         """Abort the copy if the stopped member must restart now to be able to catch up from the raft log.
 
         Call this repeatedly during the copy.
@@ -108,7 +108,7 @@ class LogWindowMonitor:
         observation, health = self._update_write_rate(self.raft_monitor.observe())
         self._next_check_at = time.monotonic() + CHECK_INTERVAL_SECONDS
 
-        entries_written = max_entries_written(
+        entries_written = compute_max_log_growth(
             self.log_ends_at_stop, get_leader_log_indexes(observation, health)
         )
         entries_during_restart = max(self.write_rate.entries_per_second, default=0.0) * self._restart_seconds
@@ -121,7 +121,7 @@ class LogWindowMonitor:
             raise Refused("log_window", text, HIGH_WRITE_RATE_HINT)
 
 
-def max_entries_written(earlier: LogIndexByGroup, current: LogIndexByGroup) -> int:
+def compute_max_log_growth(earlier: LogIndexByGroup, current: LogIndexByGroup) -> int:
     """Return the largest number of log entries that any raft group has written between two readings.
 
     A group without a current leader is ignored.
@@ -131,7 +131,7 @@ def max_entries_written(earlier: LogIndexByGroup, current: LogIndexByGroup) -> i
 
 
 @dataclass(frozen=True)
-class ColdCopyScaler:
+class ColdBackupScaler:
     """Stops one member by scaling the StatefulSet down, so that its volume can be copied (a cold copy).
 
     The StatefulSet is scaled back up afterwards. Scaling can only stop the member with the highest ordinal.

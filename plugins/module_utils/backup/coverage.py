@@ -74,7 +74,7 @@ def summarize_shard_coverage(
     return summary
 
 
-def is_valid_summary(summary: t.Any) -> bool:
+def is_valid_shard_summary(summary: t.Any) -> bool:
     """Return whether a manifest's shard summary is well formed. None (shards unknown) is also valid."""
     if summary is None:
         return True
@@ -86,7 +86,7 @@ def is_valid_summary(summary: t.Any) -> bool:
     )
 
 
-def describe_gaps(summary: Object | None) -> list[str]:
+def describe_uncovered_shards(summary: Object | None) -> list[str]:
     """Return one message for each group of message shards that the backup cannot restore.
 
     :param summary: the shard summary; None if the shards could not be listed.

@@ -18,10 +18,10 @@ def format_member_list(ordinals: t.Collection[int]) -> str:
     return f"member{'s' if len(ordinals) > 1 else ''} {', '.join(map(str, sorted(ordinals)))}"
 
 
-def list_warnings(manifest: Object) -> list[Reason]:
+def list_message_loss_warnings(manifest: Object) -> list[Reason]:
     """Return a warning for each part of the message data that this backup cannot restore."""
     if manifests.has_all_volumes(manifest):
-        return [*_warn_about_layout(manifest), *warn_about_shards(manifest["shards"])]
+        return [*_warn_about_inconsistent_copies(manifest), *warn_about_uncovered_shards(manifest["shards"])]
     if manifests.restores_every_member(manifest):
         return []
     text = (
@@ -32,16 +32,16 @@ def list_warnings(manifest: Object) -> list[Reason]:
     return [Reason("messages_not_covered", text)]
 
 
-def warn_about_shards(summary: Object | None) -> list[Reason]:
+def warn_about_uncovered_shards(summary: Object | None) -> list[Reason]:
     """Return one warning for each group of message shards that the backup cannot restore."""
     return [
         Reason("messages_not_covered", f"Some messages cannot be restored from this backup. {gap}")
-        for gap in coverage.describe_gaps(summary)
+        for gap in coverage.describe_uncovered_shards(summary)
     ]
 
 
-def _warn_about_layout(manifest: Object) -> list[Reason]:
-    layout = manifests.read_layout(manifest)
+def _warn_about_inconsistent_copies(manifest: Object) -> list[Reason]:
+    layout = manifests.read_restore_layout(manifest)
     if not layout.members_without_own_copy:
         return []
     problems = " ".join(end_sentence(sanitize_line(problem)) for problem in manifest["layout"]["problems"])

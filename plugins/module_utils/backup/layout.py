@@ -29,17 +29,17 @@ USABLE_LOG_SHARE = 0.8
 MAX_MEMBERS_SEARCHED = 9
 
 
-class LogEnd(t.NamedTuple):
+class LastLogIndexBounds(t.NamedTuple):
     """The lower and upper bound for the last index of one raft log in a copy."""
 
     at_least: int
     at_most: int
 
 
-LogEndsByGroup: t.TypeAlias = t.Mapping[str, LogEnd]  # by raft group
+LogEndsByGroup: t.TypeAlias = t.Mapping[str, LastLogIndexBounds]  # by raft group
 
 
-class CopySet(t.NamedTuple):
+class VolumeCopySet(t.NamedTuple):
     """The volume copies of one backup, with the raft facts that decide how they can be restored.
 
     Members are identified by their pod ordinal.
@@ -95,7 +95,7 @@ def plan_copy_order(
     return [stage for stage in (followers, *([ordinal] for ordinal in ordered_leaders)) if stage]
 
 
-def choose_layout(copies: CopySet, shard_counts: t.Mapping[int, int]) -> RestoreLayout:
+def choose_restore_layout(copies: VolumeCopySet, shard_counts: t.Mapping[int, int]) -> RestoreLayout:
     """Choose which volume copy each member is restored from.
 
     Of all choices that are safe for raft, return the one that keeps the most message shards. A safe choice
@@ -106,13 +106,16 @@ def choose_layout(copies: CopySet, shard_counts: t.Mapping[int, int]) -> Restore
         with_own_copy = set(copies.ordinals) - set(layout.members_without_own_copy)
         return sum(shard_counts.get(ordinal, 0) for ordinal in with_own_copy), len(with_own_copy)
 
-    layouts = (_evaluate_assignment(copies, copy_of) for copy_of in _list_assignments(copies))
+    layouts = (
+        _evaluate_copy_to_member_assignment(copies, copy_of)
+        for copy_of in _list_copy_to_member_assignments(copies)
+    )
     return max(
         (layout for layout in layouts if isinstance(layout, RestoreLayout)), key=count_kept_shards_and_members
     )
 
 
-def explain_mismatch(copies: CopySet) -> str:
+def explain_inconsistent_copies(copies: VolumeCopySet) -> str:
     """Return why the members cannot all be restored from their own copies, or an empty string if they can.
 
     Only members that have a usable copy are considered.
@@ -120,11 +123,11 @@ def explain_mismatch(copies: CopySet) -> str:
     usable = copies._replace(ordinals=tuple(sorted(copies.log_ends)))
     if not set(copies.leaders.values()) <= set(usable.ordinals):
         return "The backup has no usable volume copy of a member that is a raft leader."
-    result = _evaluate_assignment(usable, {ordinal: ordinal for ordinal in usable.ordinals})
+    result = _evaluate_copy_to_member_assignment(usable, {ordinal: ordinal for ordinal in usable.ordinals})
     return result if isinstance(result, str) else ""
 
 
-def _list_assignments(copies: CopySet) -> t.Iterator[dict[int, int]]:
+def _list_copy_to_member_assignments(copies: VolumeCopySet) -> t.Iterator[dict[int, int]]:
     """Yield each possible assignment of volume copies to members.
 
     In each assignment, some members get their own copy, and all other members get one shared copy.
@@ -136,7 +139,9 @@ def _list_assignments(copies: CopySet) -> t.Iterator[dict[int, int]]:
             yield {ordinal: ordinal if ordinal in with_own_copy else donor for ordinal in copies.ordinals}
 
 
-def _evaluate_assignment(copies: CopySet, copy_of: t.Mapping[int, int]) -> RestoreLayout | str:
+def _evaluate_copy_to_member_assignment(
+    copies: VolumeCopySet, copy_of: t.Mapping[int, int]
+) -> RestoreLayout | str:
     """Check whether it is safe for raft to restore each member from the copy that ``copy_of`` assigns.
 
     Return a RestoreLayout if it is safe, or else a message that says why it is not.
@@ -174,11 +179,13 @@ def _evaluate_assignment(copies: CopySet, copy_of: t.Mapping[int, int]) -> Resto
     )
 
 
-def _has_longest_log(ordinal: int, ends: t.Mapping[int, LogEnd]) -> bool:
+def _has_longest_log(ordinal: int, ends: t.Mapping[int, LastLogIndexBounds]) -> bool:
     return all(other == ordinal or ends[ordinal].at_least >= end.at_most for other, end in ends.items())
 
 
-def has_caught_up(log_ends: t.Sequence[t.Mapping[str, int] | None], longest: t.Mapping[str, int]) -> bool:
+def have_first_members_caught_up(
+    log_ends: t.Sequence[t.Mapping[str, int] | None], longest: t.Mapping[str, int]
+) -> bool:
     """Return whether the members that a restore starts first have all caught up.
 
     A member has caught up when its log in every raft group is as long as the longest restored log.

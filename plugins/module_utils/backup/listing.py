@@ -8,7 +8,7 @@ import typing as t
 
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
-from ..copies.mover_options import build_mover_config
+from ..copies.mover_options import build_data_mover_config
 from ..wait import Waiter
 from . import catalog, manifests
 from .store import BackupStore
@@ -41,5 +41,5 @@ def _build_job_runner(ctx: ModuleContext) -> JobRunner:
         .get("template", {})
         .get("spec", {})
     )
-    mover = build_mover_config(ctx, manifests.build_backup_labels(ctx.name, "info"), pod_spec)
+    mover = build_data_mover_config(ctx, manifests.build_backup_labels(ctx.name, "info"), pod_spec)
     return JobRunner(ctx.kube, mover, ctx.progress.log, Waiter(ctx.params["step_timeout"]))

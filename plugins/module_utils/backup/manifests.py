@@ -334,7 +334,7 @@ def is_well_formed(manifest: Object) -> bool:
     return (
         None not in node_ids
         and all(has_typed_keys(obj, _OBJECT_SCHEMA) for obj in manifest["objects"])
-        and (not has_all_volumes(manifest) or _is_valid_layout(manifest))
+        and (not has_all_volumes(manifest) or _is_valid_restore_layout(manifest))
     )
 
 
@@ -347,7 +347,7 @@ def _is_valid_volume(volume: Object) -> bool:
     )
 
 
-def _is_valid_layout(manifest: Object) -> bool:
+def _is_valid_restore_layout(manifest: Object) -> bool:
     if not has_typed_keys(manifest, {"others": list, "layout": dict}) or not has_typed_keys(
         manifest["layout"], _LAYOUT_SCHEMA
     ):
@@ -361,14 +361,14 @@ def _is_valid_layout(manifest: Object) -> bool:
         and len(ordinals) == manifest["cluster"]["replicas"]
         and all(copy in stored_copies for copy in layout["copy_of"].values())
         and all(isinstance(ordinal, int) and ordinal in ordinals for ordinal in start_first)
-        and all(_is_index_pair(end) for end in layout["longest"].values())
+        and all(_is_pair_of_integers(end) for end in layout["longest"].values())
         and layout["longest"].keys() == manifest["fence"].keys()
         and "shards" in manifest
-        and coverage.is_valid_summary(manifest["shards"])
+        and coverage.is_valid_shard_summary(manifest["shards"])
     )
 
 
-def _is_index_pair(value: object) -> bool:
+def _is_pair_of_integers(value: object) -> bool:
     return isinstance(value, list) and len(value) == 2 and all(isinstance(index, int) for index in value)
 
 
@@ -395,7 +395,7 @@ def list_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
     return [dict(manifest), *({**manifest, **other} for other in other_volumes if isinstance(other, dict))]
 
 
-def read_layout(manifest: t.Mapping[str, t.Any]) -> RestoreLayout:
+def read_restore_layout(manifest: t.Mapping[str, t.Any]) -> RestoreLayout:
     """Return the manifest's restore layout, which says from which volume copy each member is restored.
 
     The layout is empty for a backup of a single volume, because every member is restored from that volume.
@@ -409,14 +409,14 @@ def read_layout(manifest: t.Mapping[str, t.Any]) -> RestoreLayout:
 
 def find_volume_for_member(manifest: t.Mapping[str, t.Any], ordinal: int) -> Object:
     """Return the manifest of the volume that a member is restored from."""
-    source_ordinal = read_layout(manifest).copy_of.get(ordinal, manifest["source"]["ordinal"])
+    source_ordinal = read_restore_layout(manifest).copy_of.get(ordinal, manifest["source"]["ordinal"])
     return next(volume for volume in list_volumes(manifest) if volume["source"]["ordinal"] == source_ordinal)
 
 
 def restores_every_member(manifest: t.Mapping[str, t.Any]) -> bool:
     """Return whether a restore brings back the data of every member, including the messages it stores."""
     if has_all_volumes(manifest):
-        return not read_layout(manifest).members_without_own_copy
+        return not read_restore_layout(manifest).members_without_own_copy
     profile = PROFILES.get(manifest["cluster"]["profile"])
     return manifest["cluster"]["replicas"] == 1 or not (profile and stores_messages(profile))
 
@@ -426,7 +426,7 @@ def count_files(manifest: t.Mapping[str, t.Any]) -> int:
     return sum(len(volume["files"]) for volume in list_volumes(manifest))
 
 
-def total_bytes(manifest: t.Mapping[str, t.Any]) -> int:
+def compute_total_bytes(manifest: t.Mapping[str, t.Any]) -> int:
     """Return the size of all files of all volumes."""
     return sum(volume["bytes"] for volume in list_volumes(manifest))
 
@@ -477,17 +477,17 @@ def compute_tree_hash(files: t.Sequence[HashedFile]) -> str:
     return hashlib.sha256("\n".join(lines).encode()).hexdigest()
 
 
-def build_file_rows(files: t.Sequence[HashedFile]) -> list[Object]:
+def build_manifest_file_entries(files: t.Sequence[HashedFile]) -> list[Object]:
     """Return the entries of a manifest's ``files`` list."""
     return [
         {"path": file.path, "size": file.size, "mode": file.mode, "sha256": file.sha256} for file in files
     ]
 
 
-def describe_files(files: t.Sequence[HashedFile]) -> Object:
+def build_manifest_file_fields(files: t.Sequence[HashedFile]) -> Object:
     """Return the backup manifest fields for one volume's files: the file list, total size and tree hash."""
     return {
-        "files": build_file_rows(files),
+        "files": build_manifest_file_entries(files),
         "bytes": sum(file.size for file in files),
         "tree": compute_tree_hash(files),
     }

@@ -128,7 +128,7 @@ class BackupMethod(t.Protocol):
 METHODS: t.Mapping[str, BackupMethod] = {"snapshot": snapshot, "restic": restic}
 
 
-def find_method_and_location(manifest: Object) -> tuple[BackupMethod, Object]:
+def find_storage_method_and_location(manifest: Object) -> tuple[BackupMethod, Object]:
     """Return the method that stores a backup's copy, and the copy's location.
 
     :raises Refused: this version does not know the method, or the manifest has no valid location.

@@ -40,7 +40,7 @@ class BackupOptions:
     allow_small: bool
 
     @property
-    def grade(self) -> str:
+    def consistency_grade(self) -> str:
         """Return the consistency grade: A (stopped member), B (snapshot) or C (files read while in use)."""
         return GRADE_BY_SOURCE[self.source]
 
@@ -81,7 +81,7 @@ def choose_source_member(
     return choice
 
 
-def list_refusals(
+def list_failed_preconditions(
     observation: Observation,
     health: Health,
     storage: StorageObservation,
@@ -172,7 +172,7 @@ def _check_pvc_retention_policy(storage: StorageObservation, options: BackupOpti
         )
 
 
-def check_source_size(
+def check_source_volume_size(
     files: t.Sequence[HashedFile], previous_bytes: int | None, options: BackupOptions
 ) -> Refused | None:
     """Check that the volume to back up is not empty and has not shrunk to less than half its earlier size.

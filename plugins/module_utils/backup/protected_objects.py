@@ -51,7 +51,7 @@ class ProtectedObjects:
         signed_ids = {backup.id for backup in signed}
         self._unsigned_backup_ids = {backup.id for backup in finished} - signed_ids
         self._unknown_method_backup_ids = {
-            backup.id for backup in finished if _read_method_name(backup) not in ("", *METHODS)
+            backup.id for backup in finished if _read_backup_method_name(backup) not in ("", *METHODS)
         }
         self._snapshots_with_manifest = {
             _read_snapshot_name(obj) for obj in objects if _has_manifest_annotation(obj)
@@ -81,7 +81,7 @@ class ProtectedObjects:
         )
 
 
-def _read_method_name(backup: StoredBackup) -> str:
+def _read_backup_method_name(backup: StoredBackup) -> str:
     """Return the storage method that a backup's manifest names, or an empty string if it names none.
 
     The manifest's signature is not checked.

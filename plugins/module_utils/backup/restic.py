@@ -52,13 +52,13 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
     code, message = _probe_repository(runner, ref.object_name("repo"))
     # A killed prune never releases its lock. ``restic unlock`` removes locks not renewed for 30 minutes.
     if code == "repository_locked":
-        runner.run_checked(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
+        runner.run_or_raise(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
         code, message = _probe_repository(runner, ref.object_name("repo2"))
     if code == "repository_missing":
-        runner.run_checked(jobs.build_restic_task(ref.object_name("init"), "init"))
+        runner.run_or_raise(jobs.build_restic_task(ref.object_name("init"), "init"))
         runner.log("initialized a new restic repository, because none existed at the configured location")
     elif code:
-        raise runner.build_error(code, f"Cannot open the restic repository: {message}")
+        raise runner.build_job_failure_error(code, f"Cannot open the restic repository: {message}")
 
 
 def _probe_repository(runner: JobRunner, job_name: str) -> mover_output.MoverFailure:
@@ -85,7 +85,7 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
     task = jobs.build_backup_task(
         ref.object_name("store"), source.pvc, source.member_pvc, _build_tags(ref, DATA_TAG), source.node
     )
-    result = runner.run_checked(task, format_progress)
+    result = runner.run_or_raise(task, format_progress)
     summaries = mover_output.list_messages_of_type(result.log, "summary")
     summary = summaries[-1] if summaries else {}
 
@@ -99,7 +99,7 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
         raise Refused("backup_incomplete", text)
 
     snapshot_id = mover_output.validate_snapshot_id(summary.get("snapshot_id"))
-    added_bytes = mover_output.read_count(summary, "data_added") or 0
+    added_bytes = mover_output.read_non_negative_int_field(summary, "data_added") or 0
     added_mib = _bytes_to_mib(added_bytes)
     runner.log(
         f"stored restic snapshot {snapshot_id[:8]} ({added_mib:.1f} MiB of new data)"
@@ -114,7 +114,7 @@ def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signatur
     tags = ",".join(_build_tags(ref, MANIFEST_TAG))
     args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
     task = jobs.build_restic_task(ref.object_name("papers"), *args, configmap=ref.object_name("papers"))
-    runner.run_checked(task)
+    runner.run_or_raise(task)
 
 
 def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
@@ -130,9 +130,9 @@ def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) ->
     if ref.id:
         tags.append(f"{ID_TAG_PREFIX}{ref.id}")
 
-    job_prefix = _generate_read_job_prefix(ref)
+    job_prefix = _generate_read_only_job_prefix(ref)
     args = ("snapshots", "--no-lock", "--tag", ",".join(tags))
-    listing = runner.run_checked(jobs.build_restic_task(f"{job_prefix}-list", *args))
+    listing = runner.run_or_raise(jobs.build_restic_task(f"{job_prefix}-list", *args))
     backups = []
     for index, snapshot in enumerate(mover_output.parse_snapshot_list(listing.log)):
         backups.append(_read_stored_backup(runner, f"{job_prefix}-{index}", snapshot))
@@ -144,7 +144,7 @@ def _read_stored_backup(runner: JobRunner, job_prefix: str, snapshot: Object) ->
     for file in jobs.MANIFEST_FILES:
         stem, _dot, _suffix = file.partition(".")
         args = ("dump", "--no-lock", snapshot["id"], f"{jobs.CONFIGMAP_MOUNT}/{file}")
-        result = runner.run_checked(jobs.build_restic_task(f"{job_prefix}-{stem}", *args))
+        result = runner.run_or_raise(jobs.build_restic_task(f"{job_prefix}-{stem}", *args))
         files[file] = result.log.strip()
 
     backup_id = _find_backup_id(snapshot.get("tags") or ())
@@ -167,7 +167,9 @@ def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object,
     :raises PcError: the repository could not be read.
     """
     args = ("snapshots", "--no-lock", "--tag", f"{ID_TAG_PREFIX}{ref.id}")
-    listing = runner.run_checked(jobs.build_restic_task(f"{_generate_read_job_prefix(ref)}-look", *args))
+    listing = runner.run_or_raise(
+        jobs.build_restic_task(f"{_generate_read_only_job_prefix(ref)}-look", *args)
+    )
     snapshot_id = location["snapshot"]
     for snapshot in mover_output.parse_snapshot_list(listing.log):
         if snapshot["id"] == snapshot_id:
@@ -190,7 +192,7 @@ def restore_into_pvc(
     task = jobs.build_restore_task(
         ref.object_name(job_suffix), mover_output.validate_snapshot_id(location["snapshot"]), pvc
     )
-    runner.run_checked(task._replace(affinity=affinity), format_progress)
+    runner.run_or_raise(task._replace(affinity=affinity), format_progress)
 
 
 def delete_backups(
@@ -205,7 +207,7 @@ def delete_backups(
     """
     if not expired:
         return
-    listing = runner.run_checked(
+    listing = runner.run_or_raise(
         jobs.build_restic_task(ref.object_name("list"), "snapshots", "--tag", _build_cluster_tag(ref))
     )
     snapshot_ids = select_snapshots_to_forget(
@@ -214,8 +216,8 @@ def delete_backups(
     if snapshot_ids:
         # A killed pod never releases its lock, and any lock blocks a prune. ``restic unlock`` removes locks
         # that were not renewed for 30 minutes.
-        runner.run_checked(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
-        runner.run_checked(
+        runner.run_or_raise(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
+        runner.run_or_raise(
             jobs.build_restic_task(ref.object_name("forget"), "forget", "--prune", *snapshot_ids)
         )
     yield from expired
@@ -242,12 +244,12 @@ def select_snapshots_to_forget(
         tags = snapshot.get("tags") or ()
         backup_id = _find_backup_id(tags)
         is_orphan = DATA_TAG in tags and backup_id and backup_id not in ids_with_manifest
-        if backup_id in expired_ids or (is_orphan and _is_past_orphan_age(snapshot, now)):
+        if backup_id in expired_ids or (is_orphan and _is_orphan_old_enough_to_delete(snapshot, now)):
             snapshot_ids.append(str(snapshot["id"]))
     return snapshot_ids
 
 
-def _is_past_orphan_age(snapshot: t.Mapping[str, t.Any], now: str) -> bool:
+def _is_orphan_old_enough_to_delete(snapshot: t.Mapping[str, t.Any], now: str) -> bool:
     try:
         age = parse_timestamp(now) - parse_timestamp(str(snapshot["time"]))
     except (ValueError, OverflowError):
@@ -271,7 +273,7 @@ def _build_cluster_tag(ref: BackupRef) -> str:
     return f"pc-set={ref.namespace}/{ref.name}"
 
 
-def _generate_read_job_prefix(ref: BackupRef) -> str:
+def _generate_read_only_job_prefix(ref: BackupRef) -> str:
     """Return a random name prefix for read-only Jobs, so that several runs can read at the same time."""
     return f"{ref.name[:30]}-r-{secrets.token_hex(3)}"
 

@@ -13,7 +13,7 @@ from ..context import ModuleContext
 from ..copies.commit_index import has_usable_pvc
 from ..copies.job_runner import JobRunner
 from ..copies.jobs import validate_repository
-from ..copies.mover_options import build_mover_config
+from ..copies.mover_options import build_data_mover_config
 from ..copies.verification import retry_after_disk_sync
 from ..errors import BadInput, PcError, raise_first
 from ..k8s.client import require_statefulset
@@ -24,15 +24,15 @@ from ..server.calls import KeyValueClient
 from ..server.shard_calls import read_shards
 from ..server.shards import stores_messages
 from . import catalog, coverage, gaps, manifests, plan
-from .all_volumes import describe_all_volumes
+from .all_volumes import build_all_volumes_manifest
 from .capture import capture_volumes, verify_volumes
 from .catalog import RetentionPolicy
-from .cold import ColdCopyScaler
+from .cold import ColdBackupScaler
 from .gaps import format_member_list
 from .manifests import SigningKeys
 from .methods import METHODS
 from .plan import BackupOptions
-from .source_member import RaftMonitor, RecordChecker
+from .source_member import MissingRecordChecker, RaftMonitor
 from .steps import BackupRun, build_manifest, generate_backup_id
 from .store import BackupStore
 
@@ -87,11 +87,11 @@ def create_backup(backup_run: BackupRun, signing_key: bytes, previous_manifest: 
     # Write the marker before the commit indexes are read, so that every caught-up copy contains it.
     backup_run.kv_client.put(pods, plan.BACKUP_MARKER_KEY, backup_run.id)
     if backup_run.should_verify:
-        backup_run.record_checker.read_before_copy()
+        backup_run.record_checker.read_records_before_copy()
     method.prepare_storage(backup_run.runner, backup_run.ref)
 
     previous_bytes = (
-        _read_sizes_by_ordinal(previous_manifest, get_desired_ordinals(statefulset))
+        _read_volume_sizes_by_ordinal(previous_manifest, get_desired_ordinals(statefulset))
         if previous_manifest
         else {}
     )
@@ -108,7 +108,7 @@ def create_backup(backup_run: BackupRun, signing_key: bytes, previous_manifest: 
         )
     )
     if stores_messages(backup_run.raft_monitor.observer.profile):
-        manifest = describe_all_volumes(captured, manifest)
+        manifest = build_all_volumes_manifest(captured, manifest)
     backup_run.name_suffix = ""
     signature = manifests.sign_manifest(manifest, signing_key)
     backup_run.waiter.check()
@@ -119,7 +119,7 @@ def create_backup(backup_run: BackupRun, signing_key: bytes, previous_manifest: 
     return manifest
 
 
-def _read_sizes_by_ordinal(previous_manifest: Object, ordinals: range) -> dict[int, int]:
+def _read_volume_sizes_by_ordinal(previous_manifest: Object, ordinals: range) -> dict[int, int]:
     """Return the size in bytes of each member's volume in an earlier backup, by ordinal.
 
     If the members are replicas of each other, the one stored volume gives the size for all members. Otherwise
@@ -128,7 +128,7 @@ def _read_sizes_by_ordinal(previous_manifest: Object, ordinals: range) -> dict[i
     if manifests.restores_every_member(previous_manifest) and not manifests.has_all_volumes(
         previous_manifest
     ):
-        return dict.fromkeys(ordinals, manifests.total_bytes(previous_manifest))
+        return dict.fromkeys(ordinals, manifests.compute_total_bytes(previous_manifest))
     return {
         volume["source"]["ordinal"]: volume["bytes"] for volume in manifests.list_volumes(previous_manifest)
     }
@@ -150,7 +150,7 @@ def build_backup_run(
     clock_offset = ctx.kube.clock_offset_seconds()
     backup_id = generate_backup_id(time.time() + clock_offset)
     pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
-    mover = build_mover_config(ctx, manifests.build_backup_labels(ctx.name, backup_id), pod_spec)
+    mover = build_data_mover_config(ctx, manifests.build_backup_labels(ctx.name, backup_id), pod_spec)
     observer = ctx.new_observer(records_installs=not ctx.check_mode)
     raft_monitor = RaftMonitor(observer, ctx.health_limits(), options, run.log, run.waiter)
     should_verify = params.get("verify", True)
@@ -161,11 +161,11 @@ def build_backup_run(
         kube=ctx.kube,
         store=store,
         raft_monitor=raft_monitor,
-        record_checker=RecordChecker(raft_monitor),
+        record_checker=MissingRecordChecker(raft_monitor),
         options=options,
         runner=JobRunner(ctx.kube, mover, run.log, run.waiter),
         snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, run.waiter),
-        scaler=ColdCopyScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter),
+        scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter),
         kv_client=KeyValueClient(ctx.kube, ctx.namespace, ctx.profile),
         log=run.log,
         waiter=run.waiter,
@@ -214,7 +214,9 @@ def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
         "summary": f"The backup would copy {format_member_list(ordinals)}.",
         "members": ordinals,
         "shards": shards,
-        "concerns": [warning.to_dict("code", "message") for warning in gaps.warn_about_shards(shards)],
+        "concerns": [
+            warning.to_dict("code", "message") for warning in gaps.warn_about_uncovered_shards(shards)
+        ],
     }
 
 
@@ -241,7 +243,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     finally:
         backup_run.delete_temporary_objects()
 
-    warnings = gaps.list_warnings(manifest)
+    warnings = gaps.list_message_loss_warnings(manifest)
     for warning in warnings:
         backup_run.log(f"warning: {warning.code}: {warning.message}")
     policy = RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"])
@@ -262,7 +264,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
         "members": sorted(copied_ordinals),
         "complete": manifests.restores_every_member(manifest),
         "shards": manifest.get("shards", coverage.summarize_shard_coverage((), (), ())),
-        "bytes": manifests.total_bytes(manifest),
+        "bytes": manifests.compute_total_bytes(manifest),
         "files": manifests.count_files(manifest),
         "seconds": {**backup_run.step_seconds, "whole": round(time.monotonic() - start, 1)},
         "removed": removed,
@@ -292,7 +294,7 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
 
         refusals, member = backup_run.check_preconditions()
         base_result: dict[str, t.Any] = {
-            "grade": options.grade,
+            "grade": options.consistency_grade,
             "member": member.ordinal if member else None,
             "cleaned": [f"{obj['kind']}/{obj['metadata']['name']}" for obj in leftovers],
             "removed": [],

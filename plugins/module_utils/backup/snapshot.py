@@ -141,7 +141,7 @@ def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object,
         )
     owners = _find_owner_namespaces(runner.kube, location["handle"])
     if owners - {ref.namespace}:
-        return _format_foreign_snapshot_error(location["handle"], owners)
+        return _format_wrong_namespace_error(location["handle"], owners)
     if owners or is_clone:
         return ""  # a snapshot from another cluster can only be checked by binding it
     return f"VolumeSnapshot {location['name']} and its VolumeSnapshotContent no longer exist."
@@ -157,7 +157,7 @@ def _find_owner_namespaces(kube: Kube, handle: str) -> set[str]:
     }
 
 
-def _format_foreign_snapshot_error(handle: str, owners: t.Iterable[str]) -> str:
+def _format_wrong_namespace_error(handle: str, owners: t.Iterable[str]) -> str:
     return f"Storage snapshot {handle} belongs to namespace {', '.join(sorted(owners))}."
 
 
@@ -176,7 +176,7 @@ def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Object)
         raise Refused(
             "volume_foreign",
             "Cannot use the snapshot that the backup manifest names:"
-            f" {_format_foreign_snapshot_error(location['handle'], owners)}",
+            f" {_format_wrong_namespace_error(location['handle'], owners)}",
         )
     runner.log(f"importing VolumeSnapshot {name} into namespace {ref.namespace}")
     imported = _build_snapshot_client(runner).import_snapshot(

@@ -118,7 +118,7 @@ MAX_RECORD_REREADS = 3
 
 
 @dataclass
-class RecordChecker:
+class MissingRecordChecker:
     """Checks that a volume copy contains all of the cluster's metadata records.
 
     The cluster's records are read before and after the volume is copied. Every record that exists both times
@@ -130,7 +130,7 @@ class RecordChecker:
     expected_records: RecordLists | None = None
     skip_reason: str = ""  # why the copy's records cannot be checked
 
-    def read_before_copy(self) -> None:
+    def read_records_before_copy(self) -> None:
         """Read the cluster's metadata records, which the volume copy is then expected to contain.
 
         Call this before the commit indexes are read. A copy that has reached those indexes must then contain
@@ -143,21 +143,21 @@ class RecordChecker:
             state, source, monitor.observer.profile.compared_key_prefixes
         )
 
-    def read_after_copy(self, source: Member) -> None:
+    def read_records_after_copy(self, source: Member) -> None:
         """Read the cluster's records again after copying, and stop expecting records that were deleted.
 
         If the records cannot be read, the copy is not expected to contain any particular record. Any record
         may have been deleted before the copy was taken.
         """
         if self.expected_records is not None:
-            self.expected_records = self._filter_still_present(self.expected_records, source)
+            self.expected_records = self._drop_deleted_records(self.expected_records, source)
 
     def count_missing_records(self, source: Member, copy_records: RecordLists) -> int:
         """Return how many of the expected records are missing from the copy."""
         expected = self.expected_records or {}
         missing_count = count_missing_records(expected, copy_records)
         for _reading in range(MAX_RECORD_REREADS):
-            still_present = self._filter_still_present(expected, source) if missing_count else None
+            still_present = self._drop_deleted_records(expected, source) if missing_count else None
             if still_present is None:
                 break
             self.expected_records = expected = still_present
@@ -165,7 +165,7 @@ class RecordChecker:
             time.sleep(POLL_SECONDS)
         return missing_count
 
-    def _filter_still_present(self, expected: RecordLists, source: Member) -> RecordLists | None:
+    def _drop_deleted_records(self, expected: RecordLists, source: Member) -> RecordLists | None:
         """Return the expected records that the cluster still has, or None if no member could be read."""
         current = self._read_member_records(self.raft_monitor.observe(), source, expected)
         return None if current is None else intersect_record_lists(expected, current)
@@ -174,7 +174,7 @@ class RecordChecker:
         self, state: ObservationWithHealth, source: Member | Reason, key_prefixes: t.Iterable[str]
     ) -> RecordLists | None:
         observer = self.raft_monitor.observer
-        member = commit_index.choose_member_for_comparison(*state, self.raft_monitor.limits, source)
+        member = commit_index.choose_reference_member(*state, self.raft_monitor.limits, source)
         if member is None or member.pod is None:
             self.skip_reason = (
                 "There is no member to compare the copy with, because no member is known to have all records."

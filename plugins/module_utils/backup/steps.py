@@ -18,7 +18,7 @@ from ..cluster.observe import COMPARE_OFF
 from ..copies import commit_index, verification
 from ..copies.job_runner import JobRunner
 from ..copies.mover_output import HashedFile
-from ..copies.verification import CopyVerifier
+from ..copies.verification import VolumeCopyVerifier
 from ..errors import PcError, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
@@ -34,11 +34,11 @@ from ..volumes import model
 from ..volumes.observe import StorageObserver
 from ..wait import Waiter
 from . import manifests, plan
-from .cold import ColdCopyScaler, LogWindowMonitor
+from .cold import ColdBackupScaler, StoppedMemberLagMonitor
 from .manifests import BackupRef, CopySource, SigningKeys
 from .methods import METHODS, BackupMethod
 from .plan import BackupOptions
-from .source_member import ObservationWithHealth, RaftMonitor, RecordChecker
+from .source_member import MissingRecordChecker, ObservationWithHealth, RaftMonitor
 from .store import BackupStore
 
 T = t.TypeVar("T")
@@ -71,11 +71,11 @@ class BackupRun:
     kube: Kube
     store: BackupStore
     raft_monitor: RaftMonitor
-    record_checker: RecordChecker
+    record_checker: MissingRecordChecker
     options: BackupOptions
     runner: JobRunner
     snapshots: VolumeSnapshotClient
-    scaler: ColdCopyScaler
+    scaler: ColdBackupScaler
     kv_client: KeyValueClient
     log: t.Callable[[str], None]
     waiter: Waiter
@@ -107,14 +107,14 @@ class BackupRun:
         choice = (
             plan.choose_source_member(observation, health, limits, self.options) if health.groups else None
         )
-        refusals = plan.list_refusals(observation, health, storage, limits, self.options)
+        refusals = plan.list_failed_preconditions(observation, health, storage, limits, self.options)
         if not isinstance(choice, Member):
             return refusals, None
 
         source = self.options.source
         pvc = plan.find_member_pvc(storage, choice)
         if source == "cold" and not refusals:
-            refusals = self.log_window_monitor.check_before_stop(choice.ordinal)
+            refusals = self.stopped_member_lag_monitor.check_write_rate_before_stop(choice.ordinal)
         if source == "snapshot" and pvc and not refusals:
             driver = model.find_csi_driver(pvc, storage) or ""
             self.snapshot_class = self.snapshots.choose_snapshot_class(driver, self.snapshot_class)
@@ -133,13 +133,13 @@ class BackupRun:
         return METHODS[self.options.method]
 
     @cached_property
-    def log_window_monitor(self) -> LogWindowMonitor:
+    def stopped_member_lag_monitor(self) -> StoppedMemberLagMonitor:
         """Return the monitor that checks that a stopped member can still catch up from the raft log.
 
         The monitor skips the comparison of the members' metadata records. That comparison runs after the
         member has restarted.
         """
-        return LogWindowMonitor(
+        return StoppedMemberLagMonitor(
             replace(self.raft_monitor, observer=replace(self.raft_monitor.observer, content=COMPARE_OFF))
         )
 
@@ -157,7 +157,7 @@ class BackupRun:
         finally:
             self.runner = original_runner
 
-    def list_and_check_files(
+    def hash_files_and_check_size(
         self, pvc: str, previous_bytes: int | None, node: str = ""
     ) -> tuple[HashedFile, ...]:
         """Return the files on a PVC with their hashes, after checking that their total size is plausible.
@@ -165,7 +165,7 @@ class BackupRun:
         :raises Refused: the volume is empty, or far smaller than in the previous backup.
         """
         files = verification.list_files_with_hashes(self.runner, self.ref.object_name("hash"), pvc, node)
-        refusal = plan.check_source_size(files, previous_bytes, self.options)
+        refusal = plan.check_source_volume_size(files, previous_bytes, self.options)
         if refusal:
             raise refusal
         size_mib = sum(file.size for file in files) / 2**20
@@ -210,7 +210,7 @@ class BackupRun:
         name = self.ref.object_name(part)
         settings = {**source_pvc, "size": max(source_pvc["size"], str(min_bytes), key=parse_quantity)}
         pvc = build_pvc(self.ref.namespace, name, self.ref.labels, settings, snapshot)
-        verification.create_within_quota(self.kube, pvc, QUOTA_WAIT_SECONDS, self.waiter)
+        verification.create_object_when_quota_allows(self.kube, pvc, QUOTA_WAIT_SECONDS, self.waiter)
         return name
 
     def delete_temporary_pvc(self, name: str) -> None:
@@ -219,13 +219,17 @@ class BackupRun:
         if pvc is not None:
             self.snapshots.delete_with_storage([{**pvc, "kind": "PersistentVolumeClaim"}])
 
-    def verify_with_server(self, pvc: str, copy_context: CopyContext, statefulset: Object) -> Object | None:
+    def verify_copy_with_test_server(
+        self, pvc: str, copy_context: CopyContext, statefulset: Object
+    ) -> Object | None:
         """Start a test server on the copy and return its raft state, or None if its pod could not run.
 
         :raises Refused: the copy is missing committed data, or the server cannot open it.
         """
         observer = self.raft_monitor.observer
-        verifier = CopyVerifier(observer, self.ref.labels, self.waiter, quota_wait_seconds=QUOTA_WAIT_SECONDS)
+        verifier = VolumeCopyVerifier(
+            observer, self.ref.labels, self.waiter, quota_wait_seconds=QUOTA_WAIT_SECONDS
+        )
         record_lists: list[RecordLists | str] = []
 
         def read_records(pod: str) -> None:
@@ -251,19 +255,19 @@ class BackupRun:
             if copy_context.is_caught_up
             else dict.fromkeys(copy_context.start_commit_indexes, 0)
         )
-        problems = commit_index.list_copy_problems(raft_views, required_indexes, groups)
+        problems = commit_index.find_raft_problems_in_copy(raft_views, required_indexes, groups)
         if copy_context.was_read_live:
-            problems += commit_index.find_torn_logs(raft_views, observer.profile.raft_snapshots)
+            problems += commit_index.find_logs_older_than_records(raft_views, observer.profile.raft_snapshots)
         if problems:
             raise Refused(problems[0].code, problems[0].message)
 
         log_ends = ", ".join(f"{name} at {view.last_log}" for name, view in sorted(raft_views.items()))
         self.log(f"a test server opened the copy; last log index: {log_ends}")
         copy_records = record_lists[0] if record_lists else self.record_checker.skip_reason
-        self._compare_records(copy_context, raft_views, copy_records)
-        return commit_index.describe_copy_raft_state(raft_views)
+        self._check_copy_has_all_records(copy_context, raft_views, copy_records)
+        return commit_index.summarize_raft_state_of_copy(raft_views)
 
-    def _compare_records(
+    def _check_copy_has_all_records(
         self,
         copy_context: CopyContext,
         raft_views: t.Mapping[str, RaftGroupView],
@@ -297,7 +301,7 @@ class BackupRun:
                 " both before and after the copy was taken."
             )
             raise Refused("content_missing", text)
-        self.record_summary = commit_index.describe_copy_records(group, raft_views[group], copy_records)
+        self.record_summary = commit_index.summarize_records_in_copy(group, raft_views[group], copy_records)
         self.log(
             f"the copy contains {count_records(copy_records)} records, including every record that the"
             " cluster had both before and after copying"
@@ -329,7 +333,7 @@ def build_manifest(
         level = 2
     elif backup_run.should_verify or not backup_run.method.STORES_SEPARATE_COPY:
         level = 1
-    if options.grade == "C":
+    if options.consistency_grade == "C":
         level = min(level, 1)
 
     now = time.gmtime(time.time() + backup_run.clock_offset_seconds)
@@ -337,7 +341,7 @@ def build_manifest(
         "schema": manifests.SCHEMA_ONE_VOLUME,
         "id": backup_run.id,
         "created": time.strftime("%Y-%m-%dT%H:%M:%SZ", now),
-        "grade": options.grade,
+        "grade": options.consistency_grade,
         "method": options.method,
         "level": level,
         "tools": {"collection": COLLECTION_VERSION, **backup_run.runner.mover.images},
@@ -346,7 +350,7 @@ def build_manifest(
         "after": commit_index.describe_raft_groups(*copy_context.state_after),
         "fence": copy_context.start_commit_indexes,
         "canary": {"key": plan.BACKUP_MARKER_KEY, "value": backup_run.id},
-        **manifests.describe_files(files),
+        **manifests.build_manifest_file_fields(files),
         "objects": _export_cluster_objects(backup_run, statefulset),
         "content": backup_run.record_summary,
         **volume_fields,

@@ -120,7 +120,7 @@ class BackupStore:
         for method in METHODS.values():
             from_storage += method.list_stored_backups(self.kube, ref, runner)
         return self._mark_lost_backups(
-            catalog.merge_backup_lists(self.list_configmap_backups(), from_storage, signing_keys)
+            catalog.merge_backup_lists(self.list_backups_from_configmaps(), from_storage, signing_keys)
         )
 
     def _mark_lost_backups(self, backups: list[StoredBackup]) -> list[StoredBackup]:
@@ -142,7 +142,7 @@ class BackupStore:
             )
         return [replace(backup, is_data_lost=backup.id in lost_ids) for backup in backups]
 
-    def list_configmap_backups(self) -> list[StoredBackup]:
+    def list_backups_from_configmaps(self) -> list[StoredBackup]:
         """Return the backups whose manifests are stored in ConfigMaps, with unfinished backups first.
 
         The ConfigMap's name determines the backup ID and whether the backup is finished. Labels are not
@@ -194,7 +194,7 @@ class BackupStore:
         )
         return name
 
-    def record_restore_test(self, backup: StoredBackup, record: str) -> None:
+    def save_restore_test_record(self, backup: StoredBackup, record: str) -> None:
         """Add a signed restore test record to the backup's ConfigMap, if that ConfigMap exists."""
         name = manifests.build_object_name(self.name, backup.id)
         if self.kube.get("ConfigMap", name, self.namespace) is not None:
@@ -209,7 +209,7 @@ class BackupStore:
 
         :param backup_id: limits the result to this backup; empty for all backups.
         """
-        backups = self.list_configmap_backups()
+        backups = self.list_backups_from_configmaps()
         any_backup = BackupRef(self.namespace, self.name, "")
         for method in METHODS.values():
             backups += method.list_stored_backups(self.kube, any_backup, None)
@@ -258,7 +258,7 @@ class BackupStore:
 
         try:
             expired = self._list_expired_manifests(policy, signing_keys, latest_manifest)
-            method, _location = methods.find_method_and_location(latest_manifest)
+            method, _location = methods.find_storage_method_and_location(latest_manifest)
             for manifest in method.delete_backups(runner, ref, latest_manifest["created"], expired):
                 self._delete_manifest(manifest["id"])
                 deleted_ids.append(manifest["id"])
@@ -287,7 +287,9 @@ class BackupStore:
                     RetentionCandidate(backup.id, backup.manifest["created"], is_verified, is_complete)
                 )
 
-        return [manifest_by_id[backup_id] for backup_id in catalog.select_expired_ids(candidates, policy)]
+        return [
+            manifest_by_id[backup_id] for backup_id in catalog.select_expired_backup_ids(candidates, policy)
+        ]
 
     def _delete_manifest(self, backup_id: str) -> None:
         """Delete the backup's manifest ConfigMap, if it exists."""

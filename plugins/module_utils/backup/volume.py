@@ -46,7 +46,7 @@ class VolumeCopy:
     _snapshot_requested_at: float = 0.0
 
     @property
-    def is_required(self) -> bool:
+    def is_required_for_backup(self) -> bool:
         """Return whether the backup fails if this volume cannot be stored."""
         return self.is_caught_up and self.source == self.run.options.source
 
@@ -55,9 +55,9 @@ class VolumeCopy:
         if self.source == "snapshot":
             self._take_snapshot(attempt)
         elif self.source == "cold":
-            self._store_cold_copy()
+            self._back_up_stopped_member()
         else:
-            self._store_live_copy()
+            self._back_up_running_member()
 
     def verify(self, main_copy: CopyContext, statefulset: Object) -> None:
         """Finish storing the volume copy, and verify it.
@@ -71,9 +71,9 @@ class VolumeCopy:
                 self._store_snapshot()
             if run.method.STORES_SEPARATE_COPY:
                 run.delete_temporary_pvc(run.ref.object_name("source"))
-                self._read_back_and_compare()
+                self._read_back_and_compare_hashes()
             if run.should_verify or self.source == "live":
-                self._verify_with_server(
+                self._verify_with_test_server(
                     run.ref.object_name("proof" if run.method.STORES_SEPARATE_COPY else "source"),
                     main_copy,
                     statefulset,
@@ -122,30 +122,30 @@ class VolumeCopy:
             "source", self.source_pvc, snapshot.name, snapshot.restore_size_bytes
         )
         with run.with_abort_check(lambda: run.snapshots.require_snapshot(snapshot.name)):
-            self.files = run.list_and_check_files(temporary_pvc, self.previous_bytes)
+            self.files = run.hash_files_and_check_size(temporary_pvc, self.previous_bytes)
             self.storage_location = run.store_copy(
                 CopySource(temporary_pvc, self.files, pvc.name, volume_snapshot=snapshot)
             )
 
-    def _store_cold_copy(self) -> None:
+    def _back_up_stopped_member(self) -> None:
         """Stop the member, read its volume, and start the member again."""
         run = self.run
         pvc = self._find_pvc()
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
-        raise_first(run.log_window_monitor.check_before_stop(self.member.ordinal))
+        raise_first(run.stopped_member_lag_monitor.check_write_rate_before_stop(self.member.ordinal))
 
         cluster = run.kube, run.store.namespace, run.store.name
         # The PodDisruptionBudget of a scaled-in StatefulSet would allow one more eviction.
         with disruption_budget.block_evictions_temporarily(*cluster, run.log):
             try:
                 run.scaler.stop_last_member(require_statefulset(*cluster))
-                with run.with_abort_check(run.log_window_monitor.check_log_window):
-                    self.files = run.list_and_check_files(pvc.name, self.previous_bytes)
+                with run.with_abort_check(run.stopped_member_lag_monitor.abort_if_member_lags_too_far):
+                    self.files = run.hash_files_and_check_size(pvc.name, self.previous_bytes)
                     self.storage_location = run.store_copy(CopySource(pvc.name, self.files, pvc.name))
             finally:
                 run.scaler.restart_stopped_member()
 
-    def _store_live_copy(self) -> None:
+    def _back_up_running_member(self) -> None:
         """Store the files while the server writes to them. Such a copy may be corrupt and must be tested."""
         pvc = self._find_pvc()
         if self.member.pod is None:
@@ -155,17 +155,17 @@ class VolumeCopy:
             )
         node = self.member.pod.node
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
-        self.run.list_and_check_files(pvc.name, self.previous_bytes, node)
+        self.run.hash_files_and_check_size(pvc.name, self.previous_bytes, node)
         self.storage_location = self.run.store_copy(CopySource(pvc.name, (), pvc.name, node))
 
-    def _read_back_and_compare(self) -> None:
+    def _read_back_and_compare_hashes(self) -> None:
         """Restore the copy from the repository into a temporary PVC, and compare every file's hash."""
         if self.source == "live":
             self.files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
         elif self.run.should_verify:
             restored_files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
             differences = manifests.list_file_differences(
-                {"files": manifests.build_file_rows(self.files)}, restored_files
+                {"files": manifests.build_manifest_file_entries(self.files)}, restored_files
             )
             if differences:
                 text = (
@@ -174,16 +174,18 @@ class VolumeCopy:
                 raise Refused("data_damaged", text)
             self.run.log("read every file back from the repository; all hashes match")
 
-    def _verify_with_server(self, pvc: str, main_copy: CopyContext, statefulset: Object) -> None:
+    def _verify_with_test_server(self, pvc: str, main_copy: CopyContext, statefulset: Object) -> None:
         is_live = self.source == "live"
         copy_context = replace(
             main_copy, member=self.member, is_caught_up=self.is_caught_up, was_read_live=is_live
         )
         try:
-            self.raft_state = self.run.verify_with_server(pvc, copy_context, statefulset)
+            self.raft_state = self.run.verify_copy_with_test_server(pvc, copy_context, statefulset)
         except Refused as error:
             # The caller repeats the backup with synced disks after such a failure.
-            can_sync = self.is_required and self.source == "snapshot" and not self.run.disk_sync_seconds
+            can_sync = (
+                self.is_required_for_backup and self.source == "snapshot" and not self.run.disk_sync_seconds
+            )
             will_be_retried = can_sync and error.reason in verification.UNSYNCED_DISK_CODES
             if self.is_main or will_be_retried or error.reason not in UNUSABLE_COPY_CODES:
                 raise

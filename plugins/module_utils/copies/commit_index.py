@@ -54,10 +54,10 @@ def choose_voter_to_copy(
     ambiguous_surplus = content.find_unexplained_extra_records(observation)
     if ambiguous_surplus and requested_ordinal is None:
         return ambiguous_surplus
-    incomplete = find_incomplete_members(observation, requested_ordinal)
+    incomplete = find_members_missing_records(observation, requested_ordinal)
     if requested_ordinal in incomplete:
         return incomplete[requested_ordinal]
-    candidates = _rank_copy_candidates(observation, health, limits, incomplete)
+    candidates = _rank_source_members(observation, health, limits, incomplete)
 
     if requested_ordinal is not None:
         for member in candidates:
@@ -92,7 +92,7 @@ def _list_ordinals_with_terminating_pvc(observation: Observation) -> list[int]:
     return [member.ordinal for member in observation.members if member.pvc and member.pvc.terminating]
 
 
-def choose_member_for_comparison(
+def choose_reference_member(
     observation: Observation, health: Health, limits: HealthLimits, source: Member | Reason
 ) -> Member | None:
     """Choose the member whose metadata records serve as the reference for checking a copy of ``source``.
@@ -100,14 +100,14 @@ def choose_member_for_comparison(
     The reference member must have all records. The source itself is chosen only if no other member qualifies.
     Return None if no member qualifies.
     """
-    candidates = _rank_copy_candidates(observation, health, limits, find_incomplete_members(observation))
+    candidates = _rank_source_members(observation, health, limits, find_members_missing_records(observation))
     others = candidates
     if isinstance(source, Member):
         others = [member for member in candidates if member.ordinal != source.ordinal]
     return next(reversed(others or candidates), None)
 
 
-def find_incomplete_members(
+def find_members_missing_records(
     observation: Observation, requested_ordinal: int | None = None
 ) -> dict[int | None, Reason]:
     """Return the members that are or may be missing records, with the reason for each.
@@ -128,7 +128,7 @@ def find_incomplete_members(
     return reason_by_ordinal
 
 
-def _rank_copy_candidates(
+def _rank_source_members(
     observation: Observation, health: Health, limits: HealthLimits, incomplete: t.Container[int | None]
 ) -> list[Member]:
     """Return the members that can be copied, best first."""
@@ -136,7 +136,7 @@ def _rank_copy_candidates(
     candidates = [
         member
         for member in observation.members
-        if member.ordinal not in incomplete and _is_copy_candidate(member, observation, health, limits)
+        if member.ordinal not in incomplete and _can_be_copy_source(member, observation, health, limits)
     ]
 
     def rank(member: Member) -> tuple[int, int]:
@@ -150,7 +150,9 @@ def find_caught_up_ordinals(observation: Observation, health: Health, limits: He
     """Return the members that vote in every group, are caught up, and have all records."""
     return {
         member.ordinal
-        for member in _rank_copy_candidates(observation, health, limits, find_incomplete_members(observation))
+        for member in _rank_source_members(
+            observation, health, limits, find_members_missing_records(observation)
+        )
     }
 
 
@@ -159,7 +161,7 @@ def has_usable_pvc(member: Member) -> bool:
     return member.pvc is not None and member.pvc.phase == "Bound" and not member.pvc.terminating
 
 
-def _is_copy_candidate(
+def _can_be_copy_source(
     member: Member, observation: Observation, health: Health, limits: HealthLimits
 ) -> bool:
     if member.pod is None or member.pod.terminating or not member.raft:
@@ -199,7 +201,7 @@ def list_lagging_groups(member: Member, commit_indexes: LogIndexByGroup) -> list
     return reasons
 
 
-def list_raft_changes(
+def list_raft_changes_during_copy(
     before: tuple[Observation, Health], after: tuple[Observation, Health]
 ) -> tuple[Reason, ...]:
     """Return the changes of raft leader, term or voters that happened while a volume was copied.
@@ -262,7 +264,7 @@ def _list_voter_sets(view: RaftGroupView) -> list[list[int]]:
     return [sorted(voter_set) for voter_set in view.voters]
 
 
-def list_copy_problems(
+def find_raft_problems_in_copy(
     copy_views: t.Mapping[str, RaftGroupView],
     commit_indexes: t.Mapping[str, int],
     groups: t.Mapping[str, t.Any],
@@ -281,7 +283,7 @@ def list_copy_problems(
         if view is None or view.last_log is None:
             texts = ["the server started on the copy reports no log index"]
         else:
-            texts = _list_group_problems(view, view.last_log, required_index, groups[name])
+            texts = _list_raft_group_problems(view, view.last_log, required_index, groups[name])
         problems += [
             Reason("copy_short", f"The copy is incomplete in raft group {name}: {text}.", group=name)
             for text in texts
@@ -290,7 +292,7 @@ def list_copy_problems(
     return tuple(problems)
 
 
-def find_torn_logs(
+def find_logs_older_than_records(
     copy_views: t.Mapping[str, RaftGroupView], snapshots: RaftSnapshotBehavior
 ) -> tuple[Reason, ...]:
     """Return a problem for each raft group whose log in the volume copy is older than its stored records.
@@ -309,7 +311,7 @@ def find_torn_logs(
     )
 
 
-def _list_group_problems(
+def _list_raft_group_problems(
     view: RaftGroupView, last_log_index: int, required_index: int, cluster_group: t.Mapping[str, t.Any]
 ) -> list[str]:
     """Return a short description of each problem that a volume copy has in one raft group."""
@@ -332,7 +334,7 @@ def _list_group_problems(
     return problems
 
 
-def describe_copy_raft_state(copy_views: t.Mapping[str, RaftGroupView]) -> Object:
+def summarize_raft_state_of_copy(copy_views: t.Mapping[str, RaftGroupView]) -> Object:
     """Return the raft state of a verified copy, in the format of the backup manifest."""
     groups = {}
     for name, view in sorted(copy_views.items()):
@@ -350,7 +352,7 @@ def count_unapplied_entries(view: RaftGroupView, log_index: int) -> int:
     return max(0, log_index - (view.applied or 0))
 
 
-def describe_copy_records(group: str, view: RaftGroupView, records: RecordLists) -> Object:
+def summarize_records_in_copy(group: str, view: RaftGroupView, records: RecordLists) -> Object:
     """Return a digest of the metadata records in a volume copy, for the backup manifest.
 
     The digest groups the records by the first character of their keys.

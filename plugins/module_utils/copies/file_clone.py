@@ -19,7 +19,7 @@ from ..errors import PcError, Refused
 from ..k8s.client import require_statefulset
 from ..k8s.quantities import parse_quantity
 from . import jobs
-from .snapshot_clone import SeedVolume, VolumeCopier
+from .snapshot_clone import ClonedVolume, VolumeCopier
 
 
 def estimate_bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
@@ -51,7 +51,9 @@ def _has_no_snapshot_class(copier: VolumeCopier, pvc: Pvc) -> bool:
     return False
 
 
-def _bind_task_to_blocker_pod(blocker_pod: Object, task: jobs.MoverTask, now: float) -> jobs.MoverTask:
+def _limit_task_to_pod_node_and_lifetime(
+    blocker_pod: Object, task: jobs.DataMoverTask, now: float
+) -> jobs.DataMoverTask:
     """Return the copy task, changed to run on the blocker pod's node and to end when that pod ends.
 
     The blocker pod keeps the source member stopped while its volume is copied. Its node already has the image
@@ -91,7 +93,7 @@ class FileCopier:
         self._check_member_can_be_scheduled(source_pvc, member, state)
         copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc), dry_run=True)
         copier.kube.create(
-            jobs.build_job(copier.mover, jobs.build_copy_task(name, source_pvc.name, name)), dry_run=True
+            jobs.build_job(copier.mover, jobs.build_pvc_copy_task(name, source_pvc.name, name)), dry_run=True
         )
 
     def pre_pull_image(self, source: Member) -> None:
@@ -103,11 +105,11 @@ class FileCopier:
         task = jobs.build_rclone_task(
             f"{self.volume_copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version"
         )
-        self.volume_copier.runner.run_checked(task._replace(node=node))
+        self.volume_copier.runner.run_or_raise(task._replace(node=node))
 
-    def create_seed(
+    def copy_files_to_new_volume(
         self, source: Member, state: EvaluatedState, record: ReplacementRecord, blocker_pod: Object
-    ) -> SeedVolume:
+    ) -> ClonedVolume:
         """Copy the files of the source member's volume to a new volume, and return the new volume.
 
         :param blocker_pod: the pod that keeps the source member stopped during the copy.
@@ -117,11 +119,11 @@ class FileCopier:
         source_pvc = t.cast(Pvc, source.pvc)
         started_at = time.monotonic()
 
-        with copier.seed_name_with_cleanup(record) as name:
+        with copier.clone_pvc_name_with_cleanup(record) as name:
             copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc))
-            copier.runner.run_checked(
-                _bind_task_to_blocker_pod(
-                    blocker_pod, jobs.build_copy_task(name, source_pvc.name, name), copier.kube.now()
+            copier.runner.run_or_raise(
+                _limit_task_to_pod_node_and_lifetime(
+                    blocker_pod, jobs.build_pvc_copy_task(name, source_pvc.name, name), copier.kube.now()
                 )
             )
             volume = copier.wait_for_bound_volume(name)
@@ -130,7 +132,7 @@ class FileCopier:
             f"copied the files to PersistentVolume {volume} and compared their hashes in"
             f" {time.monotonic() - started_at:.0f} s"
         )
-        return SeedVolume(volume, get_leader_log_indexes(state.observation, state.health))
+        return ClonedVolume(volume, get_leader_log_indexes(state.observation, state.health))
 
     def _check_member_can_be_scheduled(self, source_pvc: Pvc, member: Member, state: EvaluatedState) -> None:
         """Check that the member's pod can be scheduled in the node or zone of the source volume.

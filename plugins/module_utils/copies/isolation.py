@@ -121,7 +121,7 @@ def parse_ip_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address
         return None
 
 
-def explain_isolation_risk(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
+def explain_why_isolation_would_fail(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
     """Return why a test server on a volume copy cannot be isolated, or an empty string if it can.
 
     Isolation relies on disabling DNS in the test server's pod. That has no effect if raft knows a member by

@@ -22,7 +22,7 @@ from ..kubectl_commands import format_secret_patch_command
 from ..reasons import get_hint, get_rule
 from ..wait import Waiter
 from . import jobs, mover_output
-from .jobs import BACKOFF_LIMIT, MoverConfig, MoverTask
+from .jobs import BACKOFF_LIMIT, DataMoverConfig, DataMoverTask
 from .pending_pods import (
     FAILED_CREATE_REASON,
     choose_pending_timeout,
@@ -68,7 +68,7 @@ class JobRunner:
     """
 
     kube: Kube
-    mover: MoverConfig
+    mover: DataMoverConfig
     log: t.Callable[[str], None]
     waiter: Waiter
     # If True, reuse an equivalent Job that a killed run left, and replace a different Job of the same name.
@@ -76,7 +76,7 @@ class JobRunner:
 
     def run(
         self,
-        task: MoverTask,
+        task: DataMoverTask,
         format_progress: t.Callable[[str], str] = lambda log: "",
         timeout_seconds: float = 0,
     ) -> JobResult:
@@ -104,8 +104,8 @@ class JobRunner:
 
         return JobResult(final_status.exit_code, log, time.monotonic() - started_at, final_status.kill_reason)
 
-    def run_checked(
-        self, task: MoverTask, format_progress: t.Callable[[str], str] = lambda log: ""
+    def run_or_raise(
+        self, task: DataMoverTask, format_progress: t.Callable[[str], str] = lambda log: ""
     ) -> JobResult:
         """Run a task and return its result, requiring exit code 0.
 
@@ -119,11 +119,13 @@ class JobRunner:
                     f"Kubernetes killed {task.program} in Job {task.name}: {result.kill_reason}"
                 )
                 raise Refused("mover_killed", text, find_hint_for_error(text))
-            raise self.build_error(failure.code, f"Job {task.name} failed: {failure.message}")
+            raise self.build_job_failure_error(failure.code, f"Job {task.name} failed: {failure.message}")
         return result
 
     @contextlib.contextmanager
-    def run_in_background(self, task: MoverTask, ready_line: str, timeout_seconds: float) -> t.Iterator[None]:
+    def run_in_background(
+        self, task: DataMoverTask, ready_line: str, timeout_seconds: float
+    ) -> t.Iterator[None]:
         """Start a task, wait until it logs ``ready_line``, and keep it running until the context exits.
 
         :raises PcError: the Job cannot be created, has ended, or does not log the line in time.
@@ -144,7 +146,7 @@ class JobRunner:
             with contextlib.suppress(PcError):
                 self.kube.delete({**job, "kind": "Job"})
 
-    def build_error(self, code: str, text: str) -> Refused:
+    def build_job_failure_error(self, code: str, text: str) -> Refused:
         """Return the exception to raise for a failed restic or rclone run.
 
         If the repository rejected the credentials, also check their Secret for values that end with a
@@ -172,7 +174,7 @@ class JobRunner:
             f"Set the Secret's values again without the trailing newline: ``{patch_command}``",
         )
 
-    def _create_or_adopt_job(self, task: MoverTask) -> Object:
+    def _create_or_adopt_job(self, task: DataMoverTask) -> Object:
         desired = jobs.build_job(self.mover, task)
         while True:
             try:
@@ -221,7 +223,7 @@ class JobRunner:
         return ObjectList(owned_pods, labelled_pods.resource_version)
 
     def _wait_for_job_end(
-        self, task: MoverTask, format_progress: t.Callable[[str], str], running_timeout_seconds: float
+        self, task: DataMoverTask, format_progress: t.Callable[[str], str], running_timeout_seconds: float
     ) -> JobStatus:
         """Follow the Job until it ends, and return its final status.
 
@@ -255,7 +257,7 @@ class JobRunner:
                 known_states.add(current_state)
                 last_progress_at = time.monotonic()
 
-            retried_error = mover_output.find_retried_error(status.log_tail)
+            retried_error = mover_output.find_error_being_retried(status.log_tail)
             text = (
                 f"restic is retrying after an error: {retried_error.message}"
                 if retried_error
@@ -283,7 +285,7 @@ class JobRunner:
             return running_timeout_seconds
         return min(self.waiter.timeout_seconds, choose_pending_timeout(status.stuck_reason))
 
-    def _read_job_status(self, task: MoverTask) -> JobStatus:
+    def _read_job_status(self, task: DataMoverTask) -> JobStatus:
         """Return the Job's status, based on the restic or rclone container in the Job's newest pod.
 
         The pod's phase is not enough, because an injected sidecar may keep running.
@@ -341,7 +343,7 @@ class JobRunner:
             kill_reason,
         )
 
-    def _build_stall_error(self, task: MoverTask, status: JobStatus, stalled_seconds: float) -> PcError:
+    def _build_stall_error(self, task: DataMoverTask, status: JobStatus, stalled_seconds: float) -> PcError:
         causes = (
             ()
             if status.is_running
@@ -351,19 +353,19 @@ class JobRunner:
         if stuck_reason:
             return _build_stuck_pod_error(task, stuck_reason)
 
-        failure = mover_output.find_retried_error(status.log_tail) or mover_output.classify_failure(
+        failure = mover_output.find_error_being_retried(status.log_tail) or mover_output.classify_failure(
             task.program, 1, status.log_tail
         )
         code = failure.code
         if task.program == "restic" and not task.pvc and not mover_output.is_permanent_failure(failure):
             code = "repository_unreachable"
 
-        last_message = mover_output.find_last_message(status.log_tail) or "(no output)"
+        last_message = mover_output.find_last_log_message(status.log_tail) or "(no output)"
         text = (
             f"Job {task.name} has made no progress for {stalled_seconds:.0f} s. Last output: {last_message}"
         )
         if code != "mover_failed":
-            return self.build_error(code, text)
+            return self.build_job_failure_error(code, text)
         return TimedOut(text, "Check that the backup repository responds, then run the playbook again.")
 
     def _explain_missing_pod(self, job: Object) -> str:
@@ -411,7 +413,7 @@ class JobRunner:
             return ""  # the pod has not started yet, or is gone
 
 
-def _build_stuck_pod_error(task: MoverTask, cause: str) -> Refused:
+def _build_stuck_pod_error(task: DataMoverTask, cause: str) -> Refused:
     text = end_sentence(f"The pod of Job {task.name} is not running: {cause}")
     return Refused("mover_stuck", text, find_hint_for_error(text))
 

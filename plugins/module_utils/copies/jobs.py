@@ -44,7 +44,7 @@ IGNORE_EVICTION_RULE = {
 
 
 @dataclass(frozen=True)
-class MoverConfig:
+class DataMoverConfig:
     """The settings that all data mover Jobs (restic and rclone) of one operation share."""
 
     namespace: str
@@ -71,7 +71,7 @@ DO_NOT_EVICT_ANNOTATIONS = {
 }
 
 
-class MoverTask(t.NamedTuple):
+class DataMoverTask(t.NamedTuple):
     """The description of one restic or rclone run, from which a Job is built."""
 
     name: str
@@ -144,7 +144,7 @@ def extract_ca_certificates(text: str, option_value: str) -> str:
     return certificates
 
 
-def build_job(mover: MoverConfig, task: MoverTask) -> Object:
+def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
     """Return the manifest of the Job that runs a task."""
     pod_spec: Object = {
         "restartPolicy": "Never",
@@ -167,7 +167,7 @@ def build_job(mover: MoverConfig, task: MoverTask) -> Object:
         "activeDeadlineSeconds": task.deadline_seconds,
         "ttlSecondsAfterFinished": DAY_SECONDS,
         "backoffLimit": BACKOFF_LIMIT,
-        "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, _build_fail_job_rule(task.program)]},
+        "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, _build_fatal_exit_code_rule(task.program)]},
         "template": {"metadata": pod_metadata, "spec": pod_spec},
     }
     metadata: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
@@ -203,18 +203,18 @@ def _read_image_args_and_pvcs(job: Object, program: str) -> tuple[object, ...]:
     return container.get("image"), container.get("args"), pvc_names
 
 
-def _needs_custom_ca(mover: MoverConfig, task: MoverTask) -> bool:
+def _needs_custom_ca(mover: DataMoverConfig, task: DataMoverTask) -> bool:
     return bool(mover.ca_certificate) and task.program == "restic"
 
 
-def _build_fail_job_rule(program: str) -> Object:
+def _build_fatal_exit_code_rule(program: str) -> Object:
     return {
         "action": "FailJob",
         "onExitCodes": {"containerName": program, "operator": "In", "values": list(FATAL_EXIT_CODES)},
     }
 
 
-def _build_container(mover: MoverConfig, task: MoverTask) -> Object:
+def _build_container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
     env = {
         "HOME": "/tmp",
         "RCLONE_CONFIG": "/dev/null",
@@ -245,7 +245,7 @@ def _build_container(mover: MoverConfig, task: MoverTask) -> Object:
     }
 
 
-def _build_volume_mounts(mover: MoverConfig, task: MoverTask) -> list[Object]:
+def _build_volume_mounts(mover: DataMoverConfig, task: DataMoverTask) -> list[Object]:
     mounts: list[Object] = [{"name": "tmp", "mountPath": "/tmp"}]
     if task.pvc:
         mounts.append({"name": "data", "mountPath": DATA_MOUNT, "readOnly": not task.is_writable})
@@ -272,7 +272,7 @@ def to_configmap_key(path: str) -> str:
     return path.replace("/", ".")
 
 
-def _build_volumes(mover: MoverConfig, task: MoverTask) -> list[Object]:
+def _build_volumes(mover: DataMoverConfig, task: DataMoverTask) -> list[Object]:
     volumes: list[Object] = [{"name": "tmp", "emptyDir": {"sizeLimit": CACHE_SIZE_LIMIT}}]
     if task.pvc:
         data_volume: Object = {"claimName": task.pvc}
@@ -294,12 +294,12 @@ def _build_volumes(mover: MoverConfig, task: MoverTask) -> list[Object]:
     return volumes
 
 
-def build_rclone_task(name: str, *args: str, pvc: str = "") -> MoverTask:
+def build_rclone_task(name: str, *args: str, pvc: str = "") -> DataMoverTask:
     """Return a task that runs one rclone command."""
-    return MoverTask(name, "rclone", (*args, "--log-level", "ERROR"), pvc)
+    return DataMoverTask(name, "rclone", (*args, "--log-level", "ERROR"), pvc)
 
 
-def build_hash_task(name: str, pvc_name: str, node: str = "") -> MoverTask:
+def build_file_hashing_task(name: str, pvc_name: str, node: str = "") -> DataMoverTask:
     """Return a task that lists every file on a PVC with its hash."""
     args = ("lsjson", "--recursive", "--files-only", "--hash", "--hash-type", "sha256", "--metadata")
     return build_rclone_task(
@@ -307,7 +307,7 @@ def build_hash_task(name: str, pvc_name: str, node: str = "") -> MoverTask:
     )._replace(node=node)
 
 
-def build_copy_task(name: str, source_pvc_name: str, target_pvc_name: str) -> MoverTask:
+def build_pvc_copy_task(name: str, source_pvc_name: str, target_pvc_name: str) -> DataMoverTask:
     """Return a task that copies every file from one PVC to another with rclone.
 
     rclone verifies each copied file by comparing its hash with that of the source file.
@@ -333,9 +333,9 @@ SYNC_LOOP_SCRIPT = (
 )
 
 
-def build_disk_sync_task(name: str, pvc_name: str, node: str, deadline_seconds: int) -> MoverTask:
+def build_disk_sync_task(name: str, pvc_name: str, node: str, deadline_seconds: int) -> DataMoverTask:
     """Return a task that keeps flushing a member's writes to disk, using the shell in the rclone image."""
-    return MoverTask(
+    return DataMoverTask(
         name,
         "rclone",
         (SYNC_LOOP_SCRIPT,),
@@ -348,16 +348,16 @@ def build_disk_sync_task(name: str, pvc_name: str, node: str, deadline_seconds: 
 
 def build_restic_task(
     name: str, *args: str, pvc: str = "", is_writable: bool = False, configmap: str = "", node: str = ""
-) -> MoverTask:
+) -> DataMoverTask:
     """Return a task that runs one restic command."""
-    return MoverTask(
+    return DataMoverTask(
         name, "restic", ("--json", *args), pvc, is_writable, configmap, node, needs_repository=True
     )
 
 
 def build_backup_task(
     name: str, pvc_name: str, host: str, tags: t.Sequence[str], node: str = ""
-) -> MoverTask:
+) -> DataMoverTask:
     """Return a task that backs up a PVC with restic.
 
     The task does not name a parent snapshot. restic therefore uses the latest snapshot of the same host and
@@ -378,7 +378,7 @@ def build_backup_task(
     )
 
 
-def build_restore_task(name: str, snapshot_id: str, pvc_name: str) -> MoverTask:
+def build_restore_task(name: str, snapshot_id: str, pvc_name: str) -> DataMoverTask:
     """Return a task that restores one specific restic snapshot to an empty PVC.
 
     restic does not verify the files, because the caller hashes every file afterwards.

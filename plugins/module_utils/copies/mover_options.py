@@ -17,7 +17,7 @@ from ..errors import BadInput, PcError
 from ..k8s.option_validation import validate_pinned_image, validate_resources
 from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid, inherit_security_context
 from ..timing import STEP_TIMEOUT_SPEC
-from .jobs import MoverConfig, extract_ca_certificates, validate_repository
+from .jobs import DataMoverConfig, extract_ca_certificates, validate_repository
 
 DEFAULT_RESTIC_IMAGE, DEFAULT_RCLONE_IMAGE = "restic/restic:0.18.1", "rclone/rclone:1.76.0"
 
@@ -39,7 +39,7 @@ MOVER_SPEC: dict[str, t.Any] = {
 }
 
 
-def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object) -> MoverConfig:
+def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object) -> DataMoverConfig:
     """Return the Job settings for a module that runs rclone but needs no restic repository.
 
     :param pod_spec: the spec of the members' pod template. The Jobs run as the same user as the members, or
@@ -50,7 +50,7 @@ def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spe
     project_uid = None
     with contextlib.suppress(PcError):
         project_uid = get_openshift_project_uid(ctx.kube.get("Namespace", ctx.namespace))
-    return MoverConfig(
+    return DataMoverConfig(
         namespace=ctx.namespace,
         labels=labels,
         security_context=inherit_security_context(
@@ -63,7 +63,9 @@ def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spe
     )
 
 
-def build_mover_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object) -> MoverConfig:
+def build_data_mover_config(
+    ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object
+) -> DataMoverConfig:
     """Return the settings for Jobs that run rclone or restic, including the restic repository."""
     params = ctx.params
     mover = build_rclone_config(ctx, labels, pod_spec)

@@ -101,7 +101,7 @@ def classify_failure(program: str, exit_code: int | None, log: str) -> MoverFail
 
     :param exit_code: None if the pod was killed before the program exited.
     """
-    last_message = find_last_message(log) or "(no output)"
+    last_message = find_last_log_message(log) or "(no output)"
     if exit_code is None:
         return MoverFailure(
             "mover_killed", f"The {program} pod was killed {BACKOFF_LIMIT} times. Last output: {last_message}"
@@ -115,7 +115,7 @@ def _match_reason_code(message: str) -> str:
     return next((code for code, pattern in RESTIC_ERROR_PATTERNS if pattern.search(message)), "")
 
 
-def find_last_message(log: str) -> str:
+def find_last_log_message(log: str) -> str:
     """Return the last human-readable message in a log, or an empty string if there is none.
 
     For a JSON line, the message is the value of its message field. A summary such as "There were 2 errors" is
@@ -123,14 +123,14 @@ def find_last_message(log: str) -> str:
     """
     last_summary = ""
     for line in reversed(log.strip().splitlines()):
-        text = _parse_line_message(line)
+        text = _extract_message_from_log_line(line)
         if text and not _ERROR_SUMMARY_PATTERN.search(text):
             return text
         last_summary = last_summary or text
     return last_summary
 
 
-def _parse_line_message(line: str) -> str:
+def _extract_message_from_log_line(line: str) -> str:
     try:
         entry = parse_json(line)
     except ValueError:
@@ -160,9 +160,9 @@ def build_progress_fingerprint(log: str) -> str:
     return "\n".join(lines)
 
 
-def find_retried_error(log: str) -> MoverFailure | None:
+def find_error_being_retried(log: str) -> MoverFailure | None:
     """Return the error that restic is retrying, or None if its last message is not about a retry."""
-    message = find_last_message(log)
+    message = find_last_log_message(log)
     if not RETRY_LINE_PATTERN.search(message):
         return None
     return MoverFailure(_match_reason_code(message), message)
@@ -226,7 +226,7 @@ def _parse_file_entry(entry: Object) -> HashedFile:
     return HashedFile(path, size, mode[-4:], entry["Hashes"]["sha256"])
 
 
-def find_read_error(log: str) -> str:
+def find_file_read_error(log: str) -> str:
     """Return rclone's error about a file that it could not read; empty if there is none."""
     for line in log.splitlines():
         if _RCLONE_ERROR_PATTERN.search(line):
@@ -251,14 +251,18 @@ def parse_progress(log: str) -> ResticProgress | None:
 
     latest = statuses[-1]
     return ResticProgress(
-        bytes_done=read_count(latest, "bytes_done") or read_count(latest, "bytes_restored") or 0,
-        bytes_total=read_count(latest, "total_bytes") or 0,
-        files_done=read_count(latest, "files_done") or read_count(latest, "files_restored") or 0,
-        seconds_left=read_count(latest, "seconds_remaining"),
+        bytes_done=read_non_negative_int_field(latest, "bytes_done")
+        or read_non_negative_int_field(latest, "bytes_restored")
+        or 0,
+        bytes_total=read_non_negative_int_field(latest, "total_bytes") or 0,
+        files_done=read_non_negative_int_field(latest, "files_done")
+        or read_non_negative_int_field(latest, "files_restored")
+        or 0,
+        seconds_left=read_non_negative_int_field(latest, "seconds_remaining"),
     )
 
 
-def read_count(entry: Object, key: str) -> int | None:
+def read_non_negative_int_field(entry: Object, key: str) -> int | None:
     """Return a non-negative integer from a restic JSON line, or None if it is missing or invalid."""
     return parse_non_negative_int(entry.get(key))
 

@@ -28,7 +28,7 @@ SCHEDULING_WAIT_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
-class PodBlocker:
+class PodSchedulingBlocker:
     """Keeps two members stopped during a volume copy: the source of the copy and the member being replaced.
 
     It creates a blocker pod, whose anti-affinity prevents new pods of both members from being scheduled.
@@ -53,7 +53,7 @@ class PodBlocker:
         self._create_blocker_pod(source, 1, dry_run=True)
         self._dry_run_member_pod(source)
 
-    def start_blocking(self, source: Member, seconds: int) -> Object:
+    def block_pod_scheduling(self, source: Member, seconds: int) -> Object:
         """Create and return a blocker pod that keeps a new pod of the source member from being scheduled.
 
         The block lasts for ``seconds``. The source member's current pod is not affected and keeps serving.
@@ -92,7 +92,7 @@ class PodBlocker:
             "Check the pod's node, then run the playbook again.",
         )
 
-    def require_still_blocked(self, source: Member) -> None:
+    def require_source_still_stopped(self, source: Member) -> None:
         """Check that the source member is still stopped: its pod must exist and must not be scheduled yet.
 
         :raises Refused: the block has ended, so the volume may have changed while it was being read.
@@ -105,7 +105,7 @@ class PodBlocker:
             )
             raise Refused("pause_exceeded", text)
 
-    def build_still_blocked_check(self, source: Member) -> t.Callable[[], None]:
+    def build_source_stopped_checker(self, source: Member) -> t.Callable[[], None]:
         """Return a function that raises an error as soon as the source member is no longer kept stopped.
 
         The function reads the member's pod at most once a second, so it can be called often.
@@ -116,11 +116,11 @@ class PodBlocker:
             nonlocal last_read
             if time.monotonic() - last_read > CHECK_INTERVAL_SECONDS:
                 last_read = time.monotonic()
-                self.require_still_blocked(source)
+                self.require_source_still_stopped(source)
 
         return check
 
-    def stop_blocking(self, source_ordinal: int) -> None:
+    def unblock_pod_scheduling(self, source_ordinal: int) -> None:
         """Delete the blocker pod, so that the blocked members can start."""
         blocker_pod = self.find_blocker_pod()
         if blocker_pod is None:
@@ -150,7 +150,7 @@ class PodBlocker:
         """
         self.kube.create(self._build_member_pod(ordinal))
 
-    def remove_fence(self) -> None:
+    def unfence_replaced_member(self) -> None:
         """Remove the fence, that is, the pod and the annotation that kept the replaced member stopped.
 
         The fence is no longer needed at this step, because the member's PVC keeps the member from starting.

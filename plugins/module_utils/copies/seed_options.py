@@ -26,7 +26,7 @@ SEED_SPEC: dict[str, t.Any] = {
 }
 
 
-def parse_discard_messages(ctx: ModuleContext) -> frozenset[int]:
+def parse_discard_messages_option(ctx: ModuleContext) -> frozenset[int]:
     """Return the ordinals of the members whose stored messages the user has agreed to discard.
 
     :raises BadInput: an entry is not the name of a pod of this StatefulSet.

@@ -45,8 +45,8 @@ from ..wait import Waiter
 from . import commit_index, isolation, verification
 from .commit_index import LogIndexByGroup
 from .job_runner import JobRunner
-from .jobs import MoverConfig
-from .verification import CopyVerifier
+from .jobs import DataMoverConfig
+from .verification import VolumeCopyVerifier
 
 # Tells the provisioner on which node to create a PVC's volume, even though no pod uses the PVC.
 SELECTED_NODE_ANNOTATION = "volume.kubernetes.io/selected-node"
@@ -57,7 +57,7 @@ UNMOUNT_SECONDS = 1  # from a pod's termination until all its writes are on disk
 PROVISIONING_RETRY_SECONDS = 60.0  # how long a failing provisioner may keep retrying
 
 
-class SeedVolume(t.NamedTuple):
+class ClonedVolume(t.NamedTuple):
     """A copy of a member's volume that is ready for another member to use."""
 
     volume: str
@@ -73,7 +73,7 @@ class VolumeCopier:
     snapshot_class: str
     log: Log
     waiter: Waiter
-    mover: MoverConfig
+    mover: DataMoverConfig
 
     @property
     def runner(self) -> JobRunner:
@@ -92,16 +92,16 @@ class VolumeCopier:
 
     def clone_running_member(
         self, source: Member, state: EvaluatedState, record: ReplacementRecord
-    ) -> SeedVolume:
+    ) -> ClonedVolume:
         """Clone the volume of a running member, and return the clone for use by the member being replaced.
 
         :raises Refused: the clone failed or is missing committed writes. The clone is deleted.
         """
-        self.prepare_source(source, state, record)
+        self.prepare_source_member(source, state, record)
 
-        def attempt(flush_delay_seconds: int) -> SeedVolume:
+        def attempt(flush_delay_seconds: int) -> ClonedVolume:
             with (
-                self.seed_name_with_cleanup(record) as name,
+                self.clone_pvc_name_with_cleanup(record) as name,
                 verification.keep_disk_synced(self.runner, f"{name}-sync", source, flush_delay_seconds),
             ):
                 return self._clone_and_verify(name, source, state, record.node)
@@ -112,20 +112,20 @@ class VolumeCopier:
 
     def clone_stopped_member(
         self, source: Member, state: EvaluatedState, record: ReplacementRecord
-    ) -> SeedVolume:
+    ) -> ClonedVolume:
         """Clone the volume of a stopped member, and return the clone for use by the member being replaced.
 
         Call ``prepare_source_member`` before the source member is stopped.
         """
 
-        def attempt(flush_delay_seconds: int) -> SeedVolume:
+        def attempt(flush_delay_seconds: int) -> ClonedVolume:
             self.waiter.sleep(flush_delay_seconds)
-            with self.seed_name_with_cleanup(record) as name:
+            with self.clone_pvc_name_with_cleanup(record) as name:
                 return self._clone_and_verify(name, source, state, record.node)
 
         return verification.retry_after_disk_sync(attempt, UNMOUNT_SECONDS, self.log)
 
-    def prepare_source(self, source: Member, state: EvaluatedState, record: ReplacementRecord) -> None:
+    def prepare_source_member(self, source: Member, state: EvaluatedState, record: ReplacementRecord) -> None:
         """Wait until the source member has every write that the member being replaced may have acknowledged.
 
         :raises Refused: it is unknown whether the replaced member has stopped.
@@ -136,7 +136,7 @@ class VolumeCopier:
         self._wait_for_catch_up(source, get_leader_log_indexes(state.observation, state.health))
 
     @contextlib.contextmanager
-    def seed_name_with_cleanup(self, record: ReplacementRecord) -> t.Iterator[str]:
+    def clone_pvc_name_with_cleanup(self, record: ReplacementRecord) -> t.Iterator[str]:
         """Yield a unique name for the PVC of a new volume clone, and clean up when the context exits.
 
         The cleanup deletes the copier's temporary objects. The clone's PVC is kept, unless an error occurred.
@@ -172,7 +172,7 @@ class VolumeCopier:
                 f"Bring the node back, or power it off and set ``pc_node_off={node_name}``.",
             )
 
-    def _clone_and_verify(self, name: str, source: Member, state: EvaluatedState, node: str) -> SeedVolume:
+    def _clone_and_verify(self, name: str, source: Member, state: EvaluatedState, node: str) -> ClonedVolume:
         """Snapshot the source member's volume, and return a verified clone of it.
 
         Two PVCs are created from the snapshot. A test server runs on the first PVC to verify the data. The
@@ -189,33 +189,33 @@ class VolumeCopier:
 
         verification_pvc = f"{name}-twin"
         self.kube.create(self.build_pvc(verification_pvc, statefulset, source_pvc, snapshot))
-        node_annotation = self._build_node_annotation(node)
+        node_annotation = self._build_selected_node_annotation(node)
         if node_annotation:
             self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot, node_annotation))
 
         groups = commit_index.describe_raft_groups(state.observation, state.health)
-        copy_views = self._read_copy_raft_status(
+        copy_views = self._read_raft_status_of_copy(
             statefulset, source, verification_pvc, f"{name}-open", groups
         )
-        problems = commit_index.list_copy_problems(copy_views, required_indexes, groups)
+        problems = commit_index.find_raft_problems_in_copy(copy_views, required_indexes, groups)
         if problems:
             raise Refused(problems[0].code, problems[0].message)
 
         if not node_annotation:
-            same_node_annotation = self._read_node_annotation(verification_pvc)
+            same_node_annotation = self._read_selected_node_annotation(verification_pvc)
             self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot, same_node_annotation))
 
         volume_name = self.wait_for_bound_volume(name)
         seconds = time.monotonic() - started_at
         self.log(f"cloned the volume to PersistentVolume {volume_name} and verified it in {seconds:.0f} s")
         log_ends = {group: view.last_log or 0 for group, view in copy_views.items()}
-        return SeedVolume(volume_name, log_ends)
+        return ClonedVolume(volume_name, log_ends)
 
     @property
-    def _verifier(self) -> CopyVerifier:
-        return CopyVerifier(self.observer, self.labels, self.waiter, waits_for_pod_deletion=False)
+    def _verifier(self) -> VolumeCopyVerifier:
+        return VolumeCopyVerifier(self.observer, self.labels, self.waiter, waits_for_pod_deletion=False)
 
-    def _read_copy_raft_status(
+    def _read_raft_status_of_copy(
         self, statefulset: Object, source: Member, pvc_name: str, pod_name: str, groups: Object
     ) -> dict[str, RaftGroupView]:
         """Run a server on a copy and return its raft status by group.
@@ -244,7 +244,7 @@ class VolumeCopier:
             other.pvc for other in state.observation.members if other.pvc and other.ordinal != member.ordinal
         ]
         name = f"{self.observer.name}-seed-{member.ordinal}"
-        isolation_risk = isolation.explain_isolation_risk(
+        isolation_risk = isolation.explain_why_isolation_would_fail(
             commit_index.describe_raft_groups(state.observation, state.health)
         )
         if isolation_risk:
@@ -299,7 +299,7 @@ class VolumeCopier:
             "Run the ``status`` playbook to check the member.",
         )
 
-    def _build_node_annotation(self, node_name: str) -> dict[str, str]:
+    def _build_selected_node_annotation(self, node_name: str) -> dict[str, str]:
         """Return the PVC annotation that provisions the cloned volume on the member's previous node.
 
         With this annotation, the provisioner does not wait for a pod to use the PVC. The result is empty if
@@ -310,7 +310,7 @@ class VolumeCopier:
             return {}
         return {SELECTED_NODE_ANNOTATION: node_name}
 
-    def _read_node_annotation(self, pvc_name: str) -> dict[str, str]:
+    def _read_selected_node_annotation(self, pvc_name: str) -> dict[str, str]:
         """Return a PVC's selected-node annotation; empty if it has none."""
         pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.observer.namespace) or {"metadata": {}}
         node = pvc["metadata"].get("annotations", {}).get(SELECTED_NODE_ANNOTATION)
@@ -381,7 +381,7 @@ class VolumeCopier:
                 if warning.startswith("ProvisioningFailed") or waited_seconds > self.waiter.timeout_seconds:
                     raise TimedOut(
                         end_sentence(f"Timed out waiting for PVC {pvc_name} to be bound: {warning}"),
-                        self._format_describe_pvc_hint(pvc_name),
+                        self._format_kubectl_describe_hint(pvc_name),
                     )
             version = pvc["metadata"]["resourceVersion"]
             namespace = self.observer.namespace
@@ -414,38 +414,38 @@ class VolumeCopier:
 
         It is safe to call this again after an interruption.
         """
-        pv = self._require_seed_volume(volume_name, pvc_name)
+        pv = self._require_unused_cloned_volume(volume_name, pvc_name)
         if pv["spec"]["persistentVolumeReclaimPolicy"] != "Retain":
-            self._patch_seed_volume(
+            self._patch_cloned_volume(
                 volume_name, pvc_name, build_reclaim_policy_patch("Retain", pv["metadata"]["resourceVersion"])
             )
 
         bound_pvc_name = str(pv["spec"]["claimRef"]["name"])
         if bound_pvc_name == pvc_name:
             return
-        self._delete_seed_pvc(bound_pvc_name)
-        pv = self._require_seed_volume(volume_name, pvc_name)
+        self._delete_temporary_clone_pvc(bound_pvc_name)
+        pv = self._require_unused_cloned_volume(volume_name, pvc_name)
         patch = build_reserve_for_pvc_patch(
             pv["metadata"]["resourceVersion"], self.observer.namespace, pvc_name
         )
-        self._patch_seed_volume(volume_name, pvc_name, patch)
+        self._patch_cloned_volume(volume_name, pvc_name, patch)
         with contextlib.suppress(PcError):  # best effort: leftovers of an earlier run
             self.delete_temporary_objects()
 
-    def discard_seed(self, volume_name: str, pvc_name: str) -> None:
+    def delete_unused_clone(self, volume_name: str, pvc_name: str) -> None:
         """Delete a cloned volume that no member has used yet.
 
         :param pvc_name: the member's PVC, for which the volume may already be reserved.
         """
         if self.kube.get("PersistentVolume", volume_name) is None:
             return
-        pv = self._require_seed_volume(volume_name, pvc_name)
+        pv = self._require_unused_cloned_volume(volume_name, pvc_name)
         claim_ref = pv["spec"]["claimRef"]
         patch = build_delete_with_pvc_patch(pv["metadata"]["resourceVersion"], str(claim_ref.get("uid", "")))
-        self._patch_seed_volume(volume_name, pvc_name, patch)
-        self._delete_seed_pvc(str(claim_ref["name"]))
+        self._patch_cloned_volume(volume_name, pvc_name, patch)
+        self._delete_temporary_clone_pvc(str(claim_ref["name"]))
 
-    def _require_seed_volume(self, volume_name: str, pvc_name: str) -> Object:
+    def _require_unused_cloned_volume(self, volume_name: str, pvc_name: str) -> Object:
         """Return the PersistentVolume after checking that it is an unused clone that this class created.
 
         The check is needed because the volume's name comes from an annotation that other users can edit.
@@ -460,7 +460,7 @@ class VolumeCopier:
                 " or controller.",
             )
 
-        if not self._is_seed_claim_ref(get_claim_ref(pv), pvc_name):
+        if not self._is_claim_ref_of_unused_clone(get_claim_ref(pv), pvc_name):
             text = (
                 f"Cannot use PersistentVolume {volume_name} for the member replacement. The StatefulSet's"
                 " replacement annotation names this volume, but the volume is not an unused copy that a"
@@ -469,7 +469,7 @@ class VolumeCopier:
             raise Refused("replacement_unfinished", text)
         return pv
 
-    def _delete_seed_pvc(self, name: str) -> None:
+    def _delete_temporary_clone_pvc(self, name: str) -> None:
         """Delete the temporary PVC of a cloned volume, and wait until the PVC is gone.
 
         A PVC without this cluster's ``seed`` label is left alone.
@@ -488,7 +488,7 @@ class VolumeCopier:
         )
         raise TimedOut(
             end_sentence(f"Timed out waiting for PVC {name} to be deleted. It is blocked by: {cause}"),
-            self._format_describe_pvc_hint(name),
+            self._format_kubectl_describe_hint(name),
         )
 
     def _read_latest_pvc_warning(self, pvc: Object) -> str:
@@ -497,10 +497,10 @@ class VolumeCopier:
         events = list_object_events(self.kube, self.observer.namespace, uid)
         return format_relevant_event(events, uid) or "Kubernetes reports no reason"
 
-    def _format_describe_pvc_hint(self, pvc_name: str) -> str:
+    def _format_kubectl_describe_hint(self, pvc_name: str) -> str:
         return f"For details, run ``kubectl describe pvc {pvc_name} -n {self.observer.namespace}``."
 
-    def _is_seed_claim_ref(self, ref: ClaimRef, pvc_name: str) -> bool:
+    def _is_claim_ref_of_unused_clone(self, ref: ClaimRef, pvc_name: str) -> bool:
         """Return whether a PersistentVolume's claimRef shows that the volume is an unused clone.
 
         That is the case if the claimRef points to a clone's temporary PVC, or if it only reserves the volume
@@ -510,5 +510,7 @@ class VolumeCopier:
         is_seed = is_reserved or ref.name.startswith(f"{self.observer.name}-seed-")
         return is_seed and ref.namespace == self.observer.namespace
 
-    def _patch_seed_volume(self, volume_name: str, pvc_name: str, patch: Object) -> None:
-        patch_owned_pv(self.kube, volume_name, patch, lambda ref: self._is_seed_claim_ref(ref, pvc_name))
+    def _patch_cloned_volume(self, volume_name: str, pvc_name: str, patch: Object) -> None:
+        patch_owned_pv(
+            self.kube, volume_name, patch, lambda ref: self._is_claim_ref_of_unused_clone(ref, pvc_name)
+        )

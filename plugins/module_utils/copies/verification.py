@@ -96,12 +96,12 @@ def list_files_with_hashes(
 
     :raises Refused: a file could not be read, or the list is truncated.
     """
-    result = runner.run_checked(jobs.build_hash_task(job_name, pvc_name, node))
+    result = runner.run_or_raise(jobs.build_file_hashing_task(job_name, pvc_name, node))
     files = mover_output.parse_file_list(result.log)
     if files is not None:
         return files
 
-    read_error = mover_output.find_read_error(result.log)
+    read_error = mover_output.find_file_read_error(result.log)
     if read_error:
         raise Refused("backup_incomplete", f"Job {job_name} could not read a file: {read_error}")
     raise Refused("listing_incomplete", f"The file list in the log of Job {job_name} is truncated.")
@@ -159,7 +159,9 @@ POLL_SECONDS = 0.5
 MAX_PENDING_SECONDS = 120.0
 
 
-def create_within_quota(kube: Kube, obj: Object, timeout_seconds: float, waiter: Waiter) -> Object:
+def create_object_when_quota_allows(
+    kube: Kube, obj: Object, timeout_seconds: float, waiter: Waiter
+) -> Object:
     """Create an object and return it. While a ResourceQuota rejects it, retry until the timeout."""
     deadline = time.monotonic() + timeout_seconds
     while True:
@@ -186,7 +188,7 @@ def read_api_server_peers(kube: Kube, namespace: str, name: str) -> list[Object]
 
 
 @dataclass(frozen=True)
-class CopyVerifier:
+class VolumeCopyVerifier:
     """Verifies copies of one cluster's volumes by running an isolated server on them."""
 
     observer: Observer
@@ -219,14 +221,14 @@ class CopyVerifier:
         )
         if missing_references:
             return str(missing_references[0])
-        isolation_risk = isolation.explain_isolation_risk(groups)
+        isolation_risk = isolation.explain_why_isolation_would_fail(groups)
         if isolation_risk:
             return isolation_risk
         try:
             self.apply_network_policy()
         except (Forbidden, InvalidObject) as exc:  # RBAC or an admission policy
             return f"Cannot apply the NetworkPolicy that isolates the verification pod: {exc}"
-        pod = create_within_quota(kube, pod_manifest, self.quota_wait_seconds, self.waiter)
+        pod = create_object_when_quota_allows(kube, pod_manifest, self.quota_wait_seconds, self.waiter)
         try:
             raft_status = self._wait_for_raft_status(pod_name)
             if not isinstance(raft_status, str):

@@ -116,7 +116,7 @@ def build_plan(state: StepState, ordinal: int, should_fence: bool) -> list[str]:
     return lines
 
 
-def decide_fence(state: StepState, ordinal: int, mover: jobs.MoverConfig) -> Action:
+def decide_fence(state: StepState, ordinal: int, mover: jobs.DataMoverConfig) -> Action:
     """Return the next action to fence a member, which means to stop it for inspection.
 
     The steps are: annotate the StatefulSet, create the fence pod, delete the member's pod. The fence pod
@@ -180,8 +180,8 @@ def _start_higher_ordinals(state: StepState, ordinal: int) -> Action | None:
     )
 
 
-def _build_fence_pod(state: StepState, member: Member, mover: jobs.MoverConfig) -> Object:
-    task = jobs.MoverTask(
+def _build_fence_pod(state: StepState, member: Member, mover: jobs.DataMoverConfig) -> Object:
+    task = jobs.DataMoverTask(
         names.get_fencing_pod_name(state.sts.name),
         "rclone",
         (IDLE_SCRIPT,),

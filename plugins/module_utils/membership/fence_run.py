@@ -12,9 +12,9 @@ from ..cluster.members import find_member
 from ..cluster.model import Reason
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
-from ..copies.jobs import MoverConfig
+from ..copies.jobs import DataMoverConfig
 from ..copies.mover_options import build_rclone_config
-from ..copies.seed_options import parse_discard_messages
+from ..copies.seed_options import parse_discard_messages_option
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
 from ..replace.act import find_message_loss
@@ -35,13 +35,13 @@ class FenceOperation(StepwiseOperation):
     operation_name = "fence"
     ignored_reason_codes = ("member_fenced",)
     required_permissions = (("patch", "StatefulSet"), ("create", "Pod"), ("delete", "Pod"))
-    mover: MoverConfig
+    mover: DataMoverConfig
 
     def __init__(self, ctx: ModuleContext) -> None:
         self.ordinal: int = ctx.params["ordinal"]
         self.should_fence: bool = ctx.params["fenced"]
         self.operation_name = "fence" if self.should_fence else "unfence"
-        self.discard_messages_ordinals = parse_discard_messages(ctx)
+        self.discard_messages_ordinals = parse_discard_messages_option(ctx)
         self.message_loss = MessageLoss()
         super().__init__(ctx)
 

@@ -11,7 +11,7 @@ from ..cluster import names, shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
-from ..copies.seed_options import parse_discard_messages
+from ..copies.seed_options import parse_discard_messages_option
 from ..deploy import admission_checks
 from ..errors import Refused, end_sentence, report_changed_on_error
 from ..k8s.client import require_statefulset
@@ -79,7 +79,7 @@ class GatherOperation(StepwiseOperation):
                 f"Cannot stop a member, because its pod could not be recreated:"
                 f" {end_sentence(admission_error)}",
             )
-        confirmed_ordinals = parse_discard_messages(self.ctx)
+        confirmed_ordinals = parse_discard_messages_option(self.ctx)
         remark = (
             "At the current write rate, the stopped member would miss too many raft log entries to catch"
             " up, so it needs a new volume. At a lower write rate it would keep its volume."

@@ -14,7 +14,7 @@ from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import read_shard_placement, read_shards_with_offsets
 from ..context import ModuleContext
-from ..copies.seed_options import build_volume_copier, parse_discard_messages
+from ..copies.seed_options import build_volume_copier, parse_discard_messages_option
 from ..copies.snapshot_clone import VolumeCopier
 from ..deploy import admission_checks
 from ..deploy.settings import require_odd_replicas
@@ -58,7 +58,7 @@ class ScaleOperation(StepwiseOperation):
     def __init__(self, ctx: ModuleContext, replicas: int) -> None:
         super().__init__(ctx)
         self.scale_options = ScaleOptions(replicas)
-        self.shard_state = ShardState(discard_messages_ordinals=parse_discard_messages(ctx))
+        self.shard_state = ShardState(discard_messages_ordinals=parse_discard_messages_option(ctx))
         self.message_loss = MessageLoss()
 
     def execute(self) -> Object:

@@ -18,7 +18,7 @@ from ..cluster import members, views
 from ..cluster.model import Member, Pvc
 from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..copies import commit_index, verification
-from ..copies.verification import CopyVerifier
+from ..copies.verification import VolumeCopyVerifier
 from ..errors import Refused, end_sentence, raise_first
 from ..k8s.volume_specs import ReadySnapshot
 from ..operation.steps import StepState
@@ -132,7 +132,7 @@ class SurvivorExaminer:
                 read_member_records(backup.kube, observer.namespace, pod_name, observer.profile)
             )
 
-        verifier = CopyVerifier(observer, backup.ref.labels, backup.waiter)
+        verifier = VolumeCopyVerifier(observer, backup.ref.labels, backup.waiter)
         configured_groups = {"": {"nodes": self.peer_addresses}}
         groups_or_error = verifier.run_server_on_copy(
             self.state.statefulset,
@@ -169,7 +169,7 @@ class SurvivorExaminer:
         unmodified_pvc = backup.create_temporary_pvc(
             "source", source_pvc_info, snapshot.name, snapshot.restore_size_bytes
         )
-        files = backup.list_and_check_files(unmodified_pvc, None)
+        files = backup.hash_files_and_check_size(unmodified_pvc, None)
         stored_data = backup.store_copy(
             CopySource(unmodified_pvc, files, source_pvc_info["claim"], volume_snapshot=snapshot)
         )
@@ -212,7 +212,7 @@ class SurvivorExaminer:
         }
         return {
             SURVIVOR_KEY: survivor.ordinal,
-            "opened": commit_index.describe_copy_raft_state(survivor.raft_groups),
+            "opened": commit_index.summarize_raft_state_of_copy(survivor.raft_groups),
             "groups": groups,
             "after": groups,
             "canary": None,

@@ -21,7 +21,7 @@ from ..cluster import names, shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
-from ..copies.seed_options import parse_discard_messages
+from ..copies.seed_options import parse_discard_messages_option
 from ..deploy import leftover_volumes, settings
 from ..deploy.active_config import has_shard_failover
 from ..errors import Refused, raise_first, report_changed_on_error
@@ -59,7 +59,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
     if ctx.params["replicas"] is not None:
         settings.require_odd_replicas(ctx.params["replicas"])
 
-    parse_discard_messages(ctx)  # a wrong name fails before anything is changed
+    parse_discard_messages_option(ctx)  # a wrong name fails before anything is changed
 
     # An unconfirmed run only plans. Unlike real check mode, it may create and inspect volume copies for that.
     effective_ctx = replace(ctx, check_mode=not is_confirmed(ctx) or ctx.check_mode)
@@ -112,7 +112,9 @@ def _find_unfinished_survivor_restore(ctx: ModuleContext) -> str:
     backup_id = names.get_backup_id_of_unfinished_restore(
         ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     )
-    backups = BackupStore(ctx.kube, ctx.namespace, ctx.name).list_configmap_backups() if backup_id else []
+    backups = (
+        BackupStore(ctx.kube, ctx.namespace, ctx.name).list_backups_from_configmaps() if backup_id else []
+    )
     if backup_id and not any(
         backup.id == backup_id and SURVIVOR_KEY in backup.manifest for backup in backups
     ):

@@ -25,8 +25,8 @@ from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..copies.file_clone import FileCopier, estimate_bytes_to_copy
-from ..copies.pod_blocker import PodBlocker
-from ..copies.snapshot_clone import SeedVolume, VolumeCopier
+from ..copies.pod_blocker import PodSchedulingBlocker
+from ..copies.snapshot_clone import ClonedVolume, VolumeCopier
 from ..copies.verification import UNSYNCED_DISK_CODES
 from ..deploy.active_config import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_describe_error, raise_first
@@ -84,9 +84,9 @@ class Replacement(Operation[ReplaceState]):
     poll_interval_seconds = POLL_SECONDS
 
     @property
-    def pod_blocker(self) -> PodBlocker:
+    def pod_blocker(self) -> PodSchedulingBlocker:
         """The helper that keeps a healthy member stopped while its volume is copied."""
-        return PodBlocker(self.kube, self.observer, self.options.ordinal, self.options.step_timeout)
+        return PodSchedulingBlocker(self.kube, self.observer, self.options.ordinal, self.options.step_timeout)
 
     def observe(self, previous: Iteration[ReplaceState] | None) -> ReplaceState:
         """Observe the cluster, and keep the timers and counters of the previous iteration."""
@@ -252,7 +252,7 @@ class Replacement(Operation[ReplaceState]):
         elif isinstance(action, HandOver):
             self.copier.reserve_volume_for_pvc(action.volume_name, action.pvc)
         else:
-            self.copier.discard_seed(action.volume_name, action.pvc)
+            self.copier.delete_unused_clone(action.volume_name, action.pvc)
             self._update_record(decide.read_replacement_record(state), action.record)
 
     def _create_seed(self, action: CopyVolume, state: ReplaceState) -> None:
@@ -270,7 +270,7 @@ class Replacement(Operation[ReplaceState]):
 
     def _copy_running_source(
         self, source: Member, state: ReplaceState, record: ReplacementRecord
-    ) -> SeedVolume:
+    ) -> ClonedVolume:
         try:
             return self.copier.clone_running_member(source, state, record)
         except Refused as error:
@@ -285,18 +285,18 @@ class Replacement(Operation[ReplaceState]):
 
     def _stop_and_copy_source(
         self, action: CopyVolume, state: ReplaceState, record: ReplacementRecord
-    ) -> SeedVolume:
+    ) -> ClonedVolume:
         """Stop a healthy member and copy its volume. That member is still stopped when this returns."""
         source = action.source
         use_file_copy = self.options.file_copy_bytes is not None
-        self.copier.prepare_source(source, state, record)
+        self.copier.prepare_source_member(source, state, record)
         if use_file_copy:
             FileCopier(self.copier).dry_run(source, self._get_target_member(state), state)
             FileCopier(self.copier).pre_pull_image(source)
 
         self._update_record(record, record._replace(source=source.ordinal))
         self.blocked_source_ordinal = source.ordinal
-        blocker_pod = self.pod_blocker.start_blocking(source, action.max_stop_seconds)
+        blocker_pod = self.pod_blocker.block_pod_scheduling(source, action.max_stop_seconds)
         source_pod = write_pause.require_stoppable_source_pod(
             source, replace(state, observation=self.observer.observe())
         )
@@ -306,13 +306,13 @@ class Replacement(Operation[ReplaceState]):
 
         copier = replace(
             self.copier,
-            waiter=self.copier.waiter.with_check(self.pod_blocker.build_still_blocked_check(source)),
+            waiter=self.copier.waiter.with_check(self.pod_blocker.build_source_stopped_checker(source)),
         )
         if use_file_copy:
-            new_seed = FileCopier(copier).create_seed(source, state, record, blocker_pod)
+            new_seed = FileCopier(copier).copy_files_to_new_volume(source, state, record, blocker_pod)
         else:
             new_seed = copier.clone_stopped_member(source, state, record)
-        self.pod_blocker.require_still_blocked(source)
+        self.pod_blocker.require_source_still_stopped(source)
         return new_seed
 
     def end_write_pause(self) -> None:
@@ -322,7 +322,7 @@ class Replacement(Operation[ReplaceState]):
         """
         if self.blocked_source_ordinal is not None:
             with contextlib.suppress(PcError):
-                self.pod_blocker.stop_blocking(self.blocked_source_ordinal)
+                self.pod_blocker.unblock_pod_scheduling(self.blocked_source_ordinal)
 
     def _get_target_member(self, state: ReplaceState) -> Member:
         """Return the member whose volume is replaced.
@@ -377,9 +377,9 @@ class Replacement(Operation[ReplaceState]):
             pod_reference = _build_object_reference("Pod", namespace, action.pod.name, action.pod.uid)
             kube.delete(pod_reference, dry_run)
         elif isinstance(action, EndHold):
-            self.pod_blocker.stop_blocking(action.source_ordinal)
+            self.pod_blocker.unblock_pod_scheduling(action.source_ordinal)
         elif isinstance(action, LiftFence):
-            self.pod_blocker.remove_fence()
+            self.pod_blocker.unfence_replaced_member()
         elif isinstance(action, CreatePod):
             self.pod_blocker.create_member_pod(action.ordinal)
         elif isinstance(action, CreatePvc):

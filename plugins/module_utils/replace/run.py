@@ -16,7 +16,7 @@ from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
-from ..copies.seed_options import build_volume_copier, parse_discard_messages
+from ..copies.seed_options import build_volume_copier, parse_discard_messages_option
 from ..deploy import destroy
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation import raft_membership
@@ -55,7 +55,7 @@ def build_replace_options(
         server_syncs_writes=not profile.disk_flush_delay_seconds,
         source_ordinal=source,
         reconnect_seconds=profile.reconnect_seconds,
-        discard_messages=ordinal in parse_discard_messages(ctx),
+        discard_messages=ordinal in parse_discard_messages_option(ctx),
     )
 
 

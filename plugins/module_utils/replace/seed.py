@@ -21,7 +21,7 @@ from dataclasses import replace
 from ..cluster import content, members, names
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
-from ..copies.commit_index import choose_voter_to_copy, find_incomplete_members
+from ..copies.commit_index import choose_voter_to_copy, find_members_missing_records
 from ..errors import end_sentence
 from ..operation import raft_membership
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
@@ -142,7 +142,7 @@ def check_requested_source(state: ReplaceState, options: ReplaceOptions) -> t.It
         )
         yield Reason("ordinal_unknown", message, options.source_ordinal)
 
-    incomplete_members = find_incomplete_members(without_target, options.source_ordinal)
+    incomplete_members = find_members_missing_records(without_target, options.source_ordinal)
     if options.source_ordinal in incomplete_members:
         yield incomplete_members[options.source_ordinal]
 
@@ -153,7 +153,7 @@ def _check_healthy_source_exists(state: ReplaceState, options: ReplaceOptions) -
     if ambiguity:
         yield ambiguity
 
-    incomplete_members = find_incomplete_members(without_target)
+    incomplete_members = find_members_missing_records(without_target)
     remaining_members = [
         member for member in without_target.members if not (member.pvc and member.pvc.terminating)
     ]

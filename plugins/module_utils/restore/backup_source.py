@@ -25,8 +25,8 @@ from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
 from ..copies import jobs, mover_output
 from ..copies.job_runner import JobRunner
-from ..copies.jobs import MoverConfig, MoverTask
-from ..copies.mover_options import build_mover_config
+from ..copies.jobs import DataMoverConfig, DataMoverTask
+from ..copies.mover_options import build_data_mover_config
 from ..copies.mover_output import HashedFile
 from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
@@ -139,7 +139,7 @@ def _build_read_only_runner(
     return JobRunner(ctx.kube, mover, progress.log, Waiter(ctx.params["step_timeout"]))
 
 
-def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None) -> MoverConfig:
+def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None) -> DataMoverConfig:
     """Return the configuration for the data mover (restic and rclone) Jobs.
 
     If a backup manifest is given, the Jobs run as the same user as the pods of the backed-up StatefulSet. The
@@ -151,7 +151,7 @@ def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Objec
         statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
         ctx.object_defaults.inherit_from_statefulset(statefulset or saved_statefulset)
 
-    mover = build_mover_config(ctx, labels, template.get("spec", {}))
+    mover = build_data_mover_config(ctx, labels, template.get("spec", {}))
     if mover.repository:
         return mover
     _method, location = manifests.read_storage_location(manifest or {})
@@ -168,7 +168,7 @@ def read_restore_target(
     """
     kube = ctx.kube
     job_runner = _build_read_only_runner(ctx, progress, manifest)
-    method, _location = methods.find_method_and_location(manifest)
+    method, _location = methods.find_storage_method_and_location(manifest)
     statefulset = kube.get("StatefulSet", ctx.name, ctx.namespace)
     effective_statefulset = statefulset or manifest_objects.find_statefulset(manifest)
     class_name = (
@@ -209,7 +209,7 @@ def _explain_unusable_copy(job_runner: JobRunner, name: str, manifest: Object, i
     backup_ref = manifests.BackupRef(job_runner.mover.namespace, name, manifest["id"])
 
     def describe_volume_problem(volume: Object) -> str:
-        method, location = methods.find_method_and_location(volume)
+        method, location = methods.find_storage_method_and_location(volume)
         problem = end_sentence(method.explain_unreadable_copy(job_runner, backup_ref, location, is_clone))
         if problem and manifests.has_all_volumes(manifest):
             return f"Volume of member {volume['source']['ordinal']}: {problem}"
@@ -250,7 +250,7 @@ class VolumeRestorer:
         }
         snapshot_names = {}
         for ordinal, restorer in restorers.items():
-            method, location = methods.find_method_and_location(restorer.manifest)
+            method, location = methods.find_storage_method_and_location(restorer.manifest)
             snapshot_names[ordinal] = method.prepare_pvc_data_source(
                 self.job_runner, journal.backup_ref, location
             )
@@ -288,11 +288,11 @@ class VolumeRestorer:
         with contextlib.suppress(Conflict):
             self.kube.create(objects.build_staging_pvc(journal, ordinal, snapshot_name))
 
-        method, location = methods.find_method_and_location(self.manifest)
+        method, location = methods.find_storage_method_and_location(self.manifest)
         method.restore_into_pvc(
             self.job_runner, journal.backup_ref, location, f"fill{ordinal}", pvc_name, affinity
         )
-        hash_task = jobs.build_hash_task(journal.backup_ref.object_name(f"hash{ordinal}"), pvc_name)
+        hash_task = jobs.build_file_hashing_task(journal.backup_ref.object_name(f"hash{ordinal}"), pvc_name)
         files = self._hash_volume_files(hash_task._replace(affinity=affinity))
         self._verify_files_and_set_member_id(journal, ordinal, pvc_name, files)
 
@@ -322,8 +322,8 @@ class VolumeRestorer:
         patch_owned_pv(self.kube, volume_name, build_reclaim_policy_patch("Retain"), claim_ref.__eq__)
         return volume_name
 
-    def _hash_volume_files(self, task: MoverTask) -> tuple[HashedFile, ...]:
-        job_result = self.job_runner.run_checked(task)
+    def _hash_volume_files(self, task: DataMoverTask) -> tuple[HashedFile, ...]:
+        job_result = self.job_runner.run_or_raise(task)
         files = mover_output.parse_file_list(job_result.log)
         if files is None:
             raise Refused(
@@ -364,11 +364,11 @@ class VolumeRestorer:
         write_task = jobs.build_rclone_task(
             journal.backup_ref.object_name(f"name{ordinal}"), *args, pvc=pvc_name
         )
-        self.job_runner.run_checked(
+        self.job_runner.run_or_raise(
             write_task._replace(is_writable=True, configmap=config_map_name, configmap_paths=paths)
         )
 
-        hash_task = jobs.build_hash_task(journal.backup_ref.object_name(f"again{ordinal}"), pvc_name)
+        hash_task = jobs.build_file_hashing_task(journal.backup_ref.object_name(f"again{ordinal}"), pvc_name)
         rehashed_files = self._hash_volume_files(hash_task)
         self._check_files_match_manifest(expected, rehashed_files, pvc_name)
 
@@ -484,7 +484,7 @@ class VolumeRestorer:
             read_task = jobs.build_rclone_task(
                 journal.backup_ref.object_name(f"read{ordinal}"), *args, pvc=pvc_name
             )
-            job_result = self.job_runner.run_checked(read_task)
+            job_result = self.job_runner.run_or_raise(read_task)
 
             texts_by_path = verify.split_log_into_files(job_result.log, FILE_SEPARATOR, self.manifest, paths)
             if texts_by_path is None:

@@ -91,7 +91,7 @@ class RestoreTester:
         self._create_with_drill_labels(
             objects.build_drill_network_policy(self.scratch_namespace, self.drill_labels, api_server_peers)
         )
-        first_ordinals = manifests.read_layout(self.manifest).start_first or journal.ordinals
+        first_ordinals = manifests.read_restore_layout(self.manifest).start_first or journal.ordinals
         delayed_ordinals = sorted(self.volumes_by_ordinal.keys() - set(first_ordinals))
         for ordinal, volume_name in sorted(self.volumes_by_ordinal.items()):
             self._move_volume_to_member_pvc(ordinal, volume_name, delay_binding=ordinal in delayed_ordinals)
@@ -211,7 +211,7 @@ class RestoreTester:
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
             if have_first_members_caught_up(observer, self.manifest):
                 return
-        first_members = format_member_list(manifests.read_layout(self.manifest).start_first)
+        first_members = format_member_list(manifests.read_restore_layout(self.manifest).start_first)
         message = (
             f"Backup {self.journal.backup} did not produce a healthy test cluster: {first_members} did not"
             " start or did not catch up."

@@ -11,7 +11,7 @@ import typing as t
 
 from ..aliases import Object
 from ..copies import jobs, verification
-from ..copies.jobs import MoverConfig
+from ..copies.jobs import DataMoverConfig
 from ..deploy import admin_secret
 from ..deploy.settings import ClusterSpec
 from ..errors import Conflict, Forbidden, InvalidObject, Refused
@@ -33,7 +33,7 @@ def dry_run_drill_objects(
     manifest: Object,
     profile: Profile,
     journal: DrillJournal,
-    mover: MoverConfig,
+    mover: DataMoverConfig,
     statefulset: Object,
 ) -> None:
     """Check with a server-side dry run that the objects of the drill (restore test) can be created.
@@ -137,11 +137,11 @@ def build_drill_objects(
 
 
 def build_sample_job_and_pods(
-    journal: DrillJournal, mover: MoverConfig, statefulset: Object
+    journal: DrillJournal, mover: DataMoverConfig, statefulset: Object
 ) -> t.Iterator[Object]:
     """Yield three sample objects for a dry run: a Job, that Job's pod, and a test member's pod."""
     name = journal.backup_ref.object_name("try")
-    hash_task = jobs.build_hash_task(name, journal.staging_pvc_name(journal.first))
+    hash_task = jobs.build_file_hashing_task(name, journal.staging_pvc_name(journal.first))
     job = jobs.build_job(mover, hash_task)
     yield job
     template = job["spec"]["template"]

@@ -37,7 +37,9 @@ def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
     raise_first(drill.check_drill_pod_privileges(ctx, backup))
     drill.check_snapshots_exist(ctx, backup)
     result: dict[str, t.Any] = {
-        "concerns": [warning.to_dict("code", "message") for warning in gaps.list_warnings(backup.manifest)],
+        "concerns": [
+            warning.to_dict("code", "message") for warning in gaps.list_message_loss_warnings(backup.manifest)
+        ],
         "id": backup.id,
         "scratch": scope.prepared_namespace or objects.build_scratch_namespace_name(ctx.name, backup.id),
     }
@@ -52,7 +54,9 @@ def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
     with run_with_lease(ctx, "drill", lease_scope=f"{ctx.name}-drill") as run:
         passed_at, deleted_leftovers = drill.run_restore_test(run, scope, profile, backup)
     if keys:  # always true here: without a signing key, the backup was rejected above
-        store.record_restore_test(backup, manifests.sign_restore_test_record(backup.id, passed_at, keys[0]))
+        store.save_restore_test_record(
+            backup, manifests.sign_restore_test_record(backup.id, passed_at, keys[0])
+        )
     result["summary"] = (
         f"Backup {backup.id} passed the restore test. The test cluster was deleted afterwards."
     )

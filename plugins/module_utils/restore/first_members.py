@@ -18,8 +18,8 @@ def have_first_members_caught_up(observer: Observer, manifest: Object) -> bool:
     The other members must not start before then.
     """
     log_ends = []
-    for ordinal in manifests.read_layout(manifest).start_first:
+    for ordinal in manifests.read_restore_layout(manifest).start_first:
         views, _failure = observer.read_raft_status(f"{observer.name}-{ordinal}")
         log_ends.append({group: view.last_log or 0 for group, view in views.items()} if views else None)
     longest = {group: at_most for group, (_at_least, at_most) in manifest["layout"]["longest"].items()}
-    return layout.has_caught_up(log_ends, longest)
+    return layout.have_first_members_caught_up(log_ends, longest)

@@ -19,7 +19,7 @@ def list_warnings(manifest: Object, current_shards: t.Sequence[Shard] | None) ->
     :param current_shards: the message shards that the cluster has now; None if they are unknown. They are
         used only for a backup of a single volume, because the manifest of such a backup lists no shards.
     """
-    warnings = gaps.list_warnings(manifest)
+    warnings = gaps.list_message_loss_warnings(manifest)
     if manifests.has_all_volumes(manifest) or not warnings:
         return warnings
     summary = None
@@ -27,7 +27,7 @@ def list_warnings(manifest: Object, current_shards: t.Sequence[Shard] | None) ->
         summary = coverage.summarize_shard_coverage(
             current_shards, verify.read_member_identities(manifest), {manifest["source"]["id"]}
         )
-    return warnings + gaps.warn_about_shards(summary)
+    return warnings + gaps.warn_about_uncovered_shards(summary)
 
 
 def format_plan_lines(manifest: Object, warnings: t.Iterable[Reason]) -> list[str]:
@@ -43,7 +43,7 @@ def format_plan_lines(manifest: Object, warnings: t.Iterable[Reason]) -> list[st
         lines.append(
             "after the restore, restart every broker, because brokers load topics and offsets only at startup"
         )
-    if first_ordinals := manifests.read_layout(manifest).start_first:
+    if first_ordinals := manifests.read_restore_layout(manifest).start_first:
         lines.append(
             f"{gaps.format_member_list(first_ordinals)} start first, because one of them has the"
             " longest raft log"

@@ -312,7 +312,7 @@ class RestoreObserver:
             return state
         if is_fully_scaled:
             return replace(state, verification_failures=self._find_verification_failures(journal))
-        if state.pod_names and manifests.read_layout(self.manifest).start_first:
+        if state.pod_names and manifests.read_restore_layout(self.manifest).start_first:
             return replace(
                 state,
                 first_members_caught_up=have_first_members_caught_up(self.cluster_observer, self.manifest),

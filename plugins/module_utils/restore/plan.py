@@ -195,7 +195,7 @@ def _check_statefulset(
 
     spec = statefulset["spec"]
     replicas = spec.get("replicas", 1)
-    first_member_count = len(manifests.read_layout(manifest).start_first) if target.is_resuming else 0
+    first_member_count = len(manifests.read_restore_layout(manifest).start_first) if target.is_resuming else 0
     if replicas not in (0, first_member_count, cluster["replicas"]) and not get_annotation(
         statefulset, "scaling"
     ):

@@ -168,7 +168,7 @@ def _build_restore_operation(run: RunContext, plan: RestorePlan) -> RestoreOpera
         run_id=journal.run,
         rollback=params["rollback"],
         is_quorum_recovery=params["recovery"],
-        start_first_ordinals=manifests.read_layout(manifest).start_first,
+        start_first_ordinals=manifests.read_restore_layout(manifest).start_first,
         can_isolate_clients=api_server_cidrs is not None or bool(journal.policy),
         **read_timing(params),
     )

@@ -197,7 +197,7 @@ def read_manifest(content: str) -> None:
         if row["reason"] == "signature_unknown":
             verify.read_member_identities(backup.manifest)
             verify.list_identity_file_paths(manifests.find_volume_for_member(backup.manifest, 3), ("a",))
-            gaps.list_warnings(backup.manifest)
+            gaps.list_message_loss_warnings(backup.manifest)
 
 
 def decompress(content: bytes) -> None:
@@ -282,11 +282,11 @@ READERS = {
     "a certificate": Reader(credential_expiry.read_certificate_expiry, "who"),
     "TOML": Reader(from_text(toml.parse), "status", (ValueError,)),
     "settings to show": Reader(from_text(lambda content: Redactor().redact_config(content)), "refusal"),
-    "last words": Reader(from_text(mover_output.find_last_message), "status"),
+    "last words": Reader(from_text(mover_output.find_last_log_message), "status"),
     "pace": Reader(from_text(mover_output.parse_progress), "status"),
     "files": Reader(from_text(mover_output.parse_file_list), "snapshots"),
     "snapshots": Reader(from_text(mover_output.parse_snapshot_list), "snapshots"),
-    "complaint": Reader(from_text(mover_output.find_retried_error), "status"),
+    "complaint": Reader(from_text(mover_output.find_error_being_retried), "status"),
     "progress": Reader(from_text(mover_output.build_progress_fingerprint), "status"),
 }
 

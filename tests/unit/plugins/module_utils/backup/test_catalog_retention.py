@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.c
     RetentionCandidate,
     RetentionPolicy,
     parse_timestamp,
-    select_expired_ids,
+    select_expired_backup_ids,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.restic import (
     select_snapshots_to_forget,
@@ -27,7 +27,7 @@ def at(text: str, verified: bool = True) -> RetentionCandidate:
 
 
 def left(backups: list[RetentionCandidate], rules: RetentionPolicy) -> list[str]:
-    gone = select_expired_ids(backups, rules)
+    gone = select_expired_backup_ids(backups, rules)
     return [b.id for b in backups if b.id not in gone]
 
 
@@ -58,7 +58,7 @@ def test_the_newest_complete_backup_outlasts_any_number_of_incomplete_ones() -> 
 
 
 def test_the_oldest_go_first() -> None:
-    assert select_expired_ids(list(reversed(DAYS)), RetentionPolicy(keep_last=8)) == [
+    assert select_expired_backup_ids(list(reversed(DAYS)), RetentionPolicy(keep_last=8)) == [
         "11-16",
         "11-17",
         "11-18",
@@ -84,7 +84,10 @@ def test_an_unverified_backup_takes_no_place_and_goes_once_a_newer_verified_one_
 
 
 def test_where_nothing_is_verified_nothing_goes() -> None:
-    assert select_expired_ids([at("11-20", False), at("11-21", False)], RetentionPolicy(keep_last=1)) == []
+    assert (
+        select_expired_backup_ids([at("11-20", False), at("11-21", False)], RetentionPolicy(keep_last=1))
+        == []
+    )
 
 
 BACKUPS = st.lists(
@@ -107,7 +110,7 @@ RULES = st.builds(RetentionPolicy, st.integers(0, 5), st.integers(0, 5), st.inte
 def test_the_newest_verified_backup_is_never_removed(
     backups: list[RetentionCandidate], rules: RetentionPolicy
 ) -> None:
-    gone = select_expired_ids(backups, rules)
+    gone = select_expired_backup_ids(backups, rules)
     good = [b for b in backups if b.is_verified]
     if good:
         newest = max(b.created_at for b in good)
@@ -119,15 +122,15 @@ def test_the_newest_verified_backup_is_never_removed(
 def test_applied_again_they_remove_nothing_more(
     backups: list[RetentionCandidate], rules: RetentionPolicy
 ) -> None:
-    gone = select_expired_ids(backups, rules)
-    assert select_expired_ids([b for b in backups if b.id not in gone], rules) == []
+    gone = select_expired_backup_ids(backups, rules)
+    assert select_expired_backup_ids([b for b in backups if b.id not in gone], rules) == []
 
 
 @given(BACKUPS, RULES)
 def test_what_is_removed_has_a_newer_verified_one_that_stays(
     backups: list[RetentionCandidate], rules: RetentionPolicy
 ) -> None:
-    gone = select_expired_ids(backups, rules)
+    gone = select_expired_backup_ids(backups, rules)
     stay = [b for b in backups if b.id not in gone and b.is_verified]
     assert all(any(s.created_at > b.created_at for s in stay) for b in backups if b.id in gone)
 
@@ -137,8 +140,8 @@ def test_unverified_backups_change_nothing_for_verified_ones(
     backups: list[RetentionCandidate], rules: RetentionPolicy
 ) -> None:
     good = [b for b in backups if b.is_verified]
-    assert select_expired_ids(good, rules) == [
-        i for i in select_expired_ids(backups, rules) if i in {b.id for b in good}
+    assert select_expired_backup_ids(good, rules) == [
+        i for i in select_expired_backup_ids(backups, rules) if i in {b.id for b in good}
     ]
 
 
@@ -146,7 +149,7 @@ def test_unverified_backups_change_nothing_for_verified_ones(
 def test_at_most_as_many_verified_ones_stay_as_the_rules_name(
     backups: list[RetentionCandidate], rules: RetentionPolicy
 ) -> None:
-    stay = [b for b in backups if b.is_verified and b.id not in select_expired_ids(backups, rules)]
+    stay = [b for b in backups if b.is_verified and b.id not in select_expired_backup_ids(backups, rules)]
     newest = max((b.created_at for b in stay), default="")
     assert (
         not rules.is_enabled

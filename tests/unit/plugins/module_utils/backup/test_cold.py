@@ -8,7 +8,9 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import cold
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.cold import LogWindowMonitor
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.cold import (
+    StoppedMemberLagMonitor,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.source_member import (
     RaftMonitor,
 )
@@ -38,12 +40,14 @@ class Written:
 
 def away(
     monkeypatch: pytest.MonkeyPatch, profile: str, rate: int, patience: float = 5
-) -> tuple[LogWindowMonitor, Written]:
+) -> tuple[StoppedMemberLagMonitor, Written]:
     monkeypatch.setattr(cold, "POLL_SECONDS", 0)
     monkeypatch.setattr(cold, "CHECK_INTERVAL_SECONDS", 0)
     written = Written(profile, rate)
     observer = t.cast(Observer, written)
-    return LogWindowMonitor(RaftMonitor(observer, LIMITS, WISH, lambda line: None, Waiter(patience))), written
+    return StoppedMemberLagMonitor(
+        RaftMonitor(observer, LIMITS, WISH, lambda line: None, Waiter(patience))
+    ), written
 
 
 @pytest.mark.parametrize(
@@ -59,17 +63,17 @@ def test_nobody_goes_whom_the_shortest_copy_would_keep_away_for_too_long(
     monkeypatch: pytest.MonkeyPatch, profile: str, rate: int, codes: list[str]
 ) -> None:
     asked, _written = away(monkeypatch, profile, rate)
-    assert [refused.reason for refused in asked.check_before_stop(2)] == codes
+    assert [refused.reason for refused in asked.check_write_rate_before_stop(2)] == codes
 
 
 def test_a_member_comes_back_while_the_log_still_has_what_it_lacks(monkeypatch: pytest.MonkeyPatch) -> None:
     """A large volume is read for longer than the forecast of the shortest copy."""
     asked, written = away(monkeypatch, "v0_4", 50)
-    assert not asked.check_before_stop(2)
+    assert not asked.check_write_rate_before_stop(2)
     went = written.end
     with pytest.raises(Refused) as told:
         for _second in range(100):
-            asked.check_log_window()
+            asked.abort_if_member_lags_too_far()
     missed = written.end - went
     assert told.value.reason == "log_window"
     assert mentions(told.value, missed, written.profile.raft_snapshots.lag_threshold_entries)
@@ -82,8 +86,8 @@ def test_a_member_comes_back_while_the_log_still_has_what_it_lacks(monkeypatch: 
 
 def test_where_snapshots_are_complete_nobody_is_asked(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, written = away(monkeypatch, "contract", 10000)
-    assert not asked.check_before_stop(2)
-    asked.check_log_window()
+    assert not asked.check_write_rate_before_stop(2)
+    asked.abort_if_member_lags_too_far()
     assert written.looks == 0
 
 
@@ -91,4 +95,4 @@ def test_an_unknown_pace_lets_nobody_go(monkeypatch: pytest.MonkeyPatch) -> None
     asked, written = away(monkeypatch, "v0_4", 50, patience=0.05)
     monkeypatch.setattr(written, "observe", lambda: at(100, 5000))
     with pytest.raises(TimedOut, check=lambda error: mentions(error.hint, "status")):
-        asked.check_before_stop(2)
+        asked.check_write_rate_before_stop(2)

@@ -28,7 +28,7 @@ def test_a_shard_is_covered_only_if_its_leader_gets_its_own_volume_back():
         "far": "on_broker",
         "ram": "in_memory",
     }
-    assert coverage.is_valid_summary(summary) and len(coverage.describe_gaps(summary)) == 3
+    assert coverage.is_valid_shard_summary(summary) and len(coverage.describe_uncovered_shards(summary)) == 3
 
 
 def test_many_long_topic_names_are_counted_exactly_and_still_fit_into_a_manifest():
@@ -36,4 +36,6 @@ def test_many_long_topic_names_are_counted_exactly_and_still_fit_into_a_manifest
     summary = coverage.summarize_shard_coverage(shards, {1, 2, 3}, {1, 2, 3})
     assert sum(row["topic_count"] for rows in summary.values() for row in rows) == 20_000
     assert len(json.dumps(summary)) < manifests.MAX_ANNOTATION_BYTES / 4
-    assert all(line.isprintable() and len(line) < 1200 for line in coverage.describe_gaps(summary))
+    assert all(
+        line.isprintable() and len(line) < 1200 for line in coverage.describe_uncovered_shards(summary)
+    )

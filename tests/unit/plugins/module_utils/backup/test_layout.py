@@ -15,9 +15,9 @@ from dataclasses import dataclass, field
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import layout
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.layout import (
-    CopySet,
-    LogEnd,
+    LastLogIndexBounds,
     RestoreLayout,
+    VolumeCopySet,
 )
 
 from tests.unit.examples import choose_seeds
@@ -108,12 +108,16 @@ def take_copies(rng, stages, leaders, rates):
 
 def decide(rng, copies, leaders, exact=True):
     def measure(end):
-        return LogEnd(end, end) if exact else LogEnd(end - rng.randint(0, 1), end + rng.randint(0, 1))
+        return (
+            LastLogIndexBounds(end, end)
+            if exact
+            else LastLogIndexBounds(end - rng.randint(0, 1), end + rng.randint(0, 1))
+        )
 
     logs = {o: {group: measure(end) for group, (end, _applied) in copy.items()} for o, copy in copies.items()}
     ordinals = tuple(sorted(copies))
-    copy_set = CopySet(ordinals, leaders, logs, ordinals[::-1], RETAINED)
-    return layout.choose_layout(copy_set, {ordinal: rng.randint(0, 5) for ordinal in ordinals}), logs
+    copy_set = VolumeCopySet(ordinals, leaders, logs, ordinals[::-1], RETAINED)
+    return layout.choose_restore_layout(copy_set, {ordinal: rng.randint(0, 5) for ordinal in ordinals}), logs
 
 
 def restore(rng, copies, leaders, chosen, logs):
@@ -137,7 +141,7 @@ def restore(rng, copies, leaders, chosen, logs):
             group.step(rng, running)
         if later and not waiting:
             ends = [{name: len(group.nodes[o].log) for name, group in groups.items()} for o in running]
-            if layout.has_caught_up(ends, longest):
+            if layout.have_first_members_caught_up(ends, longest):
                 waiting, later = later, []
         if not waiting and not later and rng.random() < 0.03:
             break
@@ -205,16 +209,18 @@ def test_each_condition_is_necessary(stages, leader, rate, corruption):
 
 def test_with_two_busy_leaders_the_member_with_fewer_shards_borrows_a_copy():
     leaders = {"metadata_0": 1, "offset_0": 2}
-    logs = {o: dict.fromkeys(leaders, LogEnd(end, end)) for o, end in {3: 10, 1: 12, 2: 14}.items()}
-    copies = CopySet((1, 2, 3), leaders, logs, (3, 1, 2), RETAINED)
-    assert layout.choose_layout(copies, {1: 7, 2: 1, 3: 1}).copy_of == {1: 1, 2: 1, 3: 3}
-    assert layout.choose_layout(copies, {1: 1, 2: 7, 3: 1}).copy_of == {1: 2, 2: 2, 3: 3}
-    assert "metadata_0" in layout.explain_mismatch(copies)
+    logs = {
+        o: dict.fromkeys(leaders, LastLogIndexBounds(end, end)) for o, end in {3: 10, 1: 12, 2: 14}.items()
+    }
+    copies = VolumeCopySet((1, 2, 3), leaders, logs, (3, 1, 2), RETAINED)
+    assert layout.choose_restore_layout(copies, {1: 7, 2: 1, 3: 1}).copy_of == {1: 1, 2: 1, 3: 3}
+    assert layout.choose_restore_layout(copies, {1: 1, 2: 7, 3: 1}).copy_of == {1: 2, 2: 2, 3: 3}
+    assert "metadata_0" in layout.explain_inconsistent_copies(copies)
 
 
 def test_a_member_without_a_usable_copy_gets_a_caught_up_one():
-    logs = {1: {"g": LogEnd(10, 10)}, 2: {"g": LogEnd(3, 3)}}
-    chosen = layout.choose_layout(CopySet((1, 2, 3), {"g": 1}, logs, (1,), RETAINED), {})
+    logs = {1: {"g": LastLogIndexBounds(10, 10)}, 2: {"g": LastLogIndexBounds(3, 3)}}
+    chosen = layout.choose_restore_layout(VolumeCopySet((1, 2, 3), {"g": 1}, logs, (1,), RETAINED), {})
     assert chosen == RestoreLayout({1: 1, 2: 2, 3: 1})
 
 
@@ -228,4 +234,4 @@ def test_a_member_without_a_usable_copy_gets_a_caught_up_one():
     ],
 )
 def test_the_first_members_have_caught_up(ends, caught_up):
-    assert layout.has_caught_up(ends, {"g": 10}) is caught_up
+    assert layout.have_first_members_caught_up(ends, {"g": 10}) is caught_up

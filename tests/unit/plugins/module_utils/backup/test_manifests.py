@@ -203,7 +203,7 @@ def test_a_changed_byte_makes_no_other_paper_of_a_packed_one(at: int, by: int) -
 def test_a_thousand_files_fit_beside_a_snapshot() -> None:
     paper = {
         **PAPER,
-        "files": manifests.build_file_rows(
+        "files": manifests.build_manifest_file_entries(
             [
                 HashedFile(f"storage/kv/{n:06}.sst", 1 << 26, "0644", f"{n * 2**240 // 7:064x}"[-64:])
                 for n in range(1000)
@@ -245,7 +245,9 @@ DIFFERENCES = [
 
 @pytest.mark.parametrize("found, wanted", [c[1:] for c in DIFFERENCES], ids=[c[0] for c in DIFFERENCES])
 def test_what_differs(found: list[HashedFile], wanted: list[str]) -> None:
-    differences = manifests.list_file_differences({"files": manifests.build_file_rows([A, B])}, found)
+    differences = manifests.list_file_differences(
+        {"files": manifests.build_manifest_file_entries([A, B])}, found
+    )
     assert all(mentions(line, name) for line, name in zip(differences, wanted, strict=True))
 
 
@@ -253,7 +255,7 @@ def test_a_missing_an_extra_and_a_changed_file_are_reported_differently() -> Non
     cases = [([A, B], [A]), ([A], [A, B]), ([A, B], [A, HashedFile("b", 3, "0600", "b" * 64)])]
     assert are_distinct(
         *(
-            manifests.list_file_differences({"files": manifests.build_file_rows(kept)}, now)
+            manifests.list_file_differences({"files": manifests.build_manifest_file_entries(kept)}, now)
             for kept, now in cases
         )
     )
@@ -262,7 +264,7 @@ def test_a_missing_an_extra_and_a_changed_file_are_reported_differently() -> Non
 @given(FILES, FILES)
 def test_trees_agree_where_nothing_differs(one: list[HashedFile], two: list[HashedFile]) -> None:
     assert (manifests.compute_tree_hash(one) == manifests.compute_tree_hash(two)) == (
-        manifests.list_file_differences({"files": manifests.build_file_rows(one)}, two) == []
+        manifests.list_file_differences({"files": manifests.build_manifest_file_entries(one)}, two) == []
     )
 
 

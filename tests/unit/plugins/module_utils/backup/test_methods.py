@@ -30,14 +30,14 @@ WRITTEN: dict[str, Object] = {
 
 @pytest.mark.parametrize("name", METHODS)
 def test_a_manifest_that_exists_leads_to_its_method(name: str) -> None:
-    method, where = methods.find_method_and_location({"id": "b", "data": {name: WRITTEN[name]}})
+    method, where = methods.find_storage_method_and_location({"id": "b", "data": {name: WRITTEN[name]}})
     assert method is METHODS[name] and where == WRITTEN[name]
 
 
 @pytest.mark.parametrize("data", [{"tape": {"reel": 7}}, {}], ids=["of a newer version", "of none"])
 def test_a_method_that_nobody_knows_is_refused_by_name(data: Object) -> None:
     with pytest.raises(Refused) as refused:
-        methods.find_method_and_location({"id": "b", "data": data})
+        methods.find_storage_method_and_location({"id": "b", "data": data})
     assert refused.value.reason == "manifest_unknown_schema"
     assert next(iter(data), "none") in str(refused.value)
 

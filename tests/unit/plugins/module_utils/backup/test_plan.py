@@ -80,7 +80,7 @@ WISHES: list[tuple[str, Object, tuple[str, str]]] = [
 @pytest.mark.parametrize("said, wanted", [c[1:] for c in WISHES], ids=[c[0] for c in WISHES])
 def test_how_much_a_copy_is_worth_follows_from_how_it_is_made(said: Object, wanted: tuple[str, str]) -> None:
     found = asked(**said)
-    assert (found.source, found.grade) == wanted
+    assert (found.source, found.consistency_grade) == wanted
 
 
 CONTRADICTIONS: list[tuple[str, Object, str, str]] = [
@@ -152,7 +152,7 @@ def look(**changed: t.Any) -> Observation:
 
 def codes(want: plan.BackupOptions, claims: StorageObservation | None = None, **changed: t.Any) -> list[str]:
     seen = look(**changed)
-    found = plan.list_refusals(
+    found = plan.list_failed_preconditions(
         seen, evaluation.evaluate_health(seen, LIMITS), claims or facts(), LIMITS, want
     )
     assert all(r.hint and (r.hint != DEFAULT_HINT) for r in found), found
@@ -228,7 +228,9 @@ def test_why_a_backup_may_not_be_made(
 def test_none_is_made_while_members_are_on_different_revisions() -> None:
     seen = look()
     seen = replace(seen, sts=replace(seen.sts, update_revision="newer") if seen.sts else None)
-    found = plan.list_refusals(seen, evaluation.evaluate_health(seen, LIMITS), facts(), LIMITS, WARM)
+    found = plan.list_failed_preconditions(
+        seen, evaluation.evaluate_health(seen, LIMITS), facts(), LIMITS, WARM
+    )
     assert [r.reason for r in found] == ["revisions_differ"] and "0, 1, 2" in str(found[0])
 
 
@@ -273,7 +275,7 @@ SIZES: list[tuple[str, list[HashedFile], int | None, bool, str]] = [
 def test_an_empty_or_shrunken_source_is_a_mistake(
     found: list[HashedFile], before: int | None, allow: bool, code: str
 ) -> None:
-    refused = plan.check_source_size(found, before, asked(allow_small=allow))
+    refused = plan.check_source_volume_size(found, before, asked(allow_small=allow))
     assert (refused.reason if refused else "") == code
 
 

@@ -18,8 +18,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.j
     JobRunner,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import (
-    MoverConfig,
-    MoverTask,
+    DataMoverConfig,
+    DataMoverTask,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 
@@ -31,13 +31,13 @@ NO_IDS = ["", "--repo=/elsewhere", "latest", WHOLE.upper(), f"{WHOLE}\n", f"{SHO
 class Says:
     """Runs every task with the same log."""
 
-    mover = MoverConfig("ns", {}, {}, {}, repository="s3:x")
+    mover = DataMoverConfig("ns", {}, {}, {}, repository="s3:x")
 
     def __init__(self, log: object) -> None:
         self.output = json.dumps(log)
         self.args: list[str] = []
 
-    def run_checked(self, task: MoverTask, _told: t.Callable[[str], str] | None = None) -> JobResult:
+    def run_checked(self, task: DataMoverTask, _told: t.Callable[[str], str] | None = None) -> JobResult:
         self.args += task.args
         return JobResult(0, self.output, 0.0)
 

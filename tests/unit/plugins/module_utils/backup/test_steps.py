@@ -29,7 +29,7 @@ def run(settling: int, **parts: t.Any) -> BackupRun:
     given: dict[str, t.Any] = {
         **none,
         "store": SimpleNamespace(namespace="ns", name="pc"),
-        "record_checker": SimpleNamespace(read_after_copy=lambda _source: None),
+        "record_checker": SimpleNamespace(read_records_after_copy=lambda _source: None),
         **parts,
     }
     return BackupRun(

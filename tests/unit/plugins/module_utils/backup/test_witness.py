@@ -12,8 +12,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, source_member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.plan import BackupOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.source_member import (
+    MissingRecordChecker,
     RaftMonitor,
-    RecordChecker,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.steps import (
     BackupRun,
@@ -57,7 +57,7 @@ class Observed:
         return three()
 
 
-def witness(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> RecordChecker:
+def witness(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> MissingRecordChecker:
     """One whose members answer so, one after the other, the last for ever."""
     left = list(readings)
 
@@ -67,7 +67,7 @@ def witness(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> Re
     monkeypatch.setattr(source_member, "read_member_records", contents)
     monkeypatch.setattr(source_member, "POLL_SECONDS", 0)
     observer = t.cast(Observer, Observed())
-    return RecordChecker(RaftMonitor(observer, LIMITS, WISH, lambda line: None, Waiter(1.0)))
+    return MissingRecordChecker(RaftMonitor(observer, LIMITS, WISH, lambda line: None, Waiter(1.0)))
 
 
 # readings of the members, the first before the copy; what the copy has; how many records it lacks
@@ -90,35 +90,35 @@ def test_a_copy_must_have_what_was_there_before_it_and_after_it(
     monkeypatch: pytest.MonkeyPatch, readings: list[RecordLists], copy: RecordLists, missing: int
 ) -> None:
     asked, source = witness(monkeypatch, *readings), three().members[2]
-    asked.read_before_copy()
-    asked.read_after_copy(source)
+    asked.read_records_before_copy()
+    asked.read_records_after_copy(source)
     assert asked.count_missing_records(source, copy) == missing
 
 
 def test_where_no_member_lists_its_records_nothing_is_demanded(monkeypatch: pytest.MonkeyPatch) -> None:
     asked = witness(monkeypatch, "grpc-status 12: unknown method")
-    asked.read_before_copy()
-    asked.read_after_copy(three().members[2])
+    asked.read_records_before_copy()
+    asked.read_records_after_copy(three().members[2])
     assert asked.expected_records is None
     assert mentions(asked.skip_reason, 1, "grpc-status 12: unknown method")
 
 
 def test_one_reading_alone_demands_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, source = witness(monkeypatch, lists(w="abc"), "it is silent"), three().members[2]
-    asked.read_before_copy()
-    asked.read_after_copy(source)
+    asked.read_records_before_copy()
+    asked.read_records_after_copy(source)
     assert (asked.expected_records, asked.count_missing_records(source, {})) == (None, 0)
 
 
 def test_who_falls_silent_after_both_readings_takes_nothing_back(monkeypatch: pytest.MonkeyPatch) -> None:
     readings = (lists(w="abc"), lists(w="abc"), "it is silent")
     asked, source = witness(monkeypatch, *readings), three().members[2]
-    asked.read_before_copy()
-    asked.read_after_copy(source)
+    asked.read_records_before_copy()
+    asked.read_records_after_copy(source)
     assert asked.count_missing_records(source, lists(w="a")) == 2
 
 
-def run(asked: RecordChecker) -> tuple[BackupRun, list[str]]:
+def run(asked: MissingRecordChecker) -> tuple[BackupRun, list[str]]:
     """A backup, as far as it compares records."""
     said: list[str] = []
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "store", "runner", "snapshots", "scaler", "kv_client"))
@@ -137,12 +137,12 @@ def run(asked: RecordChecker) -> tuple[BackupRun, list[str]]:
 def hold(maker: BackupRun, own: RecordLists | str, applied: int = 100) -> None:
     """Compare a copy of member 3, whose log ends at 100."""
     copied = CopyContext(three().members[2], {"metadata_0": 100}, look(), look())
-    maker._compare_records(copied, {"metadata_0": view(3, applied=applied)}, own)
+    maker._check_copy_has_all_records(copied, {"metadata_0": view(3, applied=applied)}, own)
 
 
 def test_a_copy_without_records_is_no_backup(monkeypatch: pytest.MonkeyPatch) -> None:
     asked = witness(monkeypatch, lists(w="abcd"))
-    asked.read_before_copy()
+    asked.read_records_before_copy()
     maker, _said = run(asked)
     with pytest.raises(Refused) as told:
         hold(maker, lists(w="a"))
@@ -160,7 +160,7 @@ def test_what_was_not_compared_is_said(
 ) -> None:
     monkeypatch.setattr(Observed, "profile", PROFILES[profile])
     asked = witness(monkeypatch, "it is silent")
-    asked.read_before_copy()
+    asked.read_records_before_copy()
     maker, said = run(asked)
     hold(maker, asked.skip_reason)
     (line,) = said
@@ -188,7 +188,7 @@ def test_who_is_asked_is_another_whole_member(found: dict[int, RecordComparison]
     )
     unknown = commit_index.choose_voter_to_copy(*look(m1=None), LIMITS)
     asked = [
-        commit_index.choose_member_for_comparison(seen, verdict, LIMITS, source)
+        commit_index.choose_reference_member(seen, verdict, LIMITS, source)
         for source in (*seen.members, unknown)
     ]
     assert [m.ordinal if m else None for m in asked] == wanted
@@ -196,7 +196,7 @@ def test_who_is_asked_is_another_whole_member(found: dict[int, RecordComparison]
 
 def test_what_a_manifest_tells_of_records_is_short_and_signed() -> None:
     many: RecordLists = {initial: array("Q", [2**64 - 1] * 9) for initial in ASCII_KEY_PREFIXES}
-    content = commit_index.describe_copy_records("metadata_0", view(3), many)
+    content = commit_index.summarize_records_in_copy("metadata_0", view(3), many)
     text = manifests.to_canonical_json({"content": content})
     assert len(text) + len(ASCII_KEY_PREFIXES) * len("00000000") <= 8192, "a billion records of each kind"
     paper = {"schema": manifests.SCHEMA_ONE_VOLUME, "id": "b", "content": content}

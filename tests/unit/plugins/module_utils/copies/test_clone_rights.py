@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
     OUT_OF_SERVICE_TAINT,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import MoverConfig
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverConfig
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
     VolumeCopier,
 )
@@ -136,7 +136,7 @@ def copying() -> tuple[Recorded, VolumeCopier, ReplaceState]:
         profile=PROFILES["v0_4"],
         read_raft_status=lambda _pod: (seen.members[2].raft, ProbeResult(True)),
     )
-    mover = MoverConfig("n", {}, {}, {})
+    mover = DataMoverConfig("n", {}, {}, {})
     copier = VolumeCopier(t.cast(t.Any, kube), t.cast(t.Any, observer), "", print, Waiter(1.0), mover)
     return kube, copier, look
 
@@ -150,7 +150,7 @@ def test_a_copy_uses_what_its_roles_grant_and_all_of_it() -> None:
     seed = copier.clone_running_member(members[2], look, note)
     copier.reserve_volume_for_pvc(seed.volume, "data-pc-1")
     assert kube.live["PersistentVolume", seed.volume]["spec"]["claimRef"]["name"] == "data-pc-1"
-    copier.discard_seed(seed.volume, "data-pc-1")
+    copier.delete_unused_clone(seed.volume, "data-pc-1")
 
     copy = granted("replace_member", "placement-center-replace-member-copy")
     before = granted("observe") | granted("replace_member", "placement-center-replace-member")

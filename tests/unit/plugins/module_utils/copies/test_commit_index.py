@@ -332,7 +332,7 @@ BRACKET: list[tuple[str, Views, tuple[object, ...]]] = [
 
 @pytest.mark.parametrize("changed, facts", [c[1:] for c in BRACKET], ids=[c[0] for c in BRACKET])
 def test_what_breaks_the_bracket(changed: Views, facts: tuple[object, ...]) -> None:
-    found = commit_index.list_raft_changes(look(), look(**changed))
+    found = commit_index.list_raft_changes_during_copy(look(), look(**changed))
     assert [reason.code for reason in found[:1]] == (["bracket_broken"] if facts else [])
     assert not facts or mentions(found[0].message, *facts)
 
@@ -344,7 +344,7 @@ def test_two_looks_make_a_bracket_only_if_leader_term_and_voters_agree(one: View
     def told(views: t.Mapping[str, RaftGroupView]) -> dict[str, t.Any]:
         return {name: (v.id, v.term, v.voters) for name, v in views.items()}
 
-    if not commit_index.list_raft_changes(before, after):
+    if not commit_index.list_raft_changes_during_copy(before, after):
         a, b = (
             told(cluster_verdict.get_leader_status_by_group(*before)),
             told(cluster_verdict.get_leader_status_by_group(*after)),
@@ -354,7 +354,7 @@ def test_two_looks_make_a_bracket_only_if_leader_term_and_voters_agree(one: View
 
 
 def test_every_group_is_bracketed() -> None:
-    found = commit_index.list_raft_changes(groups(1, 2, 3), groups(1, 2, 1))
+    found = commit_index.list_raft_changes_during_copy(groups(1, 2, 3), groups(1, 2, 1))
     assert [r.group for r in found] == ["g2"]
 
 
@@ -386,5 +386,7 @@ def test_a_live_copy_whose_log_was_discarded_on_opening_is_torn(
     opened = {"g": replace(view(1, 1), snapshot=2000, purged=purged)}
     assert [
         reason.group
-        for reason in commit_index.find_torn_logs(opened, RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
+        for reason in commit_index.find_logs_older_than_records(
+            opened, RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
+        )
     ] == groups

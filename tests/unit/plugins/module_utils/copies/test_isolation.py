@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import isolation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
-    CopyVerifier,
+    VolumeCopyVerifier,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
@@ -76,7 +76,7 @@ def opened(api: Api, groups: Object) -> t.Any:
         profile=PROFILES["contract"],
         read_raft_status=lambda _pod: (said, ProbeResult(True)),
     )
-    opener = CopyVerifier(t.cast(t.Any, observer), {}, Waiter(1.0))
+    opener = VolumeCopyVerifier(t.cast(t.Any, observer), {}, Waiter(1.0))
     return opener.run_server_on_copy(CONTRACT_SET, 0, "claim", "open", groups)
 
 

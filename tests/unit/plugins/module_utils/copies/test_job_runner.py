@@ -10,10 +10,10 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobRunner
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import MoverConfig
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverConfig
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import (
     MOVER_SPEC,
-    build_mover_config,
+    build_data_mover_config,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
@@ -56,7 +56,7 @@ class Pods:
 
 
 def runner(kube: Pods) -> JobRunner:
-    mover = MoverConfig("ns", {}, {}, {"restic": "r"}, repository="s3:x", secret_name="s")
+    mover = DataMoverConfig("ns", {}, {}, {"restic": "r"}, repository="s3:x", secret_name="s")
     return JobRunner(t.cast(Kube, kube), mover, lambda line: None, Waiter(1.0))
 
 
@@ -72,7 +72,7 @@ OTHERS = {
 def test_a_newer_pod_with_the_jobs_label_is_not_believed(owner: Object) -> None:
     others = pod("planted", "2026-12-01T00:00:01Z", **owner)
     kube = Pods(pod("own", "2026-12-01T00:00:00Z", uid="j1"), others)
-    assert runner(kube).run_checked(TASK).log == "said by own"
+    assert runner(kube).run_or_raise(TASK).log == "said by own"
 
 
 def test_an_image_without_the_program_is_told_in_the_kubelets_words_and_tried_once() -> None:
@@ -90,12 +90,12 @@ def test_a_planted_pod_keeps_nobody_waiting_for_a_job_to_go() -> None:
     runner(Pods(pod("planted", "2026-12-01T00:00:01Z"))).delete_job_and_wait("list")
 
 
-def mover(template: Object, notes: Object | None = None, **options: t.Any) -> MoverConfig:
+def mover(template: Object, notes: Object | None = None, **options: t.Any) -> DataMoverConfig:
     """The movers of a module with these options. :param notes: annotations of the namespace."""
     params = {name: option.get("default") for name, option in MOVER_SPEC.items()} | options
     kube = SimpleNamespace(get=lambda *_what: {"metadata": {"annotations": notes or {}}})
     job = SimpleNamespace(params=params, namespace="ns", name="pc", kube=kube)
-    return build_mover_config(t.cast(t.Any, job), {}, template)
+    return build_data_mover_config(t.cast(t.Any, job), {}, template)
 
 
 def members(pod: Object, **container: t.Any) -> Object:

@@ -14,8 +14,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import (
-    MoverConfig,
-    MoverTask,
+    DataMoverConfig,
+    DataMoverTask,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.secu
 )
 
 Object = dict[str, t.Any]
-MOVER = MoverConfig(
+MOVER = DataMoverConfig(
     namespace="n",
     labels=manifests.build_backup_labels("pc", "20261125-070501-4f3a"),
     security_context=build_pod_security_context(1000),
@@ -34,7 +34,7 @@ MOVER = MoverConfig(
 )
 ON_CLAIM = replace(MOVER, repository="pvc:repository/pc")
 TASKS = {
-    "hashing": jobs.build_hash_task("h", "data-pc-2"),
+    "hashing": jobs.build_file_hashing_task("h", "data-pc-2"),
     "storing": jobs.build_backup_task("s", "data-pc-2", "data-pc-2", ["pc-data", "pc-id=x"]),
     "filling": jobs.build_restore_task("f", "3dd8abc9", "proof"),
     "asking": jobs.build_restic_task("a", "cat", "config"),
@@ -42,26 +42,26 @@ TASKS = {
 }
 
 
-def pod(mover: MoverConfig, task: MoverTask) -> Object:
+def pod(mover: DataMoverConfig, task: DataMoverTask) -> Object:
     return t.cast(Object, jobs.build_job(mover, task)["spec"]["template"]["spec"])
 
 
-def container(mover: MoverConfig, task: MoverTask) -> Object:
+def container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
     (one,) = pod(mover, task)["containers"]
     return t.cast(Object, one)
 
 
-def env(mover: MoverConfig, task: MoverTask) -> dict[str, str]:
+def env(mover: DataMoverConfig, task: DataMoverTask) -> dict[str, str]:
     return {each["name"]: each["value"] for each in container(mover, task)["env"]}
 
 
-def mounts(mover: MoverConfig, task: MoverTask) -> dict[str, Object]:
+def mounts(mover: DataMoverConfig, task: DataMoverTask) -> dict[str, Object]:
     return {each["mountPath"]: each for each in container(mover, task)["volumeMounts"]}
 
 
 @pytest.mark.parametrize("mover", [MOVER, ON_CLAIM], ids=["bucket", "claim"])
 @pytest.mark.parametrize("task", TASKS.values(), ids=TASKS.keys())
-def test_every_job_is_unprivileged_and_holds_no_secret(mover: MoverConfig, task: MoverTask) -> None:
+def test_every_job_is_unprivileged_and_holds_no_secret(mover: DataMoverConfig, task: DataMoverTask) -> None:
     spec, one = pod(mover, task), container(mover, task)
     assert spec["securityContext"]["runAsNonRoot"] and spec["securityContext"]["runAsUser"] == 1000
     assert one["securityContext"] == {
@@ -82,7 +82,7 @@ def test_every_job_is_unprivileged_and_holds_no_secret(mover: MoverConfig, task:
 
 
 @pytest.mark.parametrize("task", TASKS.values(), ids=TASKS.keys())
-def test_every_job_can_be_found_by_its_backup_and_is_no_member(task: MoverTask) -> None:
+def test_every_job_can_be_found_by_its_backup_and_is_no_member(task: DataMoverTask) -> None:
     made = jobs.build_job(MOVER, task)
     for meta in (made["metadata"], made["spec"]["template"]["metadata"]):
         assert meta["labels"] == MOVER.labels
@@ -95,7 +95,7 @@ def test_a_job_has_the_room_that_it_was_given() -> None:
 
 
 @pytest.mark.parametrize("task", TASKS.values(), ids=TASKS.keys())
-def test_no_disk_and_no_time_that_a_job_takes_is_without_bound(task: MoverTask) -> None:
+def test_no_disk_and_no_time_that_a_job_takes_is_without_bound(task: DataMoverTask) -> None:
     empty = [each["emptyDir"] for each in pod(MOVER, task)["volumes"] if "emptyDir" in each]
     assert empty and all(each["sizeLimit"] for each in empty)
     spec = jobs.build_job(MOVER, task)["spec"]
@@ -112,15 +112,19 @@ def test_only_what_is_filled_can_be_written() -> None:
 def test_a_live_claim_is_mounted_so_that_nothing_of_it_is_labelled_anew() -> None:
     """A mount that could be written gives every file this pod's SELinux label, and its member loses them."""
     (beside,) = [
-        v for v in pod(MOVER, jobs.build_hash_task("h", "c", "node"))["volumes"] if v["name"] == "data"
+        v
+        for v in pod(MOVER, jobs.build_file_hashing_task("h", "c", "node"))["volumes"]
+        if v["name"] == "data"
     ]
-    (alone,) = [v for v in pod(MOVER, jobs.build_hash_task("h", "c"))["volumes"] if v["name"] == "data"]
+    (alone,) = [
+        v for v in pod(MOVER, jobs.build_file_hashing_task("h", "c"))["volumes"] if v["name"] == "data"
+    ]
     assert beside["persistentVolumeClaim"] == {"claimName": "c", "readOnly": True}
     assert alone["persistentVolumeClaim"] == {"claimName": "c"}, "a new volume has no label yet"
 
 
 def test_a_live_claim_is_read_where_its_member_runs() -> None:
-    assert pod(MOVER, jobs.build_hash_task("h", "data-pc-2", "node-7"))["nodeName"] == "node-7"
+    assert pod(MOVER, jobs.build_file_hashing_task("h", "data-pc-2", "node-7"))["nodeName"] == "node-7"
     assert (
         pod(MOVER, jobs.build_backup_task("s", "data-pc-2", "data-pc-2", [], "node-7"))["nodeName"]
         == "node-7"

@@ -126,7 +126,7 @@ def ended(look: t.Callable[[int], Object], monkeypatch: pytest.MonkeyPatch) -> t
     monkeypatch.setattr(job_runner.time, "monotonic", lambda: float(cluster.seconds))
     runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, said.append, Waiter(900))
     with pytest.raises(PcError) as caught:
-        runs.run_checked(jobs.build_restic_task("r", "snapshots"))
+        runs.run_or_raise(jobs.build_restic_task("r", "snapshots"))
     return caught.value, cluster.seconds, said
 
 

@@ -16,7 +16,7 @@ from tests.messages import mentions
 from .test_clone_rights import Recorded, copying
 
 
-def held() -> tuple[Recorded, pod_blocker.PodBlocker]:
+def held() -> tuple[Recorded, pod_blocker.PodSchedulingBlocker]:
     """Member 2 is held for member 1; no scheduler places anything."""
     kube, copier, _look = copying()
     kube.live["StatefulSet", "pc"]["status"] = {"observedGeneration": 1, "updateRevision": "r"}
@@ -24,7 +24,7 @@ def held() -> tuple[Recorded, pod_blocker.PodBlocker]:
     kube.create(
         {"kind": "Pod", "metadata": {"name": "pc-seed-hold", "labels": {SEED_LABEL: "pc"}}, "spec": spec}
     )
-    return kube, pod_blocker.PodBlocker(t.cast(t.Any, kube), copier.observer, 1, 1.0)
+    return kube, pod_blocker.PodSchedulingBlocker(t.cast(t.Any, kube), copier.observer, 1, 1.0)
 
 
 @pytest.mark.parametrize(
@@ -39,14 +39,14 @@ def test_a_pod_is_made_anew_where_the_scheduler_misses_the_end_of_the_hold(
     waiting = kube.live["Pod", "pc-2"]
     waiting["spec"]["nodeName"] = node
 
-    holder.stop_blocking(2)
+    holder.unblock_pod_scheduling(2)
     assert holder.find_blocker_pod() is None and (kube.live["Pod", "pc-2"] is not waiting) is anew
 
 
 def test_no_hold_ends_with_its_source_left_without_a_pod(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pod_blocker, "SCHEDULING_WAIT_SECONDS", 0)
     kube, holder = held()
-    holder.stop_blocking(2)
+    holder.unblock_pod_scheduling(2)
     assert ("Pod", "pc-2") in kube.live and ("Pod", "pc-1") not in kube.live
 
 

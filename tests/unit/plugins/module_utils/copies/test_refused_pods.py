@@ -87,7 +87,7 @@ def test_a_pod_that_is_refused_is_told_at_once_with_the_way_out() -> None:
     cluster = Cluster([{"reason": "FailedCreate", "message": COMPUTE, "involvedObject": {"uid": "u"}}])
     runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     with pytest.raises(Refused) as caught:
-        runs.run(jobs.build_hash_task("h", "data-pc-2"))
+        runs.run(jobs.build_file_hashing_task("h", "data-pc-2"))
     assert caught.value.reason == "mover_stuck" and "must specify limits.cpu" in str(caught.value)
     assert "pc_mover_resources" in caught.value.hint and cluster.job is None
 
@@ -158,6 +158,6 @@ def test_a_line_end_in_the_secret_is_told_where_the_storage_refuses_it(
     cluster: Cluster, code: str, words: str
 ) -> None:
     runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
-    refused = runs.build_error("repository_forbidden", "Access Denied.")
+    refused = runs.build_job_failure_error("repository_forbidden", "Access Denied.")
     assert refused.reason == code and words in refused.full_message and "Access Denied." in str(refused)
-    assert runs.build_error("repository_full", "no space left").reason == "repository_full"
+    assert runs.build_job_failure_error("repository_full", "no space left").reason == "repository_full"

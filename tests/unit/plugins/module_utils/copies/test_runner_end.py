@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 from .test_jobs import MOVER
 
 Object = dict[str, t.Any]
-TASK = jobs.build_hash_task("h", "data-pc-2")
+TASK = jobs.build_file_hashing_task("h", "data-pc-2")
 OWNER = {"kind": "Job", "name": "h", "uid": "job", "controller": True}
 SIDECAR = {"name": "mesh-proxy", "state": {"running": {}}}
 

@@ -12,13 +12,13 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import snapshot_clone
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
-    SeedVolume,
+    ClonedVolume,
     VolumeCopier,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-MADE = SeedVolume("volume", {})
+MADE = ClonedVolume("volume", {})
 
 
 class Copier(VolumeCopier):
@@ -26,17 +26,17 @@ class Copier(VolumeCopier):
 
     ends: t.ClassVar[list[t.Any]] = []
 
-    def prepare_source(self, source: t.Any, look: t.Any, note: t.Any) -> None:
+    def prepare_source_member(self, source: t.Any, look: t.Any, note: t.Any) -> None:
         """The member has stopped, and the source has everything."""
 
     def delete_temporary_objects(self, keep: str = "") -> None:
         """Nothing is left."""
 
-    def _clone_and_verify(self, name: str, source: t.Any, look: t.Any, node: str) -> SeedVolume:
+    def _clone_and_verify(self, name: str, source: t.Any, look: t.Any, node: str) -> ClonedVolume:
         ended = self.ends.pop(0)
         if isinstance(ended, str):
             raise Refused(ended, "it is none")
-        return t.cast(SeedVolume, ended)
+        return t.cast(ClonedVolume, ended)
 
 
 CASES: list[tuple[str, int, list[t.Any], str, int]] = [

@@ -182,21 +182,21 @@ DOUBTS: list[tuple[str, RaftGroupView | None, tuple[object, ...]]] = [
 
 @pytest.mark.parametrize("found, facts", [c[1:] for c in DOUBTS], ids=[c[0] for c in DOUBTS])
 def test_what_an_opened_copy_must_have(found: RaftGroupView | None, facts: tuple[object, ...]) -> None:
-    doubts = backup_fence.list_copy_problems({"g": found} if found else {}, {"g": 100}, GROUPS)
+    doubts = backup_fence.find_raft_problems_in_copy({"g": found} if found else {}, {"g": 100}, GROUPS)
     assert [(r.code, r.group) for r in doubts] == ([("copy_short", "g")] if facts else [])
     assert not facts or mentions(doubts[0].message, *facts)
 
 
 @given(st.integers(0, 200), st.integers(0, 9), st.integers(0, 200))
 def test_a_copy_that_lacks_anything_is_never_without_doubt(last_log: int, term: int, fence: int) -> None:
-    doubts = backup_fence.list_copy_problems(
+    doubts = backup_fence.find_raft_problems_in_copy(
         {"g": replace(ALONE, last_log=last_log, term=term)}, {"g": fence}, GROUPS
     )
     assert bool(doubts) == (last_log < fence or term < 5)
 
 
 def test_the_facts_of_a_copy_can_be_written_down() -> None:
-    told = backup_fence.describe_copy_raft_state({"g": ALONE})
+    told = backup_fence.summarize_raft_state_of_copy({"g": ALONE})
     assert (
         told == {"g": {"last_log": 100, "applied": 95, "applied_term": None, "voters": [[1, 2, 3]]}}
         and json.loads(json.dumps(told)) == told

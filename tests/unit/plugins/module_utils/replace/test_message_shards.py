@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import (
-    parse_discard_messages,
+    parse_discard_messages_option,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
@@ -75,11 +75,11 @@ def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:
 
 def test_the_confirmation_is_a_list_of_pod_names() -> None:
     job = ModuleContext({"name": "pc", "discard_messages": ["pc-4", " pc-5", ""]}, False)
-    assert parse_discard_messages(job) == {4, 5}
+    assert parse_discard_messages_option(job) == {4, 5}
 
 
 @pytest.mark.parametrize("typed", ["true", "pc", "1", "other-1", "pc-01", "pc--1"])
 def test_anything_else_confirms_nothing(typed: str) -> None:
     with pytest.raises(BadInput) as raised:
-        parse_discard_messages(ModuleContext({"name": "pc", "discard_messages": [typed]}, False))
+        parse_discard_messages_option(ModuleContext({"name": "pc", "discard_messages": [typed]}, False))
     assert raised.value.reason == "not_confirmed"

@@ -36,7 +36,7 @@ COPY = {**lists(w="abc", x="de"), "/": lists(o="op")["o"]}
 
 def paper(applied: int = 100) -> dict[str, t.Any]:
     """That of a copy whose log ends at 100."""
-    content = commit_index.describe_copy_records("g", view(3, applied=applied), COPY)
+    content = commit_index.summarize_records_in_copy("g", view(3, applied=applied), COPY)
     return t.cast("dict[str, t.Any]", json.loads(json.dumps({**PAPER, "content": content})))
 
 
@@ -140,7 +140,10 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
 
 def test_a_restored_member_that_is_missing_sessions_of_the_backup_is_named() -> None:
     copy = {**COPY, "sessions": lists(s="abc")["s"], APPLIED_ENTRIES_KEY: lists(a="a")["a"]}
-    with_sessions = {**PAPER, "content": commit_index.describe_copy_records("g", view(3, applied=100), copy)}
+    with_sessions = {
+        **PAPER,
+        "content": commit_index.summarize_records_in_copy("g", view(3, applied=100), copy),
+    }
     found = verify.check_for_missing_records(
         with_sessions, {0: copy, 1: {**copy, "sessions": lists(s="a")["s"]}}, no_writes_since=True
     )
