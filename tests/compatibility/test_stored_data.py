@@ -294,31 +294,36 @@ def test_the_volumes_that_a_restore_kept_are_those_in_its_journal(release):
     volumes = load(release, "restore", "PersistentVolume")
     assert {old.volume for old in finished.old.values()} == {each["metadata"]["name"] for each in volumes}
     assert all(
-        journal.is_marked_retained(each) and journal.is_cluster_volume(finished, each) for each in volumes
+        journal.has_retained_volume_annotation(each) and journal.is_volume_owned_by_cluster(finished, each)
+        for each in volumes
     )
-    assert not any(journal.is_disposable_volume(finished, each) for each in volumes)  # a copy may be deleted
+    assert not any(
+        journal.is_volume_safe_to_delete(finished, each) for each in volumes
+    )  # a copy may be deleted
 
 
 def test_the_signature_of_an_unfinished_journal_is_accepted():
     unfinished = load_journals(SECOND)[0]
     assert (
-        journal.JournalSigner(f"stored-{SECOND}", NAME, read_keys(SECOND)).read_and_verify(unfinished).ended
+        journal.JournalSigner(f"stored-{SECOND}", NAME, read_keys(SECOND))
+        .read_and_verify_journal(unfinished)
+        .ended
         == ""
     )
     with pytest.raises(Refused) as error:
-        journal.JournalSigner(f"stored-{SECOND}", NAME, (NEW_KEY,)).read_and_verify(unfinished)
+        journal.JournalSigner(f"stored-{SECOND}", NAME, (NEW_KEY,)).read_and_verify_journal(unfinished)
     assert error.value.reason == "journal_unproven"
 
 
 def test_an_unsigned_journal_needs_confirmation_only_while_it_is_unfinished():
     unfinished, *_between, finished = load_journals(FIRST)
     identity = (f"stored-{FIRST}", NAME, read_keys(FIRST))
-    assert journal.JournalSigner(*identity).read_and_verify(finished).ended == journal.DONE
+    assert journal.JournalSigner(*identity).read_and_verify_journal(finished).ended == journal.DONE
     with pytest.raises(Refused) as error:
-        journal.JournalSigner(*identity).read_and_verify(unfinished)
+        journal.JournalSigner(*identity).read_and_verify_journal(unfinished)
     assert error.value.reason == "journal_unproven"
     confirmed = journal.JournalSigner(*identity, accepted_unsigned_text=unfinished["data"][names.JOURNAL_KEY])
-    assert confirmed.read_and_verify(unfinished).backup == BACKUP_IDS[FIRST]
+    assert confirmed.read_and_verify_journal(unfinished).backup == BACKUP_IDS[FIRST]
 
 
 # Members

@@ -26,7 +26,7 @@ from ..volumes.model import parse_persistent_volume
 DAMAGED_VOLUME_CODES = ("wrong_id", "storage_error", "raft_stopped", "content_missing", "membership_differs")
 
 
-class VolumeDamage(t.NamedTuple):
+class VolumeLossAssessment(t.NamedTuple):
     """The state of the members' volumes: which are lost, and which are intact but not bound to their PVC."""
 
     ordinals: range
@@ -39,7 +39,7 @@ class VolumeDamage(t.NamedTuple):
         return [ordinal for ordinal in self.ordinals if ordinal not in self.lost_members]
 
     @property
-    def has_majority(self) -> bool:
+    def has_surviving_majority(self) -> bool:
         """Whether enough members have survived to elect a leader."""
         return 2 * len(self.surviving_ordinals) > len(self.ordinals)
 
@@ -59,7 +59,7 @@ def find_member_ordinals(state: StepState, requested_replicas: int | None) -> ra
     return range(state.profile.first_ordinal, state.profile.first_ordinal + count)
 
 
-def read_recorded_volumes(state: StepState) -> dict[str, str]:
+def read_last_known_good_volumes(state: StepState) -> dict[str, str]:
     """Return the last known good PersistentVolume of each member, keyed by PVC name.
 
     A StatefulSet annotation records these volumes when the members pass a health check.
@@ -72,7 +72,9 @@ def read_recorded_volumes(state: StepState) -> dict[str, str]:
     }
 
 
-def assess_damage(state: StepState, ordinals: range, declared_lost: t.Container[int]) -> VolumeDamage:
+def assess_volume_loss(
+    state: StepState, ordinals: range, declared_lost: t.Container[int]
+) -> VolumeLossAssessment:
     """Determine which members have lost their volumes, and which can get their last known good volume back.
 
     A member without a PVC always gets that volume back. If the PVC is terminating or uses another volume, the
@@ -87,25 +89,26 @@ def assess_damage(state: StepState, ordinals: range, declared_lost: t.Container[
         member, pvc, recorded_volume = (
             members.find_member(state.observation, ordinal),
             state.find_pvc(ordinal),
-            _find_recorded_volume(state, ordinal),
+            _find_last_known_good_volume(state, ordinal),
         )
         if ordinal in declared_lost and not (member and _is_responding_with_intact_data(state, member)):
             lost[ordinal] = "the member's volume is declared lost in pc_lost"
         elif recorded_volume and (
-            pvc is None or (_is_pvc_for_volume(pvc, recorded_volume) and _read_pvc_phase(pvc) == "Pending")
+            pvc is None
+            or (_does_pvc_point_to_volume(pvc, recorded_volume) and _read_pvc_phase(pvc) == "Pending")
         ):
             released[ordinal] = recorded_volume
         elif cause := (
-            member and _diagnose_loss_from_raft(state, member, len(ordinals))
-        ) or _diagnose_loss_from_pvc(state, ordinal):
+            member and _detect_volume_loss_from_raft_status(state, member, len(ordinals))
+        ) or _detect_volume_loss_from_pvc(state, ordinal):
             lost[ordinal] = cause
-            if recorded_volume and pvc and not _is_pvc_for_volume(pvc, recorded_volume):
+            if recorded_volume and pvc and not _does_pvc_point_to_volume(pvc, recorded_volume):
                 fallback_volumes[ordinal] = recorded_volume
 
-    damage = VolumeDamage(ordinals, lost, released)
-    if damage.has_majority or can_survivors_accept_writes(state, damage):
+    damage = VolumeLossAssessment(ordinals, lost, released)
+    if damage.has_surviving_majority or can_survivors_accept_writes(state, damage):
         return damage
-    return VolumeDamage(
+    return VolumeLossAssessment(
         ordinals,
         {ordinal: cause for ordinal, cause in lost.items() if ordinal not in fallback_volumes},
         released | fallback_volumes,
@@ -119,13 +122,13 @@ def _is_responding_with_intact_data(state: StepState, member: Member) -> bool:
     )
 
 
-def _find_recorded_volume(state: StepState, ordinal: int) -> Object | None:
+def _find_last_known_good_volume(state: StepState, ordinal: int) -> Object | None:
     """Return the PersistentVolume that the member used when it last passed a health check.
 
     Return None if that volume is gone or no longer belongs to the member.
     """
     pvc_name = state.sts.pvc_name(ordinal)
-    raw_volume = state.objects.get((steps.PV_KIND, read_recorded_volumes(state).get(pvc_name, "")))
+    raw_volume = state.objects.get((steps.PV_KIND, read_last_known_good_volumes(state).get(pvc_name, "")))
     replacement = names.read_unfinished_replacement(state.sts.annotations)
     if raw_volume is None or (replacement and replacement.ordinal == ordinal):
         return None
@@ -139,7 +142,7 @@ def _find_recorded_volume(state: StepState, ordinal: int) -> Object | None:
     return raw_volume if belongs_to_member and is_safe_from_deletion and not has_left_raft else None
 
 
-def _is_pvc_for_volume(pvc: Object, volume: Object) -> bool:
+def _does_pvc_point_to_volume(pvc: Object, volume: Object) -> bool:
     return pvc["spec"].get("volumeName") == volume["metadata"]["name"] and not names.is_terminating(pvc)
 
 
@@ -147,7 +150,7 @@ def _read_pvc_phase(pvc: Object) -> str:
     return str(pvc.get("status", {}).get("phase", "Pending"))
 
 
-def _diagnose_loss_from_pvc(state: StepState, ordinal: int) -> str:
+def _detect_volume_loss_from_pvc(state: StepState, ordinal: int) -> str:
     """Check the member's PVC for signs that the member has lost its volume.
 
     Return a clause that describes the sign, or an empty string if there is no such sign.
@@ -164,7 +167,7 @@ def _diagnose_loss_from_pvc(state: StepState, ordinal: int) -> str:
         return "the member's PVC is being deleted"
 
     bound_volume = pvc["spec"]["volumeName"]
-    recorded_volume = read_recorded_volumes(state).get(pvc["metadata"]["name"], bound_volume)
+    recorded_volume = read_last_known_good_volumes(state).get(pvc["metadata"]["name"], bound_volume)
     return (
         ""
         if recorded_volume == bound_volume
@@ -173,7 +176,7 @@ def _diagnose_loss_from_pvc(state: StepState, ordinal: int) -> str:
     )
 
 
-def _diagnose_loss_from_raft(state: StepState, member: Member, member_count: int) -> str:
+def _detect_volume_loss_from_raft_status(state: StepState, member: Member, member_count: int) -> str:
     """Check the member's raft status for signs that the member has lost its volume.
 
     Return a clause that describes the sign, or an empty string if there is no such sign. In a split brain,
@@ -201,7 +204,7 @@ def _diagnose_loss_from_raft(state: StepState, member: Member, member_count: int
     return ""
 
 
-def can_survivors_accept_writes(state: StepState, damage: VolumeDamage) -> bool:
+def can_survivors_accept_writes(state: StepState, damage: VolumeLossAssessment) -> bool:
     """Return whether every raft group accepts writes and has every surviving member as a voter."""
     groups = state.health.groups
     survivor_ids = {state.profile.member_id(ordinal) for ordinal in damage.surviving_ordinals}
@@ -210,7 +213,7 @@ def can_survivors_accept_writes(state: StepState, damage: VolumeDamage) -> bool:
     )
 
 
-def has_unchecked_rollout(state: StepState) -> bool:
+def has_rollout_without_health_checks(state: StepState) -> bool:
     """Return whether a rollout that bypasses this collection's health checks is in progress.
 
     Also return True if a rollback of the pod template is unfinished.
@@ -228,7 +231,7 @@ def has_unchecked_rollout(state: StepState) -> bool:
     )
 
 
-def check_preconditions(state: StepState, damage: VolumeDamage) -> t.Iterator[Reason]:
+def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Iterator[Reason]:
     """Yield the reasons why the recovery cannot start.
 
     A hibernated cluster is rejected only if all its volumes are in place. Such a cluster needs no recovery:
@@ -242,7 +245,7 @@ def check_preconditions(state: StepState, damage: VolumeDamage) -> t.Iterator[Re
         reason for reason in state.health.reasons if reason.code in ("claim_shared", "no_claim_template")
     )
     if WHEN_SCALED_IN in state.sts.pvc_deletion_triggers and (
-        _needs_all_members_stopped(state, damage) or not damage.has_majority
+        _needs_all_members_stopped(state, damage) or not damage.has_surviving_majority
     ):
         yield from pvc_findings.check_retention_policy([WHEN_SCALED_IN])
 
@@ -264,13 +267,15 @@ def check_preconditions(state: StepState, damage: VolumeDamage) -> t.Iterator[Re
         if reason.code == "node_not_ready" and reason.member in affected_ordinals
     )
     yield from (
-        _check_majority_recovery(state, damage)
-        if damage.has_majority
-        else _check_minority_recovery(state, damage)
+        _check_preconditions_if_majority_survived(state, damage)
+        if damage.has_surviving_majority
+        else _check_preconditions_if_majority_lost(state, damage)
     )
 
 
-def _check_majority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterator[Reason]:
+def _check_preconditions_if_majority_survived(
+    state: StepState, damage: VolumeLossAssessment
+) -> t.Iterator[Reason]:
     responding_survivors = [
         member
         for member in state.observation.members
@@ -288,7 +293,7 @@ def _check_majority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterat
         if (
             pvc
             and not state.find_pod(ordinal)
-            and pvc_name not in read_recorded_volumes(state)
+            and pvc_name not in read_last_known_good_volumes(state)
             and not data_annotations.read_data_annotation(pvc)
         ):
             message = (
@@ -298,7 +303,9 @@ def _check_majority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterat
             yield Reason("claim_unknown", message, ordinal)
 
 
-def _check_minority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterator[Reason]:
+def _check_preconditions_if_majority_lost(
+    state: StepState, damage: VolumeLossAssessment
+) -> t.Iterator[Reason]:
     if can_survivors_accept_writes(state, damage):
         message = (
             "Cannot restore the cluster from a surviving volume, because the cluster has not lost its quorum."
@@ -318,7 +325,7 @@ def _check_minority_recovery(state: StepState, damage: VolumeDamage) -> t.Iterat
         )
 
 
-def _needs_all_members_stopped(state: StepState, damage: VolumeDamage) -> bool:
+def _needs_all_members_stopped(state: StepState, damage: VolumeLossAssessment) -> bool:
     """Return whether the StatefulSet must be scaled to zero before the recovery can continue.
 
     That is necessary in two cases:
@@ -328,17 +335,17 @@ def _needs_all_members_stopped(state: StepState, damage: VolumeDamage) -> bool:
     - A restore will follow, and a restore requires the StatefulSet to run either all members or none.
     """
     has_conflicting_pvc = any(
-        (pvc := state.find_pvc(ordinal)) and not _is_pvc_for_volume(pvc, volume)
+        (pvc := state.find_pvc(ordinal)) and not _does_pvc_point_to_volume(pvc, volume)
         for ordinal, volume in damage.released_volumes.items()
     )
     is_partly_scaled = 0 < state.sts.replicas < len(damage.ordinals)
     has_wrong_ordinals = is_partly_scaled or state.sts.first_ordinal != damage.ordinals.start
     return (has_conflicting_pvc and state.sts.replicas > 0) or (
-        has_wrong_ordinals and not damage.has_majority
+        has_wrong_ordinals and not damage.has_surviving_majority
     )
 
 
-def format_plan_lines(state: StepState, damage: VolumeDamage) -> list[str]:
+def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[str]:
     """Return plan lines for the first phase of the recovery, which rebinds volumes and starts members.
 
     Volumes are replaced or copied only after this phase. The list is empty if the phase has nothing to do.
@@ -353,7 +360,7 @@ def format_plan_lines(state: StepState, damage: VolumeDamage) -> list[str]:
             "all members will be stopped and switched back to their last known good volumes; data that was"
             " written to any other volume will be dropped",
         )
-    if not damage.has_majority:
+    if not damage.has_surviving_majority:
         minority_line = (
             "too few members still have their volumes to elect a leader, so the cluster will be restored from"
             f" a copy of the volume of one of the members {damage.surviving_ordinals}"
@@ -377,7 +384,7 @@ def format_plan_lines(state: StepState, damage: VolumeDamage) -> list[str]:
     )
 
 
-def decide(state: StepState, damage: VolumeDamage, declared_lost: t.Container[int]) -> Action:
+def decide(state: StepState, damage: VolumeLossAssessment, declared_lost: t.Container[int]) -> Action:
     """Return the next action of the recovery.
 
     :param damage: the lost and unbound volumes that were found when the plan was made.
@@ -385,7 +392,7 @@ def decide(state: StepState, damage: VolumeDamage, declared_lost: t.Container[in
     """
     if not state.completed_writes:
         if (
-            assess_damage(state, damage.ordinals, declared_lost).lost_members.keys()
+            assess_volume_loss(state, damage.ordinals, declared_lost).lost_members.keys()
             != damage.lost_members.keys()
         ):
             return Hold.from_reasons(
@@ -402,19 +409,19 @@ def decide(state: StepState, damage: VolumeDamage, declared_lost: t.Container[in
             **sleep.build_ordinal_range_spec(damage.ordinals.start, 0),
         )
     for ordinal in damage.released_volumes:
-        if rebind_action := _decide_rebind_volume(state, ordinal):
+        if rebind_action := _decide_how_to_rebind_volume(state, ordinal):
             return rebind_action
-    if not damage.has_majority:
+    if not damage.has_surviving_majority:
         return Done("Every surviving volume is bound to its PVC.")
 
     replacement = names.read_unfinished_replacement(state.sts.annotations)
     for ordinal in damage.lost_members:
         if not (replacement and replacement.ordinal == ordinal) and (
-            block_action := _decide_block_lost_member(state, ordinal)
+            block_action := _decide_how_to_keep_lost_member_stopped(state, ordinal)
         ):
             return block_action
     return (
-        _decide_start_survivors(state, damage)
+        _decide_how_to_start_surviving_members(state, damage)
         or sleep.restore_client_access(state)
         or Done("A majority of the members has elected a leader and accepts writes.")
     )
@@ -432,7 +439,7 @@ def _build_member_pvc(state: StepState, ordinal: int, **metadata: t.Any) -> Obje
     )
 
 
-def _decide_retain_volume(state: StepState, ordinal: int) -> Patch | None:
+def _decide_how_to_retain_volume(state: StepState, ordinal: int) -> Patch | None:
     volume = state.find_bound_volume(ordinal)
     if volume is None or parse_persistent_volume(volume).reclaim_policy == "Retain":
         return None
@@ -444,10 +451,10 @@ def _decide_retain_volume(state: StepState, ordinal: int) -> Patch | None:
     )
 
 
-def _decide_rebind_volume(state: StepState, ordinal: int) -> Action | None:
+def _decide_how_to_rebind_volume(state: StepState, ordinal: int) -> Action | None:
     """Return the next action that binds a member's PVC to its last known good volume; None when done."""
     volume, pvc, pvc_name = (
-        _find_recorded_volume(state, ordinal),
+        _find_last_known_good_volume(state, ordinal),
         state.find_pvc(ordinal),
         state.sts.pvc_name(ordinal),
     )
@@ -456,12 +463,14 @@ def _decide_rebind_volume(state: StepState, ordinal: int) -> Action | None:
         return Hold.from_reasons(Reason("changed_meanwhile", message, ordinal))
 
     volume_name = volume["metadata"]["name"]
-    if pvc and not _is_pvc_for_volume(pvc, volume):
+    if pvc and not _does_pvc_point_to_volume(pvc, volume):
         pod_deletion = steps.plan_deletion(
             state, state.find_pod(ordinal), f"{state.get_pod_name(ordinal)}  deleting the member's pod"
         )
         return (
-            _decide_retain_volume(state, ordinal) or pod_deletion or steps.plan_pvc_deletion(state, ordinal)
+            _decide_how_to_retain_volume(state, ordinal)
+            or pod_deletion
+            or steps.plan_pvc_deletion(state, ordinal)
         )
     if pvc:
         reason = Reason(
@@ -483,7 +492,7 @@ def _decide_rebind_volume(state: StepState, ordinal: int) -> Action | None:
     )
 
 
-def _decide_block_lost_member(state: StepState, ordinal: int) -> Action | None:
+def _decide_how_to_keep_lost_member_stopped(state: StepState, ordinal: int) -> Action | None:
     """Return the next action that prevents a member with a lost volume from starting; None when done.
 
     The member's PVC is kept in Terminating with a finalizer. This works because the StatefulSet controller
@@ -493,7 +502,7 @@ def _decide_block_lost_member(state: StepState, ordinal: int) -> Action | None:
     description = f"{pod_name}  blocking the member from starting"
     if pvc is None:
         return Create(description, _build_member_pvc(state, ordinal, finalizers=[names.REPLACING_FINALIZER]))
-    if retain_patch := _decide_retain_volume(state, ordinal):
+    if retain_patch := _decide_how_to_retain_volume(state, ordinal):
         return retain_patch
 
     finalizers = pvc["metadata"].get("finalizers") or []
@@ -515,14 +524,14 @@ def _decide_block_lost_member(state: StepState, ordinal: int) -> Action | None:
     )
 
 
-def _decide_start_survivors(state: StepState, damage: VolumeDamage) -> Action | None:
+def _decide_how_to_start_surviving_members(state: StepState, damage: VolumeLossAssessment) -> Action | None:
     """Return the next action that starts the members which still have their volumes.
 
     Return None once these members are healthy and accept writes.
     """
     ordinals = damage.ordinals
     for ordinal in damage.surviving_ordinals:
-        if cause := _diagnose_loss_from_pvc(state, ordinal):
+        if cause := _detect_volume_loss_from_pvc(state, ordinal):
             return Hold.from_reasons(
                 Reason(
                     "changed_meanwhile",

@@ -28,27 +28,27 @@ from ..server.content import RecordLists, build_record_digest
 from ..volumes import data_annotations
 from ..volumes.model import parse_persistent_volume
 from . import survivors
-from .survivors import Survivor
+from .survivors import SurvivingMember
 
 
-class ExaminedSurvivor(t.NamedTuple):
+class InspectedVolumeSnapshot(t.NamedTuple):
     """A member that still has its volume, a VolumeSnapshot of that volume, and the snapshot's contents."""
 
-    survivor: Survivor
+    survivor: SurvivingMember
     member: Member
     snapshot: ReadySnapshot
     source_pvc_info: Object  # the member's PVC, as the backup manifest describes it
 
 
 @dataclass(frozen=True)
-class SurvivorExaminer:
+class SurvivingVolumeInspector:
     """A helper that snapshots, inspects and backs up the surviving volumes of one cluster."""
 
     backup_run: BackupRun
     state: StepState
     peer_addresses: t.Mapping[str, str]  # raft ID -> address, from the server configuration
 
-    def dry_run(self, ordinal: int) -> str:
+    def check_volume_and_choose_snapshot_class(self, ordinal: int) -> str:
         """Check that a member's volume can be inspected, and return the VolumeSnapshotClass to use.
 
         :raises Refused: there is no suitable VolumeSnapshotClass, or a newer server version wrote the data.
@@ -66,7 +66,7 @@ class SurvivorExaminer:
         driver = parse_persistent_volume(volume).driver if volume else ""
         return self.backup_run.snapshots.choose_snapshot_class(driver, self.backup_run.snapshot_class)
 
-    def snapshot_and_inspect(self, ordinal: int) -> ExaminedSurvivor:
+    def snapshot_and_inspect_volume(self, ordinal: int) -> InspectedVolumeSnapshot:
         """Snapshot a member's volume, and run a server on a copy to read its raft state and records.
 
         :raises Refused: the volume cannot be copied, the server cannot open the copy, or the data belongs to
@@ -86,7 +86,10 @@ class SurvivorExaminer:
         ):
             snapshot_name = backup.ref.object_name(f"s{ordinal}")
             snapshot = backup.snapshots.create_and_wait_until_ready(
-                snapshot_name, pvc.name, self.dry_run(ordinal), backup.ref.labels
+                snapshot_name,
+                pvc.name,
+                self.check_volume_and_choose_snapshot_class(ordinal),
+                backup.ref.labels,
             )
 
         source_pvc_info = plan.describe_source_pvc(member, pvc, snapshot.driver, snapshot.handle)
@@ -96,7 +99,7 @@ class SurvivorExaminer:
                 f"twin{ordinal}", source_pvc_info, snapshot.name, snapshot.restore_size_bytes
             ),
         )
-        if mismatch := survivors.describe_membership_mismatch(survivor, self.peer_addresses):
+        if mismatch := survivors.describe_raft_membership_mismatch(survivor, self.peer_addresses):
             raise Refused(
                 "survivor_foreign",
                 f"The volume of member {ordinal} does not belong to this cluster: {mismatch}.",
@@ -110,7 +113,7 @@ class SurvivorExaminer:
                     f"The copy of the volume of member {ordinal} is missing entries of raft group"
                     f" {group_name} that the member has already applied.",
                 )
-        return ExaminedSurvivor(survivor, member, snapshot, source_pvc_info)
+        return InspectedVolumeSnapshot(survivor, member, snapshot, source_pvc_info)
 
     def _find_or_build_member(self, ordinal: int) -> Member:
         """Return the Member with this ordinal.
@@ -123,7 +126,7 @@ class SurvivorExaminer:
         stopped_member = Member(ordinal, state.profile.member_id(ordinal), None, pvc, *probe_results)
         return members.find_member(state.observation, ordinal) or stopped_member
 
-    def _inspect_volume_copy(self, ordinal: int, pvc_name: str) -> Survivor:
+    def _inspect_volume_copy(self, ordinal: int, pvc_name: str) -> SurvivingMember:
         backup, observer = self.backup_run, self.backup_run.raft_monitor.observer
         record_lists: list[RecordLists | str] = []
 
@@ -156,11 +159,11 @@ class SurvivorExaminer:
             )
 
         (records,) = record_lists
-        return Survivor(
+        return SurvivingMember(
             ordinal, groups_or_error, None if isinstance(records, str) else build_record_digest(records)
         )
 
-    def save_as_backup(self, examined: ExaminedSurvivor, ordinals: range) -> str:
+    def save_snapshot_as_backup(self, examined: InspectedVolumeSnapshot, ordinals: range) -> str:
         """Save a survivor's snapshot as a signed backup, and return the backup's ID.
 
         :param ordinals: the ordinals of all the cluster's members.
@@ -181,7 +184,11 @@ class SurvivorExaminer:
             **statefulset,
             "spec": {**statefulset["spec"], "replicas": len(ordinals), "ordinals": {"start": ordinals.start}},
         }
-        fields = {"data": stored_data, "source": source_pvc_info, **self._build_manifest_fields(survivor)}
+        fields = {
+            "data": stored_data,
+            "source": source_pvc_info,
+            **self._build_backup_manifest_fields(survivor),
+        }
         manifest = build_manifest(
             backup,
             full_statefulset,
@@ -197,14 +204,17 @@ class SurvivorExaminer:
         backup.store.write_manifest(manifest, signature, finished=True)
         return backup.id
 
-    def _build_manifest_fields(self, survivor: Survivor) -> Object:
+    def _build_backup_manifest_fields(self, survivor: SurvivingMember) -> Object:
         """Return the backup manifest's fields about raft state and records, taken from a surviving volume.
 
         A normal backup reads these fields from the raft leaders. The ``canary`` field, which describes a test
         write, is None because a cluster without quorum cannot accept writes.
         """
         group_name = self.state.profile.kv_raft_group
-        view, groups = survivor.raft_groups[group_name], survivors.build_manifest_groups(survivor)
+        view, groups = (
+            survivor.raft_groups[group_name],
+            survivors.build_raft_groups_for_backup_manifest(survivor),
+        )
         content = {
             "group": group_name,
             "unapplied": commit_index.count_unapplied_entries(view, view.last_log or 0),

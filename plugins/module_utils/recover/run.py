@@ -42,8 +42,8 @@ from ..server.shards import stores_messages
 from ..volumes import data_annotations
 from ..volumes.observe import StorageObserver
 from . import diagnosis, survivors
-from .diagnosis import VolumeDamage
-from .examine import SurvivorExaminer
+from .diagnosis import VolumeLossAssessment
+from .examine import SurvivingVolumeInspector
 
 SURVIVOR_BACKUP_OPTIONS = BackupOptions(
     "snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=True
@@ -63,8 +63,8 @@ def recover_cluster(ctx: ModuleContext) -> Object:
 
     # An unconfirmed run only plans. Unlike real check mode, it may create and inspect volume copies for that.
     effective_ctx = replace(ctx, check_mode=not is_confirmed(ctx) or ctx.check_mode)
-    if backup_id := _find_unfinished_survivor_restore(effective_ctx):
-        result = _report_plan_and_next_playbooks(
+    if backup_id := _find_backup_id_of_unfinished_recovery(effective_ctx):
+        result = _log_plan_and_build_result(
             effective_ctx,
             [
                 (
@@ -87,7 +87,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
     return {**RESULT_DEFAULTS, **result}
 
 
-def _report_plan_and_next_playbooks(
+def _log_plan_and_build_result(
     ctx: ModuleContext, plan: list[str], *next_playbooks: str, **extra_results: t.Any
 ) -> Object:
     ctx.progress.log_changes([f"plan: {line}" for line in plan])
@@ -101,7 +101,7 @@ def _report_plan_and_next_playbooks(
     }
 
 
-def _find_unfinished_survivor_restore(ctx: ModuleContext) -> str:
+def _find_backup_id_of_unfinished_recovery(ctx: ModuleContext) -> str:
     """Check whether an earlier recovery left a restore unfinished, and return the ID of its backup.
 
     Such a backup is a copy of a surviving member's volume. Return an empty string if no restore is
@@ -139,7 +139,11 @@ def _recover_without_statefulset(ctx: ModuleContext) -> Object:
     volumes = kube.list_objects(PV_KIND).items
     leftovers = leftover_volumes.find_leftover_volumes(spec, pvcs, volumes)
     raise_first(
-        list(_check_for_ambiguous_volumes(spec, pvcs, volumes, is_member_count_known=bool(member_count)))
+        list(
+            _check_leftover_volumes_are_unambiguous(
+                spec, pvcs, volumes, is_member_count_known=bool(member_count)
+            )
+        )
     )
 
     reserved_leftovers = {
@@ -187,10 +191,10 @@ def _recover_without_statefulset(ctx: ModuleContext) -> Object:
             make_claim_ref_matcher(ClaimRef(ctx.namespace, pvc_name)),
             ctx.check_mode,
         )
-    return _report_plan_and_next_playbooks(ctx, plan, "deploy", changed=bool(volumes_to_reserve))
+    return _log_plan_and_build_result(ctx, plan, "deploy", changed=bool(volumes_to_reserve))
 
 
-def _check_for_ambiguous_volumes(
+def _check_leftover_volumes_are_unambiguous(
     spec: settings.ClusterSpec,
     pvc_names: t.Container[str],
     volumes: t.Sequence[Object],
@@ -242,7 +246,7 @@ class Recovery(StepwiseOperation):
         *((verb, kind) for verb in ("create", "delete") for kind in (PVC_KIND, "Pod")),
         *(("patch", kind) for kind in ("StatefulSet", PVC_KIND, PV_KIND)),
     )
-    damage: VolumeDamage
+    damage: VolumeLossAssessment
     message_loss_lines: t.Sequence[str] = ()
 
     def recover(self, may_copy: bool) -> Object:
@@ -259,20 +263,20 @@ class Recovery(StepwiseOperation):
                 "ordinal_unknown", f"The cluster has no member with ordinal {unknown_ordinals[0]}.", hint
             )
 
-        damage = self.damage = diagnosis.assess_damage(state, ordinals, params["lost"])
+        damage = self.damage = diagnosis.assess_volume_loss(state, ordinals, params["lost"])
         raise_first([Refused(reason.code, reason.message) for reason in self.check_preconditions(state)])
         if (
             not damage.lost_members
             and not damage.released_volumes
-            and (other_result := self._diagnose_without_volume_loss(state))
+            and (other_result := self._diagnose_problems_other_than_volume_loss(state))
         ):
             return other_result
 
-        if not damage.has_majority and not self.describe_plan(state):
+        if not damage.has_surviving_majority and not self.describe_plan(state):
             with self.run_context:
-                return self._recover_from_survivor(state, may_copy)
+                return self._back_up_best_surviving_volume(state, may_copy)
 
-        if damage.has_majority:
+        if damage.has_surviving_majority:
             self.message_loss_lines = self._describe_message_loss(
                 state, damage.lost_members, shards_can_fail_over=True
             )
@@ -281,7 +285,9 @@ class Recovery(StepwiseOperation):
             return result
         with report_changed_on_error(changed=result["changed"]):
             follow_up_result = (
-                self._replace_lost_members() if damage.has_majority else Recovery(self.ctx).recover(may_copy)
+                self._replace_lost_members()
+                if damage.has_surviving_majority
+                else Recovery(self.ctx).recover(may_copy)
             )
         concerns = [*result["concerns"], *follow_up_result.get("concerns", ())]
         return {
@@ -315,7 +321,7 @@ class Recovery(StepwiseOperation):
         )
         return shard_loss.format_message_loss_lines(loss, self.ctx.name)
 
-    def _diagnose_without_volume_loss(self, state: StepState) -> Object | None:
+    def _diagnose_problems_other_than_volume_loss(self, state: StepState) -> Object | None:
         """Diagnose a cluster that has lost no volume, and return a result that names the playbook to run.
 
         A rollout that bypassed the health checks needs the ``rollback`` playbook. Full volumes need the
@@ -324,12 +330,12 @@ class Recovery(StepwiseOperation):
         :raises Refused: volumes are full and no larger size is set, or recovery cannot fix the problem.
         """
         ctx = self.ctx
-        if diagnosis.has_unchecked_rollout(state) and state.observation.members:
+        if diagnosis.has_rollout_without_health_checks(state) and state.observation.members:
             line = (
                 "a pod template was rolled out without health checks, so the members will be rolled back to"
                 " the previous pod template"
             )
-            return _report_plan_and_next_playbooks(ctx, [line], "rollback")
+            return _log_plan_and_build_result(ctx, [line], "rollback")
 
         storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
         if (full_ordinals := sorted(decide.find_ordinals_with_full_volumes(storage))) and (
@@ -344,7 +350,7 @@ class Recovery(StepwiseOperation):
                     f"Cannot recover the cluster without a larger volume size: {problem}.",
                     f"Set ``pc_storage_size`` to more than {template.size}.",
                 )
-            return _report_plan_and_next_playbooks(
+            return _log_plan_and_build_result(
                 ctx, [f"{problem}, so all volumes will be expanded to {ctx.params['size']}"], "expand"
             )
 
@@ -382,20 +388,20 @@ class Recovery(StepwiseOperation):
             else {}
         )
 
-    def _recover_from_survivor(self, state: StepState, may_copy: bool) -> Object:
+    def _back_up_best_surviving_volume(self, state: StepState, may_copy: bool) -> Object:
         """Save the most complete surviving volume as a backup, from which the cluster can be restored.
 
         This is used when too few members have their volumes to elect a leader. The ``drill`` (restore test)
         and ``restore`` playbooks then finish the recovery. In check mode no backup is saved.
         """
         ctx, damage = self.ctx, self.damage
-        candidates = self._list_candidate_survivors()
+        candidates = self._list_surviving_members_to_inspect()
         store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
         signing_keys = store.read_signing_keys(ctx.params["signing_key_file"])
         backup_run = build_backup_run(self.run_context, SURVIVOR_BACKUP_OPTIONS, store, signing_keys)
-        examiner = SurvivorExaminer(backup_run, state, peers.read_configured_peers(state))
+        examiner = SurvivingVolumeInspector(backup_run, state, peers.read_configured_peers(state))
         for ordinal in candidates:
-            examiner.dry_run(ordinal)
+            examiner.check_volume_and_choose_snapshot_class(ordinal)
 
         volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
         plan = [f"{volume_count_text}, which is too few to elect a leader"]
@@ -408,7 +414,7 @@ class Recovery(StepwiseOperation):
             # With several candidates, any of them may be chosen, so any of them may be overwritten.
             overwritten_ordinals = [ordinal for ordinal in damage.ordinals if [ordinal] != candidates]
             plan += self._describe_message_loss(state, overwritten_ordinals, shards_can_fail_over=False)
-            return _report_plan_and_next_playbooks(
+            return _log_plan_and_build_result(
                 ctx,
                 [
                     *plan,
@@ -428,22 +434,22 @@ class Recovery(StepwiseOperation):
             None,
         )
         try:
-            examined = {ordinal: examiner.snapshot_and_inspect(ordinal) for ordinal in candidates}
+            examined = {ordinal: examiner.snapshot_and_inspect_volume(ordinal) for ordinal in candidates}
             all_survivors = [examination.survivor for examination in examined.values()]
             is_chosen_by_user = ctx.params["survivor"] is not None
             best = (
                 all_survivors[0]
                 if is_chosen_by_user
-                else survivors.choose_most_complete(all_survivors, latest_manifest, state.profile)
+                else survivors.choose_member_with_most_data(all_survivors, latest_manifest, state.profile)
             )
             plan += [
-                *map(survivors.describe_survivor, all_survivors),
+                *map(survivors.describe_surviving_member, all_survivors),
                 *survivors.format_plan_lines(best, latest_manifest, state.profile),
                 restore_line,
             ]
             overwritten_ordinals = [ordinal for ordinal in damage.ordinals if ordinal != best.ordinal]
             plan += self._describe_message_loss(state, overwritten_ordinals, shards_can_fail_over=False)
-            result = _report_plan_and_next_playbooks(
+            result = _log_plan_and_build_result(
                 ctx, plan, "drill", "restore", entries=survivors.summarize_log_indexes(best, latest_manifest)
             )
             if ctx.check_mode:
@@ -451,12 +457,12 @@ class Recovery(StepwiseOperation):
             return {
                 **result,
                 "changed": True,
-                "id": examiner.save_as_backup(examined[best.ordinal], damage.ordinals),
+                "id": examiner.save_snapshot_as_backup(examined[best.ordinal], damage.ordinals),
             }
         finally:
             backup_run.delete_temporary_objects()
 
-    def _list_candidate_survivors(self) -> list[int]:
+    def _list_surviving_members_to_inspect(self) -> list[int]:
         """Return the ordinals of the members from whose volumes the cluster could be recovered.
 
         These are all members that still have a volume, or only the member that the user chose.
@@ -481,7 +487,7 @@ class Recovery(StepwiseOperation):
         kube, sts = self.ctx.kube, state.sts
         pvcs = names.filter_cluster_pvcs(state.pvcs, sts.name, state.statefulset, ())
         volume_names = {
-            *diagnosis.read_recorded_volumes(state).values(),
+            *diagnosis.read_last_known_good_volumes(state).values(),
             *(pvc["spec"].get("volumeName") for pvc in pvcs),
         }
         yield from (kube.get(PV_KIND, name) for name in volume_names if name)

@@ -19,7 +19,7 @@ from ..server.metrics import RaftGroupView
 from ..server.profiles import INTERNAL_KEY_PREFIX, SNAPSHOT_EMPTY, Profile
 
 
-class Survivor(t.NamedTuple):
+class SurvivingMember(t.NamedTuple):
     """A member that still has its volume, with the raft state and records found in a copy of that volume."""
 
     ordinal: int
@@ -32,7 +32,7 @@ class Survivor(t.NamedTuple):
         return count_records_in_digest(self.record_digest or {})
 
 
-def describe_membership_mismatch(survivor: Survivor, peer_addresses: t.Mapping[str, str]) -> str:
+def describe_raft_membership_mismatch(survivor: SurvivingMember, peer_addresses: t.Mapping[str, str]) -> str:
     """Check that the raft voters stored on a surviving volume are this cluster's configured members.
 
     Return a clause that describes the mismatch, or an empty string if there is no mismatch.
@@ -54,7 +54,7 @@ def describe_membership_mismatch(survivor: Survivor, peer_addresses: t.Mapping[s
     return ""
 
 
-def _has_all_log_entries_of(candidate: RaftGroupView, other: RaftGroupView) -> bool:
+def _does_log_contain_other_log(candidate: RaftGroupView, other: RaftGroupView) -> bool:
     """Return whether the candidate's raft log is known to contain every entry of the other log.
 
     Comparing lengths is not enough, because a longer log may come from a deposed leader. The entries' terms
@@ -66,11 +66,12 @@ def _has_all_log_entries_of(candidate: RaftGroupView, other: RaftGroupView) -> b
     return (candidate.last_log or 0) >= (other.last_log or 0) and not has_older_term
 
 
-def _has_all_data_of(candidate: Survivor, other: Survivor, kv_group: str) -> bool:
+def _has_all_data_of_other_member(candidate: SurvivingMember, other: SurvivingMember, kv_group: str) -> bool:
     if candidate.raft_groups.keys() != other.raft_groups.keys():
         return False
     if not all(
-        _has_all_log_entries_of(view, other.raft_groups[name]) for name, view in candidate.raft_groups.items()
+        _does_log_contain_other_log(view, other.raft_groups[name])
+        for name, view in candidate.raft_groups.items()
     ):
         return False
     if candidate.record_digest is None or other.record_digest is None:
@@ -88,9 +89,9 @@ def _has_all_data_of(candidate: Survivor, other: Survivor, kv_group: str) -> boo
     )
 
 
-def choose_most_complete(
-    survivors: t.Sequence[Survivor], manifest: Object | None, profile: Profile
-) -> Survivor:
+def choose_member_with_most_data(
+    survivors: t.Sequence[SurvivingMember], manifest: Object | None, profile: Profile
+) -> SurvivingMember:
     """Return the surviving member whose volume contains all the data of the other surviving members.
 
     :param manifest: the manifest of the newest usable backup; None if there is no such backup.
@@ -101,12 +102,12 @@ def choose_most_complete(
     complete_survivors = [
         candidate
         for candidate in survivors
-        if all(_has_all_data_of(candidate, other, kv_group) for other in survivors)
+        if all(_has_all_data_of_other_member(candidate, other, kv_group) for other in survivors)
     ]
     # Equal logs do not mean equal sessions and offsets: a snapshot install may have skipped some.
     best = max(complete_survivors, key=lambda survivor: survivor.record_count, default=None)
     if best is None:
-        descriptions = "; ".join(map(describe_survivor, survivors))
+        descriptions = "; ".join(map(describe_surviving_member, survivors))
         raise Refused(
             "two_histories",
             "Cannot choose a surviving member to recover from, because none has all the data of the others:"
@@ -118,7 +119,7 @@ def choose_most_complete(
     return best
 
 
-def _describe_missing_data(survivor: Survivor, manifest: Object | None, profile: Profile) -> str:
+def _describe_missing_data(survivor: SurvivingMember, manifest: Object | None, profile: Profile) -> str:
     """Return a clause that says which data the survivor is known to be missing, or an empty string."""
     for group_name, view in sorted(survivor.raft_groups.items()):
         if profile.raft_snapshots.completeness == SNAPSHOT_EMPTY and has_installed_leader_snapshot(
@@ -149,7 +150,7 @@ def _describe_missing_data(survivor: Survivor, manifest: Object | None, profile:
     )
 
 
-def describe_survivor(survivor: Survivor) -> str:
+def describe_surviving_member(survivor: SurvivingMember) -> str:
     """Return one line with the raft log positions and the record count of a survivor's volume."""
     log_positions = ", ".join(
         f"raft group {group_name} (term {view.applied_term}, applied index {view.applied}, last log index"
@@ -164,7 +165,7 @@ def describe_survivor(survivor: Survivor) -> str:
     return f"member {survivor.ordinal} has {records} and {log_positions}"
 
 
-def summarize_log_indexes(survivor: Survivor, manifest: Object | None) -> list[Object]:
+def summarize_log_indexes(survivor: SurvivingMember, manifest: Object | None) -> list[Object]:
     """Return one dict of log indexes for each raft group of the surviving member.
 
     ``committed`` and ``last`` are the member's last committed index and last log index. ``backup`` is the
@@ -181,7 +182,7 @@ def summarize_log_indexes(survivor: Survivor, manifest: Object | None) -> list[O
     ]
 
 
-def format_plan_lines(survivor: Survivor, manifest: Object | None, profile: Profile) -> list[str]:
+def format_plan_lines(survivor: SurvivingMember, manifest: Object | None, profile: Profile) -> list[str]:
     """Return plan lines that say which raft entries are kept and lost by recovering from this survivor."""
     lines = [
         f"the cluster will be recovered from the volume of member {survivor.ordinal}"
@@ -204,7 +205,7 @@ def format_plan_lines(survivor: Survivor, manifest: Object | None, profile: Prof
     return lines
 
 
-def build_manifest_groups(survivor: Survivor) -> Object:
+def build_raft_groups_for_backup_manifest(survivor: SurvivingMember) -> Object:
     """Return the surviving member's raft groups in the format of a backup manifest.
 
     Each group's term is that of its last applied log entry. The server's current term is useless here,

@@ -29,8 +29,15 @@ from ..volumes import pvc_writes
 from . import client_isolation, manifest_objects, model, objects, plan
 from .backup_source import VolumeRestorer
 from .decide import decide
-from .journal import Journal, is_member_or_staging_pvc
-from .model import Action, Done, RestoreHistory, RestoreRunOptions, RestoreState, update_history
+from .journal import RestoreJournal, is_member_or_staging_pvc
+from .model import (
+    Action,
+    RestoreEnded,
+    RestoreProgressTracker,
+    RestoreRunOptions,
+    RestoreState,
+    update_progress_tracker,
+)
 from .observe import RestoreObserver
 
 
@@ -41,7 +48,7 @@ class RestoreExecutor:
     kube: Kube
     observer: RestoreObserver
     volume_restorer: VolumeRestorer
-    planned_journal: Journal  # the journal to write if the restore has not started yet
+    planned_journal: RestoreJournal  # the journal to write if the restore has not started yet
     api_server_cidrs: tuple[str, ...]
     manifest: Object
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
@@ -63,31 +70,31 @@ class RestoreExecutor:
     def _build_action_handlers(self) -> dict[type, t.Callable[[RestoreState, t.Any], None]]:
         """Return the handler for each type of write action."""
         return {
-            model.WriteJournal: self._write_initial_journal,
-            model.RetainVolume: self._retain_volume,
-            model.Copy: self._restore_volumes,
-            model.IsolateClients: self._isolate_clients,
-            model.RecordStopping: self._record_stopping,
-            model.Scale: self._scale_statefulset,
-            model.StopPod: self._delete_pod,
-            model.Remove: self._delete_pvc,
-            model.ReserveVolume: self._reserve_volume,
-            model.CreateClaim: self._create_member_pvc,
-            model.LabelKeptVolume: self._label_retained_volume,
-            model.CreateObject: self._recreate_object,
-            model.AdmitClients: self._restore_client_access,
-            model.RemoveLeftover: self._delete_temporary_object,
-            model.UnmarkCopy: self._remove_restore_labels,
-            model.Discard: self._discard_volume,
-            model.DeleteSet: self._delete_statefulset,
-            model.RecordRollback: lambda state, _action: self._update_journal(state, back=True),
-            model.RecordAdmission: lambda state, _action: self._update_journal(state, opened=True),
-            model.RecordEnd: lambda state, action: self._update_journal(state, ended=action.state),
+            model.SaveOriginalState: self._save_original_state_in_journal,
+            model.RetainVolume: self._set_reclaim_policy_to_retain,
+            model.RestoreVolumes: self._restore_volumes,
+            model.BlockClients: self._block_clients,
+            model.MarkMembersStopping: self._mark_members_stopping_in_journal,
+            model.ScaleStatefulSet: self._scale_statefulset,
+            model.DeletePod: self._delete_pod,
+            model.DeletePvc: self._delete_pvc,
+            model.ReserveVolumeForPvc: self._reserve_volume_for_pvc,
+            model.CreateMemberPvc: self._create_member_pvc,
+            model.UpdateOriginalVolumeLabels: self._update_labels_on_original_volume,
+            model.RecreateMissingObject: self._recreate_object_from_backup,
+            model.UnblockClients: self._unblock_clients,
+            model.DeleteTemporaryObject: self._delete_temporary_object,
+            model.RemoveRestoreLabels: self._remove_restore_labels_from_volume,
+            model.DeleteRestoredVolume: self._mark_volume_for_deletion,
+            model.DeleteStatefulSet: self._delete_statefulset,
+            model.MarkRollbackStarted: lambda state, _action: self._update_journal(state, back=True),
+            model.MarkRestoreIrreversible: lambda state, _action: self._update_journal(state, opened=True),
+            model.MarkRestoreEnded: lambda state, action: self._update_journal(state, ended=action.state),
         }
 
     # Journal
 
-    def _write_initial_journal(self, state: RestoreState, _action: model.WriteJournal) -> None:
+    def _save_original_state_in_journal(self, state: RestoreState, _action: model.SaveOriginalState) -> None:
         # Fail before anything is changed if an admission policy forbids deleting the members' PVCs.
         for pvc_name in (
             set(map(self.planned_journal.member_pvc_name, self.planned_journal.ordinals))
@@ -97,27 +104,29 @@ class RestoreExecutor:
 
         existing_journal = state.journal
         if existing_journal is not None and not existing_journal.ended:
-            self._save_journal(self.observer.build_initial_journal(existing_journal))
+            self._save_journal(self.observer.copy_cluster_state_into_journal(existing_journal))
             return
 
-        journal = self.observer.build_initial_journal(self.planned_journal)
+        journal = self.observer.copy_cluster_state_into_journal(self.planned_journal)
         if self.observer.raw_objects.journal_config_map is None:
             self.kube.create(self.observer.signer.build_signed_config_map(journal))
         else:
             self._save_journal(journal)
 
-    def _record_stopping(self, state: RestoreState, _action: model.RecordStopping) -> None:
-        highest_indexes = _merge_highest_indexes(_require_journal(state).newest, state.last_log_indexes)
+    def _mark_members_stopping_in_journal(
+        self, state: RestoreState, _action: model.MarkMembersStopping
+    ) -> None:
+        highest_indexes = _merge_highest_log_indexes(_get_journal(state).newest, state.last_log_indexes)
         self._update_journal(state, stopped=True, newest=highest_indexes)
 
     def _update_journal(self, state: RestoreState, **changes: t.Any) -> None:
-        self._save_journal(replace(_require_journal(state), **changes))
+        self._save_journal(replace(_get_journal(state), **changes))
 
-    def _save_journal(self, journal: Journal) -> None:
+    def _save_journal(self, journal: RestoreJournal) -> None:
         metadata = t.cast(Object, self.observer.raw_objects.journal_config_map)["metadata"]
         patch = {
             "metadata": {"resourceVersion": metadata["resourceVersion"], "labels": journal.labels},
-            "data": self.observer.signer.build_signed_data(journal),
+            "data": self.observer.signer.build_signed_config_map_data(journal),
         }
         self.observer.raw_objects.journal_config_map = self.kube.merge_patch(
             "ConfigMap", journal.namespace, metadata["name"], patch
@@ -125,13 +134,13 @@ class RestoreExecutor:
 
     # Restoring the data
 
-    def _restore_volumes(self, state: RestoreState, action: model.Copy) -> None:
-        journal = _require_journal(state)
-        affinities = self._build_spread_affinities(journal)
+    def _restore_volumes(self, state: RestoreState, action: model.RestoreVolumes) -> None:
+        journal = _get_journal(state)
+        affinities = self._build_affinities_to_spread_volumes(journal)
         for ordinal in action.ordinals:
             original = journal.old.get(ordinal)
             affinity = (
-                self._build_affinity_from_volume(original.volume)
+                self._build_node_affinity_from_volume(original.volume)
                 if original and original.volume in state.volumes
                 else None
             )
@@ -141,14 +150,14 @@ class RestoreExecutor:
         def add_volume_to_journal(ordinal: int, volume_name: str) -> None:
             nonlocal journal
             label_patch = {"metadata": {"labels": journal.labels}}  # marks the volume as safe to delete
-            self._patch_cluster_volume(state, volume_name, label_patch)
+            self._patch_volume_owned_by_cluster(state, volume_name, label_patch)
             with self._journal_lock:  # two volumes are restored in parallel
                 journal = replace(journal, new={**journal.new, ordinal: volume_name})
                 self._save_journal(journal)
 
         self.volume_restorer.restore_volumes(journal, action.ordinals, affinities, add_volume_to_journal)
 
-    def _build_spread_affinities(self, journal: Journal) -> dict[int, Object]:
+    def _build_affinities_to_spread_volumes(self, journal: RestoreJournal) -> dict[int, Object]:
         """Return a node affinity for each member ordinal, to spread the new volumes across nodes and zones.
 
         These affinities apply to members that have no original volume. Without them, the scheduler could put
@@ -163,7 +172,7 @@ class RestoreExecutor:
             else {}
         )
 
-    def _build_affinity_from_volume(self, volume_name: str) -> Object:
+    def _build_node_affinity_from_volume(self, volume_name: str) -> Object:
         """Return a node affinity that selects the nodes which can mount the member's original volume.
 
         The affinity puts the restored volume in the same place, so the members stay spread as before. Return
@@ -175,19 +184,19 @@ class RestoreExecutor:
             return {}
         return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": node_selector}}
 
-    def _delete_temporary_object(self, state: RestoreState, action: model.RemoveLeftover) -> None:
+    def _delete_temporary_object(self, state: RestoreState, action: model.DeleteTemporaryObject) -> None:
         kind, name = action.kind_and_name.split("/", 1)
         if kind == "Job":
             self.volume_restorer.job_runner.delete_job_and_wait(name)
             return
-        leftover = self.kube.get(kind, name, _require_journal(state).namespace)
+        leftover = self.kube.get(kind, name, _get_journal(state).namespace)
         if leftover is not None:
             self.kube.delete({**leftover, "kind": kind})
 
     # Volumes and PVCs
 
-    def _patch_cluster_volume(self, state: RestoreState, volume_name: str, patch: Object) -> None:
-        journal = _require_journal(state)
+    def _patch_volume_owned_by_cluster(self, state: RestoreState, volume_name: str, patch: Object) -> None:
+        journal = _get_journal(state)
         patch_owned_pv(
             self.kube,
             volume_name,
@@ -195,50 +204,54 @@ class RestoreExecutor:
             lambda ref: is_member_or_staging_pvc(journal, ref.namespace, ref.name),
         )
 
-    def _retain_volume(self, state: RestoreState, action: model.RetainVolume) -> None:
+    def _set_reclaim_policy_to_retain(self, state: RestoreState, action: model.RetainVolume) -> None:
         volume = state.volumes[action.volume]
-        self._patch_cluster_volume(
+        self._patch_volume_owned_by_cluster(
             state, action.volume, build_reclaim_policy_patch("Retain", volume.resource_version)
         )
 
-    def _discard_volume(self, state: RestoreState, action: model.Discard) -> None:
+    def _mark_volume_for_deletion(self, state: RestoreState, action: model.DeleteRestoredVolume) -> None:
         volume = state.volumes[action.volume]
-        self._patch_cluster_volume(
+        self._patch_volume_owned_by_cluster(
             state, action.volume, build_delete_with_pvc_patch(volume.resource_version, volume.pvc_uid)
         )
 
-    def _reserve_volume(self, state: RestoreState, action: model.ReserveVolume) -> None:
+    def _reserve_volume_for_pvc(self, state: RestoreState, action: model.ReserveVolumeForPvc) -> None:
         volume = state.volumes[action.volume]
         patch = build_reserve_for_pvc_patch(
-            volume.resource_version, _require_journal(state).namespace, action.pvc
+            volume.resource_version, _get_journal(state).namespace, action.pvc
         )
-        self._patch_cluster_volume(state, action.volume, patch)
+        self._patch_volume_owned_by_cluster(state, action.volume, patch)
 
-    def _label_retained_volume(self, state: RestoreState, action: model.LabelKeptVolume) -> None:
+    def _update_labels_on_original_volume(
+        self, state: RestoreState, action: model.UpdateOriginalVolumeLabels
+    ) -> None:
         volume = state.volumes[action.volume]
-        patch = objects.build_retained_volume_patch(
-            volume.resource_version, _require_journal(state), action.ordinal, action.is_retained
+        patch = objects.build_label_patch_for_original_volume(
+            volume.resource_version, _get_journal(state), action.ordinal, action.is_retained
         )
-        self._patch_cluster_volume(state, action.volume, patch)
+        self._patch_volume_owned_by_cluster(state, action.volume, patch)
 
-    def _remove_restore_labels(self, state: RestoreState, action: model.UnmarkCopy) -> None:
-        removed_labels = dict.fromkeys(_require_journal(state).labels)
+    def _remove_restore_labels_from_volume(
+        self, state: RestoreState, action: model.RemoveRestoreLabels
+    ) -> None:
+        removed_labels = dict.fromkeys(_get_journal(state).labels)
         resource_version = state.volumes[action.volume].resource_version
-        self._patch_cluster_volume(
+        self._patch_volume_owned_by_cluster(
             state,
             action.volume,
             {"metadata": {"resourceVersion": resource_version, "labels": removed_labels}},
         )
 
-    def _create_member_pvc(self, state: RestoreState, action: model.CreateClaim) -> None:
-        self.kube.create(objects.build_member_pvc(_require_journal(state), action.ordinal, action.volume))
+    def _create_member_pvc(self, state: RestoreState, action: model.CreateMemberPvc) -> None:
+        self.kube.create(objects.build_member_pvc(_get_journal(state), action.ordinal, action.volume))
 
-    def _delete_pvc(self, _state: RestoreState, action: model.Remove) -> None:
+    def _delete_pvc(self, _state: RestoreState, action: model.DeletePvc) -> None:
         pvc_writes.delete_pvc(self.kube, self.observer.raw_objects.pvcs[action.pvc])
 
     # StatefulSet and client access
 
-    def _scale_statefulset(self, state: RestoreState, action: model.Scale) -> None:
+    def _scale_statefulset(self, state: RestoreState, action: model.ScaleStatefulSet) -> None:
         if state.sts is None:
             return
         # Every member gets a different volume, so the record of an abandoned replacement is obsolete.
@@ -247,9 +260,7 @@ class RestoreExecutor:
             (names.HIBERNATION_ANNOTATION, names.SCALING_ANNOTATION)
         )
         patch["spec"] = {"replicas": action.replicas}
-        first_ordinal = (
-            _require_journal(state).first if action.first_ordinal is None else action.first_ordinal
-        )
+        first_ordinal = _get_journal(state).first if action.first_ordinal is None else action.first_ordinal
         if first_ordinal != state.sts.first_ordinal:
             patch["spec"]["ordinals"] = {"start": first_ordinal}
             # Without a profile annotation, the raft IDs are derived from the start ordinal and would shift.
@@ -257,12 +268,12 @@ class RestoreExecutor:
                 usual_first_ordinal = self.observer.cluster_observer.profile.first_ordinal
                 patch["metadata"]["annotations"][names.FIRST_ORDINAL_ANNOTATION] = str(usual_first_ordinal)
         if action.replicas:
-            patch["metadata"]["annotations"] |= model.build_pvc_record_annotation(
-                state, _require_journal(state)
+            patch["metadata"]["annotations"] |= model.build_known_good_pvcs_annotation(
+                state, _get_journal(state)
             )
         self.kube.merge_patch("StatefulSet", self.planned_journal.namespace, self.planned_journal.name, patch)
 
-    def _delete_pod(self, _state: RestoreState, action: model.StopPod) -> None:
+    def _delete_pod(self, _state: RestoreState, action: model.DeletePod) -> None:
         metadata = {
             "name": action.pod.name,
             "namespace": self.planned_journal.namespace,
@@ -270,21 +281,21 @@ class RestoreExecutor:
         }
         self.kube.delete({"kind": "Pod", "metadata": metadata})
 
-    def _delete_statefulset(self, _state: RestoreState, _action: model.DeleteSet) -> None:
+    def _delete_statefulset(self, _state: RestoreState, _action: model.DeleteStatefulSet) -> None:
         statefulset = t.cast(Object, self.observer.raw_objects.statefulset)
         self.kube.delete({**statefulset, "kind": "StatefulSet"})
 
-    def _recreate_object(self, state: RestoreState, action: model.CreateObject) -> None:
-        saved_object = manifest_objects.index_by_kind_and_name(self.manifest)[action.kind_and_name]
+    def _recreate_object_from_backup(self, state: RestoreState, action: model.RecreateMissingObject) -> None:
+        saved_object = manifest_objects.index_objects_by_kind_and_name(self.manifest)[action.kind_and_name]
         raise_first(manifest_objects.check_for_added_privileges(saved_object))
         self.kube.create(
-            manifest_objects.prepare_for_recreation(
-                saved_object, _require_journal(state), self.api_server_cidrs
+            manifest_objects.prepare_object_to_be_recreated(
+                saved_object, _get_journal(state), self.api_server_cidrs
             )
         )
 
-    def _isolate_clients(self, state: RestoreState, _action: model.IsolateClients) -> None:
-        journal = _require_journal(state)
+    def _block_clients(self, state: RestoreState, _action: model.BlockClients) -> None:
+        journal = _get_journal(state)
         policy = self.observer.raw_objects.network_policies.get(self.planned_journal.name)
         if policy is None:
             member_labels = journal.like["labels"]
@@ -298,8 +309,8 @@ class RestoreExecutor:
                 client_access.build_block_clients_patch(policy, journal.backup, self.api_server_cidrs),
             )
 
-    def _restore_client_access(self, state: RestoreState, _action: model.AdmitClients) -> None:
-        journal = _require_journal(state)
+    def _unblock_clients(self, state: RestoreState, _action: model.UnblockClients) -> None:
+        journal = _get_journal(state)
         policies = self.observer.raw_objects.network_policies
         policy = policies.get(journal.name)
         if policy is not None and client_access.is_blocking_clients(policy):
@@ -311,14 +322,14 @@ class RestoreExecutor:
         if temporary_policy is not None:
             self.kube.delete({**temporary_policy, "kind": "NetworkPolicy"})
 
-    def describe_remaining_client_access(self) -> str:
+    def describe_clients_not_blocked(self) -> str:
         """Return a warning that lists the clients which can still connect during the restore.
 
         Return an empty string if the restore blocks all clients.
         """
         journal = self.planned_journal
         exemptions = (
-            [client_isolation.describe_allowed_cidrs(journal.policy, self.api_server_cidrs)]
+            [client_isolation.describe_cidrs_not_blocked(journal.policy, self.api_server_cidrs)]
             if journal.policy
             else []
         )
@@ -337,21 +348,23 @@ class RestoreExecutor:
         clients = ", and ".join(filter(None, exemptions))
         return f"Clients are blocked during the restore, except for {clients}." if clients else ""
 
-    def _patch_network_policy(self, journal: Journal, policy: Object, patch: Object) -> None:
+    def _patch_network_policy(self, journal: RestoreJournal, policy: Object, patch: Object) -> None:
         """Patch the NetworkPolicy, provided that it has not changed since it was observed."""
         patch["metadata"]["resourceVersion"] = policy["metadata"]["resourceVersion"]
         self.kube.merge_patch("NetworkPolicy", journal.namespace, journal.name, patch)
 
 
-def _require_journal(state: RestoreState) -> Journal:
+def _get_journal(state: RestoreState) -> RestoreJournal:
     """Return the restore journal from the state.
 
     The journal exists for every action except the first ``SaveOriginalState``.
     """
-    return t.cast(Journal, state.journal)
+    return t.cast(RestoreJournal, state.journal)
 
 
-def _merge_highest_indexes(recorded: t.Mapping[str, int], observed: t.Mapping[str, int]) -> dict[str, int]:
+def _merge_highest_log_indexes(
+    recorded: t.Mapping[str, int], observed: t.Mapping[str, int]
+) -> dict[str, int]:
     groups = {*recorded, *observed}
     return {group: max(recorded.get(group, 0), observed.get(group, 0)) for group in groups}
 
@@ -371,7 +384,7 @@ class RestoreOperation(Operation[RestoreState]):
     options: RestoreRunOptions
     rollback_on_failure: bool  # roll back instead of stopping if the restore cannot continue
     last_logged_action: str = ""  # keeps the same wait from being logged repeatedly
-    final_action_types = (Done,)
+    final_action_types = (RestoreEnded,)
     poll_interval_seconds = POLL_INTERVAL_SECONDS
 
     def observe(self, previous: Iteration[RestoreState] | None) -> RestoreState:
@@ -379,9 +392,9 @@ class RestoreOperation(Operation[RestoreState]):
 
         The state includes the timers from the previous iteration of the loop.
         """
-        history = RestoreHistory()
+        history = RestoreProgressTracker()
         if previous is not None:
-            history = update_history(
+            history = update_progress_tracker(
                 previous.state.history, previous.state, previous.action, previous.did_write
             )
         return self.observer.observe(history)

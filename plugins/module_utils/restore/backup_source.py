@@ -37,8 +37,8 @@ from ..reasons import get_rule
 from ..server.profiles import Profile
 from ..wait import Waiter
 from . import manifest_objects, objects, verify
-from .journal import Journal
-from .plan import RestoreTarget
+from .journal import RestoreJournal
+from .plan import TargetClusterState
 from .verify import MemberIdentity
 
 MAX_PARALLEL_VOLUMES = 2
@@ -67,7 +67,7 @@ def find_backup(
         is_in_namespace = any(backup.found_in == "cluster" for backup in backups)
     if ctx.params["repository"] and not is_in_namespace:
         backups = store.list_backups(
-            keys, _build_read_only_runner(ctx, progress), backup_id if is_exact_id else ""
+            keys, _build_read_only_job_runner(ctx, progress), backup_id if is_exact_id else ""
         )
 
     accepted_codes = ("", "signature_unknown") if accept_unsigned else ("",)
@@ -81,7 +81,7 @@ def find_backup(
         )
         if is_match:
             if not is_exact_id and not manifests.restores_every_member(backup.manifest):
-                _mention_complete_backup(backups, keys, progress)
+                _suggest_older_complete_backup(backups, keys, progress)
             return backup, problem_code
         if not is_exact_id:
             skip_code = problem_code or "snapshot_gone"
@@ -100,7 +100,7 @@ def find_backup(
     )
 
 
-def _mention_complete_backup(
+def _suggest_older_complete_backup(
     backups: t.Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
 ) -> None:
     """Log the ID of the newest backup that contains the broker messages of every member.
@@ -128,18 +128,20 @@ def _has_untrusted_manifest(backup: StoredBackup, keys: SigningKeys | None) -> b
     return get_rule(catalog.find_problem_code(backup, keys)).manifest_untrusted
 
 
-def _build_read_only_runner(
+def _build_read_only_job_runner(
     ctx: ModuleContext, progress: Progress, manifest: Object | None = None
 ) -> JobRunner:
     """Return a JobRunner for Kubernetes Jobs that only read backups.
 
     If this run is killed and leaves such a Job behind, the next backup deletes the Job.
     """
-    mover = build_mover(ctx, manifests.build_backup_labels(ctx.name, "info"), manifest)
+    mover = build_mover_config_for_backup(ctx, manifests.build_backup_labels(ctx.name, "info"), manifest)
     return JobRunner(ctx.kube, mover, progress.log, Waiter(ctx.params["step_timeout"]))
 
 
-def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None) -> DataMoverConfig:
+def build_mover_config_for_backup(
+    ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None
+) -> DataMoverConfig:
     """Return the configuration for the data mover (restic and rclone) Jobs.
 
     If a backup manifest is given, the Jobs run as the same user as the pods of the backed-up StatefulSet. The
@@ -158,16 +160,16 @@ def build_mover(ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Objec
     return replace(mover, repository=location.get("repository", ""))
 
 
-def read_restore_target(
+def read_target_cluster_state(
     ctx: ModuleContext, manifest: Object, progress: Progress, is_resuming: bool
-) -> RestoreTarget:
+) -> TargetClusterState:
     """Read the state of the cluster to restore into, for the precondition checks.
 
     :param is_resuming: this run continues an unfinished restore. The new PVCs may already exist, so the
         quotas and the backup's data are not checked again.
     """
     kube = ctx.kube
-    job_runner = _build_read_only_runner(ctx, progress, manifest)
+    job_runner = _build_read_only_job_runner(ctx, progress, manifest)
     method, _location = methods.find_storage_method_and_location(manifest)
     statefulset = kube.get("StatefulSet", ctx.name, ctx.namespace)
     effective_statefulset = statefulset or manifest_objects.find_statefulset(manifest)
@@ -188,9 +190,11 @@ def read_restore_target(
     quotas = [] if is_resuming else kube.list_objects("ResourceQuota", ctx.namespace).items
     snapshot_problem = ""
     if has_needed_secret and not is_resuming:
-        snapshot_problem = _explain_unusable_copy(job_runner, ctx.name, manifest, ctx.params["clone"])
+        snapshot_problem = _explain_why_backup_is_unreadable(
+            job_runner, ctx.name, manifest, ctx.params["clone"]
+        )
 
-    return RestoreTarget(
+    return TargetClusterState(
         namespace=ctx.namespace,
         name=ctx.name,
         is_namespace_terminating=bool(namespace.get("metadata", {}).get("deletionTimestamp")),
@@ -204,7 +208,9 @@ def read_restore_target(
     )
 
 
-def _explain_unusable_copy(job_runner: JobRunner, name: str, manifest: Object, is_clone: bool) -> str:
+def _explain_why_backup_is_unreadable(
+    job_runner: JobRunner, name: str, manifest: Object, is_clone: bool
+) -> str:
     """Return why one of the backup's volumes cannot be read, or an empty string if all can."""
     backup_ref = manifests.BackupRef(job_runner.mover.namespace, name, manifest["id"])
 
@@ -233,7 +239,7 @@ class VolumeRestorer:
 
     def restore_volumes(
         self,
-        journal: Journal,
+        journal: RestoreJournal,
         ordinals: t.Sequence[int],
         affinities: t.Mapping[int, Object],
         on_restored: t.Callable[[int, str], None],
@@ -277,7 +283,7 @@ class VolumeRestorer:
 
     def _restore_volume(
         self,
-        journal: Journal,
+        journal: RestoreJournal,
         ordinal: int,
         snapshot_name: str,
         affinity: Object | None,
@@ -296,7 +302,7 @@ class VolumeRestorer:
         files = self._hash_volume_files(hash_task._replace(affinity=affinity))
         self._verify_files_and_set_member_id(journal, ordinal, pvc_name, files)
 
-        volume_name = self._retain_bound_volume(journal.namespace, pvc_name)
+        volume_name = self._set_reclaim_policy_to_retain(journal.namespace, pvc_name)
         self.log(
             f"restored the data for PVC {journal.member_pvc_name(ordinal)} to volume {volume_name} and"
             f" verified all {len(files)} files"
@@ -311,7 +317,7 @@ class VolumeRestorer:
         if config_map is not None:
             self.kube.delete({**config_map, "kind": "ConfigMap"})
 
-    def _retain_bound_volume(self, namespace: str, pvc_name: str) -> str:
+    def _set_reclaim_policy_to_retain(self, namespace: str, pvc_name: str) -> str:
         """Set the reclaim policy of the PVC's volume to Retain, and return the volume's name."""
         pvc = self.kube.get("PersistentVolumeClaim", pvc_name, namespace) or {"spec": {}}
         self.job_runner.waiter.check()
@@ -336,14 +342,14 @@ class VolumeRestorer:
     # Identity files
 
     def _verify_files_and_set_member_id(
-        self, journal: Journal, ordinal: int, pvc_name: str, files: tuple[HashedFile, ...]
+        self, journal: RestoreJournal, ordinal: int, pvc_name: str, files: tuple[HashedFile, ...]
     ) -> None:
         """Compare the restored files with the backup manifest, and correct the member ID in them if needed.
 
         Some server versions reject data that contains another member's ID. In that case the files that
         contain the ID (identity files) are rewritten for this member, and all files are compared again.
         """
-        paths = verify.list_identity_file_paths(self.manifest, self.profile.identity_files)
+        paths = verify.list_files_containing_member_id(self.manifest, self.profile.identity_files)
         is_source_member = self.profile.member_id(ordinal) == self.manifest["source"]["id"]
         if is_source_member or not paths:
             self._check_files_match_manifest(self.manifest, files, pvc_name)
@@ -351,7 +357,7 @@ class VolumeRestorer:
 
         self._check_files_match_manifest(self.manifest, files, pvc_name, ignored_paths=paths)
         config_map_name = journal.backup_ref.object_name(f"i{ordinal}")
-        rewritten_files = self._store_identity_files(
+        rewritten_files = self._stage_member_id_files_in_config_map(
             journal, ordinal, config_map_name, pvc_name, paths, files
         )
         expected = verify.build_expected_file_list(self.manifest, rewritten_files)
@@ -392,9 +398,9 @@ class VolumeRestorer:
             f" {differences[0]}{others}.",
         )
 
-    def _store_identity_files(
+    def _stage_member_id_files_in_config_map(
         self,
-        journal: Journal,
+        journal: RestoreJournal,
         ordinal: int,
         config_map_name: str,
         pvc_name: str,
@@ -411,7 +417,7 @@ class VolumeRestorer:
         """
         config_map = self.kube.get("ConfigMap", config_map_name, journal.namespace)
         original_files = (
-            verify.read_original_identity_files(config_map.get("data") or {}, self.manifest, paths)
+            verify.read_original_member_id_files(config_map.get("data") or {}, self.manifest, paths)
             if config_map
             else None
         )
@@ -428,10 +434,10 @@ class VolumeRestorer:
                 )
                 raise Refused("identity_unknown", message, hint)
             self._check_files_match_manifest(self.manifest, files, pvc_name)
-            original_files = self._read_identity_files(journal, ordinal, pvc_name, paths)
+            original_files = self._read_files_containing_member_id(journal, ordinal, pvc_name, paths)
 
-        rewritten_files = self._rewrite_identity_files(ordinal, pvc_name, original_files)
-        data = verify.build_identity_config_map_data(rewritten_files, original_files)
+        rewritten_files = self._replace_member_id_in_files(ordinal, pvc_name, original_files)
+        data = verify.build_config_map_data_for_member_id_files(rewritten_files, original_files)
         if config_map is not None and config_map.get("data") != data:
             self.kube.delete({**config_map, "kind": "ConfigMap"})
             config_map = None
@@ -441,7 +447,7 @@ class VolumeRestorer:
             self.kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
         return rewritten_files
 
-    def _rewrite_identity_files(
+    def _replace_member_id_in_files(
         self, ordinal: int, pvc_name: str, original_files: t.Mapping[str, str]
     ) -> dict[str, str]:
         """Replace the member ID in the backed-up files with this member's ID. Return the contents by path.
@@ -456,7 +462,7 @@ class VolumeRestorer:
 
         rewritten_files = {}
         for path, text in original_files.items():
-            rewritten_text = verify.rewrite_identity_file(text, source, target) if target else None
+            rewritten_text = verify.replace_member_id_in_file(text, source, target) if target else None
             if rewritten_text is None:
                 raise Refused(
                     "identity_unknown",
@@ -466,8 +472,8 @@ class VolumeRestorer:
             rewritten_files[path] = rewritten_text
         return rewritten_files
 
-    def _read_identity_files(
-        self, journal: Journal, ordinal: int, pvc_name: str, paths: tuple[str, ...]
+    def _read_files_containing_member_id(
+        self, journal: RestoreJournal, ordinal: int, pvc_name: str, paths: tuple[str, ...]
     ) -> dict[str, str]:
         """Return the contents of the backed-up files that contain the member ID, by path.
 
@@ -486,7 +492,9 @@ class VolumeRestorer:
             )
             job_result = self.job_runner.run_or_raise(read_task)
 
-            texts_by_path = verify.split_log_into_files(job_result.log, FILE_SEPARATOR, self.manifest, paths)
+            texts_by_path = verify.extract_files_from_job_log(
+                job_result.log, FILE_SEPARATOR, self.manifest, paths
+            )
             if texts_by_path is None:
                 raise Refused(
                     "identity_unknown",

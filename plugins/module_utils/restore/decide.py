@@ -37,36 +37,36 @@ from ..cluster.model import Reason, StatefulSetView
 from ..operation import model
 from ..operation.model import Hold, Wait
 from . import verify
-from .journal import DONE, ROLLED_BACK, Journal
+from .journal import DONE, ROLLED_BACK, RestoreJournal
 from .model import (
     POLICY_OPEN,
     POLICY_RESTRICTED,
     Action,
-    AdmitClients,
-    Copy,
-    CreateObject,
-    DeleteSet,
-    Discard,
-    Done,
-    IsolateClients,
-    LabelKeptVolume,
-    RecordAdmission,
-    RecordEnd,
-    RecordRollback,
-    RecordStopping,
-    RemoveLeftover,
+    BlockClients,
+    DeleteRestoredVolume,
+    DeleteStatefulSet,
+    DeleteTemporaryObject,
+    MarkMembersStopping,
+    MarkRestoreEnded,
+    MarkRestoreIrreversible,
+    MarkRollbackStarted,
+    RecreateMissingObject,
+    RemoveRestoreLabels,
+    RestoreEnded,
     RestoreRunOptions,
     RestoreState,
+    RestoreVolumes,
     RetainVolume,
-    Scale,
-    UnmarkCopy,
-    WriteJournal,
-    are_pvcs_bound_to,
-    check_for_foreign_volumes,
-    decide_bind_volume,
-    decide_delete_pvc,
-    decide_stop_members,
-    has_pods_or_replicas,
+    SaveOriginalState,
+    ScaleStatefulSet,
+    UnblockClients,
+    UpdateOriginalVolumeLabels,
+    are_pvcs_bound_to_volumes,
+    check_volumes_belong_to_cluster,
+    decide_how_to_bind_volume,
+    decide_how_to_delete_pvc,
+    decide_how_to_stop_members,
+    has_running_or_desired_pods,
     wait_with_timeout,
 )
 
@@ -77,7 +77,7 @@ def decide(state: RestoreState, options: RestoreRunOptions) -> Action:
     If earlier API writes have made no progress, return a Hold, which stops the run, instead of another write.
     """
     action = _choose_next_action(state, options)
-    if isinstance(action, (Done, Hold, Wait)):
+    if isinstance(action, (RestoreEnded, Hold, Wait)):
         return action
     return model.check_for_stall(state.history.stall, options.step_timeout + options.stable_seconds) or action
 
@@ -85,34 +85,34 @@ def decide(state: RestoreState, options: RestoreRunOptions) -> Action:
 def _choose_next_action(state: RestoreState, options: RestoreRunOptions) -> Action:
     journal = state.journal
     if journal is not None and journal.ended and journal.run == options.run_id:
-        return Done(journal.ended)
+        return RestoreEnded(journal.ended)
     if journal is None or journal.ended:  # an ended journal with another run ID is from an earlier restore
-        return WriteJournal()
+        return SaveOriginalState()
     if journal.opened:  # clients may have written, so the restore can only be finished
-        return _decide_finish_restore(state, journal)
-    foreign_volume_reason = check_for_foreign_volumes(state, options.rollback or journal.back)
+        return _decide_how_to_finish_restore(state, journal)
+    foreign_volume_reason = check_volumes_belong_to_cluster(state, options.rollback or journal.back)
     if foreign_volume_reason is not None:
         return Hold.from_reasons(foreign_volume_reason)
     if journal.back:
-        return decide_rollback(state, journal, options)
+        return choose_next_rollback_action(state, journal, options)
     if options.rollback:  # recorded first, so that no later run continues a half-reverted restore
-        return RecordRollback()
+        return MarkRollbackStarted()
 
     for decide_step in (
-        _decide_retain_old_volumes,
-        _decide_restore_volumes,
-        _decide_stop_old_members,
-        _decide_swap_all_pvcs,
-        _decide_recreate_missing_object,
-        _decide_start_and_verify_members,
+        _decide_how_to_retain_old_volumes,
+        _decide_how_to_restore_volumes,
+        _decide_how_to_stop_old_members,
+        _decide_how_to_replace_all_pvcs,
+        _choose_missing_object_to_recreate,
+        _decide_how_to_start_and_verify_members,
     ):
         action = decide_step(state, journal, options)
         if action is not None:
             return action
-    return RecordAdmission()
+    return MarkRestoreIrreversible()
 
 
-def _decide_finish_restore(state: RestoreState, journal: Journal) -> Action:
+def _decide_how_to_finish_restore(state: RestoreState, journal: RestoreJournal) -> Action:
     """Return the next of the three final actions of a restore.
 
     1. Unblock the clients.
@@ -121,13 +121,13 @@ def _decide_finish_restore(state: RestoreState, journal: Journal) -> Action:
     3. Mark the restore as finished in the journal.
     """
     if state.network_policy_state == POLICY_RESTRICTED:
-        return AdmitClients()
+        return UnblockClients()
     labelled_volumes = sorted(state.disposable_volumes.intersection(journal.new.values()))
-    return UnmarkCopy(labelled_volumes[0]) if labelled_volumes else RecordEnd(DONE)
+    return RemoveRestoreLabels(labelled_volumes[0]) if labelled_volumes else MarkRestoreEnded(DONE)
 
 
-def _decide_retain_old_volumes(
-    state: RestoreState, journal: Journal, _options: RestoreRunOptions
+def _decide_how_to_retain_old_volumes(
+    state: RestoreState, journal: RestoreJournal, _options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that sets an original volume's reclaim policy to Retain; None when done.
 
@@ -135,7 +135,7 @@ def _decide_retain_old_volumes(
     example between two runs. After such a change, the action updates the restore journal first.
     """
     if not journal.stopped and not state.is_journal_current:
-        return WriteJournal()
+        return SaveOriginalState()
     for original in journal.old.values():
         volume = state.volumes.get(original.volume)
         if volume is not None and volume.reclaim_policy != "Retain":
@@ -143,8 +143,8 @@ def _decide_retain_old_volumes(
     return None
 
 
-def _decide_restore_volumes(
-    state: RestoreState, journal: Journal, _options: RestoreRunOptions
+def _decide_how_to_restore_volumes(
+    state: RestoreState, journal: RestoreJournal, _options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that restores the backup to new volumes; None when done.
 
@@ -155,9 +155,9 @@ def _decide_restore_volumes(
     """
     pending_ordinals = tuple(ordinal for ordinal in journal.ordinals if ordinal not in journal.new)
     if pending_ordinals:
-        return Copy(pending_ordinals)
+        return RestoreVolumes(pending_ordinals)
     if state.temporary_objects:
-        return RemoveLeftover(state.temporary_objects[0])
+        return DeleteTemporaryObject(state.temporary_objects[0])
 
     for ordinal, volume_name in journal.new.items():
         volume = state.volumes.get(volume_name)
@@ -172,15 +172,15 @@ def _decide_restore_volumes(
     return None
 
 
-def _decide_stop_old_members(
-    state: RestoreState, journal: Journal, options: RestoreRunOptions
+def _decide_how_to_stop_old_members(
+    state: RestoreState, journal: RestoreJournal, options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that stops the original members; None when they are stopped.
 
     The restore blocks clients, saves the last raft log indexes in the journal, and then stops the members.
     Clients are blocked first, so that the saved indexes include every write that the restore discards.
     """
-    if are_pvcs_bound_to(state, journal, journal.new):  # any running member is already a restored one
+    if are_pvcs_bound_to_volumes(state, journal, journal.new):  # any running member is already a restored one
         return None
     if options.is_quorum_recovery and state.old_members_accept_writes and not journal.stopped:
         message = (
@@ -189,13 +189,13 @@ def _decide_stop_old_members(
         )
         return Hold.from_reasons(Reason("quorum_lives", message))
     if (
-        has_pods_or_replicas(state)
+        has_running_or_desired_pods(state)
         and options.can_isolate_clients
         and state.network_policy_state == POLICY_OPEN
     ):
-        return IsolateClients()
+        return BlockClients()
     if not journal.stopped:
-        return RecordStopping()
+        return MarkMembersStopping()
 
     # If clients cannot be blocked, every observation shows newer indexes, and recording them each time would
     # never end. They are therefore recorded again only after the StatefulSet is scaled to zero.
@@ -204,28 +204,34 @@ def _decide_stop_old_members(
         index > journal.newest.get(group, 0) for group, index in state.last_log_indexes.items()
     )
     if has_newer_indexes and not has_replicas:
-        return RecordStopping()
-    return decide_stop_members(state, options)
+        return MarkMembersStopping()
+    return decide_how_to_stop_members(state, options)
 
 
-def _decide_swap_all_pvcs(state: RestoreState, journal: Journal, options: RestoreRunOptions) -> Action | None:
+def _decide_how_to_replace_all_pvcs(
+    state: RestoreState, journal: RestoreJournal, options: RestoreRunOptions
+) -> Action | None:
     """Return the next action that switches the members' PVCs to the restored volumes; None when done.
 
     After all PVCs are switched, the original volumes are labelled as retained.
     """
     for ordinal, volume_name in journal.new.items():
-        action = _decide_swap_member_pvc(state, journal, options, ordinal, volume_name)
+        action = _decide_how_to_replace_member_pvc(state, journal, options, ordinal, volume_name)
         if action is not None:
             return action
 
     for ordinal, original in journal.old.items():
         if original.volume in state.volumes and original.volume not in state.retained_volumes:
-            return LabelKeptVolume(original.volume, ordinal)
+            return UpdateOriginalVolumeLabels(original.volume, ordinal)
     return None
 
 
-def _decide_swap_member_pvc(
-    state: RestoreState, journal: Journal, options: RestoreRunOptions, ordinal: int, restored_volume: str
+def _decide_how_to_replace_member_pvc(
+    state: RestoreState,
+    journal: RestoreJournal,
+    options: RestoreRunOptions,
+    ordinal: int,
+    restored_volume: str,
 ) -> Action | None:
     """Return the next action that switches one member's PVC to the restored volume; None when done.
 
@@ -237,24 +243,24 @@ def _decide_swap_member_pvc(
     """
     staging_pvc_name = journal.staging_pvc_name(ordinal)
     if staging_pvc_name in state.pvcs:
-        return decide_delete_pvc(state, options, staging_pvc_name, ordinal)
+        return decide_how_to_delete_pvc(state, options, staging_pvc_name, ordinal)
 
     pvc_name = journal.member_pvc_name(ordinal)
     pvc = state.pvcs.get(pvc_name)
     original = journal.old.get(ordinal)
     if pvc is not None and original is not None and pvc.uid == original.uid:
-        return decide_delete_pvc(state, options, pvc_name, ordinal)
-    return decide_bind_volume(state, options, ordinal, pvc_name, restored_volume)
+        return decide_how_to_delete_pvc(state, options, pvc_name, ordinal)
+    return decide_how_to_bind_volume(state, options, ordinal, pvc_name, restored_volume)
 
 
-def _decide_recreate_missing_object(
-    state: RestoreState, _journal: Journal, _options: RestoreRunOptions
+def _choose_missing_object_to_recreate(
+    state: RestoreState, _journal: RestoreJournal, _options: RestoreRunOptions
 ) -> Action | None:
-    return CreateObject(state.missing_objects[0]) if state.missing_objects else None
+    return RecreateMissingObject(state.missing_objects[0]) if state.missing_objects else None
 
 
-def _decide_start_and_verify_members(
-    state: RestoreState, journal: Journal, options: RestoreRunOptions
+def _decide_how_to_start_and_verify_members(
+    state: RestoreState, journal: RestoreJournal, options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that starts or verifies the restored members. Clients stay blocked meanwhile.
 
@@ -273,9 +279,11 @@ def _decide_start_and_verify_members(
         )
         return Hold.from_reasons(Reason("scaled_back", message))
     if options.can_isolate_clients and state.network_policy_state == POLICY_OPEN:
-        return IsolateClients()
+        return BlockClients()
     if state.sts.replicas != journal.replicas:
-        return _decide_start_first_members(state, state.sts, options) or Scale(journal.replicas)
+        return _decide_how_to_start_first_members(state, state.sts, options) or ScaleStatefulSet(
+            journal.replicas
+        )
 
     if state.verification_failures is None:
         return Wait((Reason("unknown_fact", "The restored members have not been checked yet."),))
@@ -292,7 +300,7 @@ def _decide_start_and_verify_members(
     return None
 
 
-def _decide_start_first_members(
+def _decide_how_to_start_first_members(
     state: RestoreState, sts: StatefulSetView, options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that starts the members which must run before all others.
@@ -304,7 +312,7 @@ def _decide_start_first_members(
     if not first_ordinals:
         return None
     if (sts.replicas, sts.first_ordinal) != (len(first_ordinals), first_ordinals[0]):
-        return Scale(len(first_ordinals), first_ordinals[0])
+        return ScaleStatefulSet(len(first_ordinals), first_ordinals[0])
     if state.first_members_caught_up:
         return None
     message = (
@@ -314,33 +322,35 @@ def _decide_start_first_members(
     return wait_with_timeout(state, options, Reason("not_caught_up", message))
 
 
-def decide_rollback(state: RestoreState, journal: Journal, options: RestoreRunOptions) -> Action:
+def choose_next_rollback_action(
+    state: RestoreState, journal: RestoreJournal, options: RestoreRunOptions
+) -> Action:
     """Return the next action of the rollback.
 
     When all rollback steps are done, the action marks the restore as rolled back in the journal.
     """
     for decide_step in (
-        _decide_delete_temporary_objects,
-        _decide_delete_staging_pvcs,
-        _decide_rebind_original_volumes,
-        _decide_discard_leftover_volumes,
-        _decide_remove_retained_labels,
-        _decide_revert_statefulset,
+        _choose_temporary_object_to_delete,
+        _decide_how_to_delete_staging_pvcs,
+        _decide_how_to_rebind_original_volumes,
+        _choose_leftover_volume_to_delete,
+        _choose_original_volume_to_unlabel,
+        _decide_how_to_revert_statefulset,
     ):
         action = decide_step(state, journal, options)
         if action is not None:
             return action
-    return RecordEnd(ROLLED_BACK)
+    return MarkRestoreEnded(ROLLED_BACK)
 
 
-def _decide_delete_temporary_objects(
-    state: RestoreState, _journal: Journal, _options: RestoreRunOptions
+def _choose_temporary_object_to_delete(
+    state: RestoreState, _journal: RestoreJournal, _options: RestoreRunOptions
 ) -> Action | None:
-    return RemoveLeftover(state.temporary_objects[0]) if state.temporary_objects else None
+    return DeleteTemporaryObject(state.temporary_objects[0]) if state.temporary_objects else None
 
 
-def _decide_delete_staging_pvcs(
-    state: RestoreState, journal: Journal, options: RestoreRunOptions
+def _decide_how_to_delete_staging_pvcs(
+    state: RestoreState, journal: RestoreJournal, options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that deletes a temporary (staging) PVC and its volume; None if none is left.
 
@@ -348,11 +358,13 @@ def _decide_delete_staging_pvcs(
     """
     for ordinal in journal.ordinals:
         if journal.staging_pvc_name(ordinal) in state.pvcs:
-            return _decide_discard_restored_pvc(state, options, journal.staging_pvc_name(ordinal), ordinal)
+            return _decide_how_to_delete_restored_pvc(
+                state, options, journal.staging_pvc_name(ordinal), ordinal
+            )
     return None
 
 
-def _decide_discard_restored_pvc(
+def _decide_how_to_delete_restored_pvc(
     state: RestoreState, options: RestoreRunOptions, pvc_name: str, ordinal: int
 ) -> Action:
     """Return the next action that deletes a PVC which the restore created.
@@ -363,12 +375,12 @@ def _decide_discard_restored_pvc(
     volume = state.volumes.get(volume_name)
     desired_policy = "Delete" if volume_name in state.disposable_volumes else "Retain"
     if volume is not None and volume.reclaim_policy != desired_policy:
-        return Discard(volume_name) if desired_policy == "Delete" else RetainVolume(volume_name)
-    return decide_delete_pvc(state, options, pvc_name, ordinal)
+        return DeleteRestoredVolume(volume_name) if desired_policy == "Delete" else RetainVolume(volume_name)
+    return decide_how_to_delete_pvc(state, options, pvc_name, ordinal)
 
 
-def _decide_rebind_original_volumes(
-    state: RestoreState, journal: Journal, options: RestoreRunOptions
+def _decide_how_to_rebind_original_volumes(
+    state: RestoreState, journal: RestoreJournal, options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that binds the members' PVCs to the original volumes again; None when done.
 
@@ -380,28 +392,28 @@ def _decide_rebind_original_volumes(
         pvc = state.pvcs.get(journal.member_pvc_name(ordinal))
         if pvc and pvc.volume == restored_volume:
             swapped_ordinals.append(ordinal)
-    if are_pvcs_bound_to(state, journal, original_volumes) and not swapped_ordinals:
+    if are_pvcs_bound_to_volumes(state, journal, original_volumes) and not swapped_ordinals:
         return None
 
-    action = decide_stop_members(state, options)
+    action = decide_how_to_stop_members(state, options)
     if action is not None:
         return action
     if swapped_ordinals:
-        return _decide_discard_restored_pvc(
+        return _decide_how_to_delete_restored_pvc(
             state, options, journal.member_pvc_name(swapped_ordinals[0]), swapped_ordinals[0]
         )
 
     for ordinal, volume_name in sorted(original_volumes.items()):
         pvc_name = journal.member_pvc_name(ordinal)
         if pvc_name in state.pvcs and state.pvcs[pvc_name].terminating:
-            return decide_delete_pvc(state, options, pvc_name, ordinal)
-        action = decide_bind_volume(state, options, ordinal, pvc_name, volume_name)
+            return decide_how_to_delete_pvc(state, options, pvc_name, ordinal)
+        action = decide_how_to_bind_volume(state, options, ordinal, pvc_name, volume_name)
         if action is not None:
             return action
     return None
 
 
-def _find_original_volumes(state: RestoreState, journal: Journal) -> dict[int, str]:
+def _find_original_volumes(state: RestoreState, journal: RestoreJournal) -> dict[int, str]:
     """Return the names of the original volumes that still exist, by member ordinal."""
     return {
         ordinal: original.volume
@@ -410,29 +422,29 @@ def _find_original_volumes(state: RestoreState, journal: Journal) -> dict[int, s
     }
 
 
-def _decide_discard_leftover_volumes(
-    state: RestoreState, _journal: Journal, _options: RestoreRunOptions
+def _choose_leftover_volume_to_delete(
+    state: RestoreState, _journal: RestoreJournal, _options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that deletes a restored volume whose PVC is gone; None if none is left."""
     for volume_name, volume in state.volumes.items():
         if volume_name in state.disposable_volumes and (
             volume.reclaim_policy != "Delete" or not volume.pvc_uid
         ):
-            return Discard(volume_name)
+            return DeleteRestoredVolume(volume_name)
     return None
 
 
-def _decide_remove_retained_labels(
-    state: RestoreState, journal: Journal, _options: RestoreRunOptions
+def _choose_original_volume_to_unlabel(
+    state: RestoreState, journal: RestoreJournal, _options: RestoreRunOptions
 ) -> Action | None:
     for ordinal, original in journal.old.items():
         if original.volume in state.retained_volumes:
-            return LabelKeptVolume(original.volume, ordinal, is_retained=False)
+            return UpdateOriginalVolumeLabels(original.volume, ordinal, is_retained=False)
     return None
 
 
-def _decide_revert_statefulset(
-    state: RestoreState, journal: Journal, _options: RestoreRunOptions
+def _decide_how_to_revert_statefulset(
+    state: RestoreState, journal: RestoreJournal, _options: RestoreRunOptions
 ) -> Action | None:
     """Return the next action that puts the StatefulSet back as it was before the restore; None when done.
 
@@ -440,11 +452,11 @@ def _decide_revert_statefulset(
     unblocked last.
     """
     if journal.before is None and state.sts is not None:
-        return DeleteSet()
+        return DeleteStatefulSet()
 
     # If an original volume is missing, the StatefulSet stays at zero: that member would start without data.
     original_volumes = _find_original_volumes(state, journal)
     has_all_volumes = all(journal.first + index in original_volumes for index in range(journal.before or 0))
     if journal.before and has_all_volumes and state.sts is not None and state.sts.replicas == 0:
-        return Scale(journal.before)
-    return AdmitClients() if state.network_policy_state == POLICY_RESTRICTED else None
+        return ScaleStatefulSet(journal.before)
+    return UnblockClients() if state.network_policy_state == POLICY_RESTRICTED else None

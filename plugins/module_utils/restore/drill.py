@@ -39,7 +39,7 @@ from ..server.protocol import MalformedReply
 from ..wait import Waiter
 from . import backup_source, drill_cleanup, drill_dry_run, manifest_objects, objects, verify
 from .backup_source import VolumeRestorer
-from .drill_cleanup import DrillScope
+from .drill_cleanup import DrillObjectFilter
 from .first_members import have_first_members_caught_up
 from .objects import DrillJournal
 
@@ -88,7 +88,7 @@ class RestoreTester:
                 objects.build_scratch_namespace(self.scratch_namespace, self.drill_labels, cluster_namespace)
             )
         api_server_peers = read_api_server_peers(self.kube, journal.namespace, journal.name)
-        self._create_with_drill_labels(
+        self._create_object_with_drill_labels(
             objects.build_drill_network_policy(self.scratch_namespace, self.drill_labels, api_server_peers)
         )
         first_ordinals = manifests.read_restore_layout(self.manifest).start_first or journal.ordinals
@@ -97,13 +97,13 @@ class RestoreTester:
             self._move_volume_to_member_pvc(ordinal, volume_name, delay_binding=ordinal in delayed_ordinals)
 
         for config_map in objects.build_drill_config_maps(self.manifest, self.scratch_namespace):
-            self._create_with_drill_labels(config_map)
+            self._create_object_with_drill_labels(config_map)
         cluster_spec = ClusterSpec(
             self.scratch_namespace, journal.name, journal.replicas, "cluster.local", self.profile
         )
         admin_secrets = admin_secret.build_restore_test_secrets(cluster_spec, statefulset)
         for secret in admin_secrets:
-            self._create_with_drill_labels(secret)
+            self._create_object_with_drill_labels(secret)
 
         service_ips = {
             host: self._create_member_service(ordinal) for ordinal, host in sorted(hostnames.items())
@@ -115,7 +115,7 @@ class RestoreTester:
             self.kube.inject_defaults(drill_statefulset),
             [secret["metadata"]["name"] for secret in admin_secrets],
         )
-        self._create_with_drill_labels(drill_statefulset)
+        self._create_object_with_drill_labels(drill_statefulset)
         self.log(
             f"starting {journal.replicas} test members in namespace {self.scratch_namespace}; they are"
             " isolated from the production members"
@@ -123,13 +123,13 @@ class RestoreTester:
         if not manifests.read_record_digest(self.manifest):
             self.log(verify.CONTENT_NOT_RECORDED_MESSAGE)
         if delayed_ordinals:
-            self._wait_for_first_members()
+            self._wait_until_first_members_catch_up()
         for ordinal in delayed_ordinals:
-            self._reserve_volume(ordinal, self.volumes_by_ordinal[ordinal])
+            self._reserve_volume_for_member_pvc(ordinal, self.volumes_by_ordinal[ordinal])
             self._delete_staging_pvc(ordinal)
-        self._wait_for_verification()
+        self._wait_until_members_pass_checks()
 
-    def _create_with_drill_labels(self, obj: Object) -> None:
+    def _create_object_with_drill_labels(self, obj: Object) -> None:
         """Create the object with the labels of the drill (restore test).
 
         The cleanup needs these labels to find the object in a namespace that also contains other objects.
@@ -172,14 +172,14 @@ class RestoreTester:
             until the caller reserves the volume for the new PVC.
         """
         if not delay_binding:
-            self._reserve_volume(ordinal, volume_name)
+            self._reserve_volume_for_member_pvc(ordinal, volume_name)
         self.kube.create(
             objects.build_drill_member_pvc(self.scratch_namespace, self.journal, ordinal, volume_name)
         )
         if not delay_binding:
             self._delete_staging_pvc(ordinal)
 
-    def _reserve_volume(self, ordinal: int, volume_name: str) -> None:
+    def _reserve_volume_for_member_pvc(self, ordinal: int, volume_name: str) -> None:
         staging_ref = ClaimRef(self.journal.namespace, self.journal.staging_pvc_name(ordinal))
         patch = {
             "spec": build_reserve_for_pvc_patch(
@@ -202,7 +202,7 @@ class RestoreTester:
         if pvc is not None:
             self.kube.delete({**pvc, "kind": "PersistentVolumeClaim"})
 
-    def _wait_for_first_members(self) -> None:
+    def _wait_until_first_members_catch_up(self) -> None:
         """Wait until the members that must start before all others have caught up with each other's raft log.
 
         :raises Refused: these members have not caught up when the timeout expires.
@@ -227,7 +227,7 @@ class RestoreTester:
         )
         return str(service["spec"]["clusterIP"])
 
-    def _wait_for_verification(self) -> None:
+    def _wait_until_members_pass_checks(self) -> None:
         """Wait until the test members have passed every check for ``stable_seconds`` without interruption.
 
         :raises Refused: the timeout expired, or a member is missing records of the backup.
@@ -285,7 +285,9 @@ class RestoreTester:
             return raft_failures
         marker = self.manifest.get("canary")  # a backup made for a quorum recovery has no marker
         return (
-            verify.check_marker_values(marker, self._read_marker_values()) if marker else ()
+            verify.check_members_return_test_value(marker, self._read_test_key_from_members())
+            if marker
+            else ()
         ) or self._check_for_missing_records()
 
     def _check_for_missing_records(self) -> tuple[Reason, ...]:
@@ -306,7 +308,7 @@ class RestoreTester:
         self.records_verified = not failures
         return failures
 
-    def _read_marker_values(self) -> dict[int, str | None]:
+    def _read_test_key_from_members(self) -> dict[int, str | None]:
         """Read the test key that was written just before the backup from each test member.
 
         Return the values by member ordinal. A value is None if the request failed.
@@ -324,7 +326,7 @@ class RestoreTester:
         return values
 
 
-def check_scratch_namespace(ctx: ModuleContext, scope: DrillScope) -> None:
+def check_scratch_namespace(ctx: ModuleContext, scope: DrillObjectFilter) -> None:
     """Check the namespace that the user chose for the restore test, if the user chose one.
 
     :raises BadInput: the namespace does not exist, or the production cluster runs in it.
@@ -344,7 +346,7 @@ def check_scratch_namespace(ctx: ModuleContext, scope: DrillScope) -> None:
         raise BadInput("scratch", scope.prepared_namespace, "the namespace does not exist.", hint)
 
 
-def check_snapshots_exist(ctx: ModuleContext, backup: StoredBackup) -> None:
+def check_volume_snapshots_exist(ctx: ModuleContext, backup: StoredBackup) -> None:
     """Raise Refused if one of the backup's VolumeSnapshots no longer exists.
 
     Only a backup that contains every member's volume is checked.
@@ -374,7 +376,7 @@ def check_drill_pod_privileges(ctx: ModuleContext, backup: StoredBackup) -> list
 
 
 def run_restore_test(
-    run: RunContext, scope: DrillScope, profile: Profile, backup: StoredBackup
+    run: RunContext, scope: DrillObjectFilter, profile: Profile, backup: StoredBackup
 ) -> tuple[str, list[str]]:
     """Restore the backup into a test cluster and verify it. Always delete the test objects afterwards.
 
@@ -399,7 +401,9 @@ def run_restore_test(
         like=objects.build_pvc_settings(manifest, statefulset, template_name),
         prepared_namespace=scope.prepared_namespace,
     )
-    mover = backup_source.build_mover(ctx, objects.build_drill_labels(ctx.namespace, ctx.name), manifest)
+    mover = backup_source.build_mover_config_for_backup(
+        ctx, objects.build_drill_labels(ctx.namespace, ctx.name), manifest
+    )
     volume_restorer = VolumeRestorer(
         ctx.kube, JobRunner(ctx.kube, mover, run.log, run.waiter), manifest, profile, run.log
     )
@@ -415,7 +419,7 @@ def run_restore_test(
         run.waiter,
         params["stable_seconds"],
     )
-    drill_dry_run.dry_run_drill_objects(ctx.kube, manifest, profile, journal, mover, statefulset)
+    drill_dry_run.check_drill_objects_can_be_created(ctx.kube, manifest, profile, journal, mover, statefulset)
     try:
         tester.restore_and_verify(statefulset)
         passed_at = time.strftime(

@@ -28,7 +28,7 @@ KINDS_IN_CLUSTER_NAMESPACE = ("Job", "ConfigMap", PVC_KIND)
 KINDS_IN_PREPARED_NAMESPACE = ("StatefulSet", "Service", "ConfigMap", "Secret", PVC_KIND, NETWORK_POLICY_KIND)
 
 
-class DrillScope(t.NamedTuple):
+class DrillObjectFilter(t.NamedTuple):
     """The namespaces and the cluster name that identify the objects of a cluster's drills (restore tests)."""
 
     namespace: str
@@ -42,7 +42,7 @@ class DrillScope(t.NamedTuple):
         return objects.build_drill_label_selector(self.namespace, self.cluster_name)
 
 
-def find_leftover_objects(kube: Kube, scope: DrillScope) -> list[Object]:
+def find_leftover_objects(kube: Kube, scope: DrillObjectFilter) -> list[Object]:
     """Return the objects that this cluster's drills (restore tests) have left behind.
 
     PersistentVolumes come last in the list. The drill labels alone are not trusted: a namespace or volume is
@@ -67,12 +67,12 @@ def find_leftover_objects(kube: Kube, scope: DrillScope) -> list[Object]:
     volume_names = dict.fromkeys(str(pvc["spec"].get("volumeName") or "") for pvc in pvcs)
     for volume_name in filter(None, volume_names):
         volume = kube.get(PV_KIND, volume_name)
-        if volume is not None and _is_drill_volume(scope, volume):
+        if volume is not None and _is_volume_created_by_drill(scope, volume):
             leftovers.append({**volume, "kind": PV_KIND})
     return leftovers
 
 
-def _find_scratch_namespaces(kube: Kube, scope: DrillScope) -> t.Iterator[Object]:
+def _find_scratch_namespaces(kube: Kube, scope: DrillObjectFilter) -> t.Iterator[Object]:
     for namespace in kube.list_objects("Namespace", label_selector=scope.label_selector).items:
         if (
             manifests.parse_object_name_suffix(scope.cluster_name, namespace["metadata"]["name"])
@@ -82,7 +82,7 @@ def _find_scratch_namespaces(kube: Kube, scope: DrillScope) -> t.Iterator[Object
             yield namespace
 
 
-def _is_drill_volume(scope: DrillScope, volume: Object) -> bool:
+def _is_volume_created_by_drill(scope: DrillObjectFilter, volume: Object) -> bool:
     """Return whether a drill (restore test) created the PersistentVolume.
 
     The check uses the volume's own claimRef and labels. The PVC's labels are not trusted, because far more
@@ -90,14 +90,14 @@ def _is_drill_volume(scope: DrillScope, volume: Object) -> bool:
     """
     claim_ref = get_claim_ref(volume)
     if claim_ref.namespace == scope.namespace:
-        return _can_be_drill_pvc(scope, claim_ref)
+        return _matches_drill_pvc_naming(scope, claim_ref)
     drill_labels = objects.build_drill_labels(scope.namespace, scope.cluster_name)
     labels = volume["metadata"].get("labels", {})
     has_drill_labels = drill_labels.items() <= labels.items()
-    return has_drill_labels and _can_be_drill_pvc(scope, claim_ref)
+    return has_drill_labels and _matches_drill_pvc_naming(scope, claim_ref)
 
 
-def _can_be_drill_pvc(scope: DrillScope, claim_ref: ClaimRef) -> bool:
+def _matches_drill_pvc_naming(scope: DrillObjectFilter, claim_ref: ClaimRef) -> bool:
     """Return whether the PVC's namespace and name match those that a drill (restore test) uses."""
     if claim_ref.namespace == scope.namespace:
         return bool(manifests.parse_object_name_suffix(scope.cluster_name, claim_ref.name))
@@ -142,7 +142,7 @@ def _check_no_other_statefulsets(kube: Kube, namespace: str, cluster_name: str) 
         raise Refused("namespace_in_use", message, hint)
 
 
-def delete_leftover_objects(kube: Kube, scope: DrillScope, timeout_seconds: float) -> list[str]:
+def delete_leftover_objects(kube: Kube, scope: DrillObjectFilter, timeout_seconds: float) -> list[str]:
     """Delete the objects that drills (restore tests) have left behind, and wait until they are gone.
 
     Return the deleted objects as ``kind/name`` strings.
@@ -156,7 +156,7 @@ def delete_leftover_objects(kube: Kube, scope: DrillScope, timeout_seconds: floa
         volumes = [obj for obj in remaining if obj["kind"] == PV_KIND]
         # Mark the volumes first. Once its PVC is deleted, a later run could not find a retained volume.
         if all(_mark_volume_for_deletion(kube, volume, scope) for volume in volumes):
-            _delete_objects_policy_last(kube, [obj for obj in remaining if obj["kind"] != PV_KIND])
+            _delete_objects_then_network_policy(kube, [obj for obj in remaining if obj["kind"] != PV_KIND])
 
         if time.monotonic() > deadline:
             message = (
@@ -174,7 +174,7 @@ def delete_leftover_objects(kube: Kube, scope: DrillScope, timeout_seconds: floa
     return _format_object_names(leftovers)
 
 
-def _delete_objects_policy_last(kube: Kube, leftovers: t.Sequence[Object]) -> None:
+def _delete_objects_then_network_policy(kube: Kube, leftovers: t.Sequence[Object]) -> None:
     """Delete the objects. Delete a NetworkPolicy only if no other kind of object is left.
 
     The NetworkPolicy must keep the test pods isolated for as long as they exist.
@@ -200,7 +200,7 @@ def _format_object_names(api_objects: t.Iterable[Object]) -> list[str]:
     return [f"{obj['kind']}/{obj['metadata']['name']}" for obj in api_objects]
 
 
-def _mark_volume_for_deletion(kube: Kube, volume: Object, scope: DrillScope) -> bool:
+def _mark_volume_for_deletion(kube: Kube, volume: Object, scope: DrillObjectFilter) -> bool:
     """Have Kubernetes delete the volume once its PVC is gone. Return False if the patch hit a conflict.
 
     This works for a volume that is bound, released, or only reserved for a PVC.
@@ -213,6 +213,6 @@ def _mark_volume_for_deletion(kube: Kube, volume: Object, scope: DrillScope) -> 
 
     with contextlib.suppress(Conflict):
         patch = build_delete_with_pvc_patch(metadata["resourceVersion"], pvc_uid)
-        patch_owned_pv(kube, metadata["name"], patch, lambda ref: _can_be_drill_pvc(scope, ref))
+        patch_owned_pv(kube, metadata["name"], patch, lambda ref: _matches_drill_pvc_naming(scope, ref))
         return True
     return False

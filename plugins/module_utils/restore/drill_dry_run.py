@@ -28,7 +28,7 @@ NAMESPACE_IN_USE_HINT = (
 )
 
 
-def dry_run_drill_objects(
+def check_drill_objects_can_be_created(
     kube: Kube,
     manifest: Object,
     profile: Profile,
@@ -51,12 +51,12 @@ def dry_run_drill_objects(
         kube, journal, statefulset, [secret["metadata"]["name"] for secret in admin_secrets]
     )
     for obj in [
-        *build_drill_objects(manifest, profile, journal, statefulset),
+        *build_sample_drill_objects(manifest, profile, journal, statefulset),
         *admin_secrets,
         *build_sample_job_and_pods(journal, mover, statefulset),
     ]:
         try:
-            kube.create(adapt_for_dry_run(obj, journal), dry_run=True)
+            kube.create(adapt_object_for_dry_run(obj, journal), dry_run=True)
         except InvalidObject as exc:
             if journal.prepared_namespace or not is_quota_error(exc):  # a new namespace has no quota
                 raise
@@ -98,7 +98,7 @@ def _check_secrets_readable(
             raise Refused("named_missing", message)
 
 
-def adapt_for_dry_run(obj: Object, journal: DrillJournal) -> Object:
+def adapt_object_for_dry_run(obj: Object, journal: DrillJournal) -> Object:
     """Return a copy of the object that can be sent to the API server as a dry run.
 
     The temporary test namespace does not exist yet. The copy therefore uses the production cluster's
@@ -113,7 +113,7 @@ def adapt_for_dry_run(obj: Object, journal: DrillJournal) -> Object:
     return {**obj, "metadata": {**obj["metadata"], **overrides}}
 
 
-def build_drill_objects(
+def build_sample_drill_objects(
     manifest: Object, profile: Profile, journal: DrillJournal, statefulset: Object
 ) -> list[Object]:
     """Return samples of the objects that a drill (restore test) creates, for a server-side dry run.

@@ -14,7 +14,7 @@ from ..errors import raise_first
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.run_context import run_with_lease
 from . import backup_source, drill, drill_cleanup, manifest_objects, objects, plan
-from .drill_cleanup import DrillScope
+from .drill_cleanup import DrillObjectFilter
 
 
 def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -23,19 +23,19 @@ def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
     After a successful test, the test cluster is deleted. A signed note that the test passed is then stored
     with the backup.
     """
-    scope = DrillScope(ctx.namespace, ctx.name, ctx.params["scratch"])
+    scope = DrillObjectFilter(ctx.namespace, ctx.name, ctx.params["scratch"])
     drill.check_scratch_namespace(ctx, scope)
     progress, store = ctx.progress, BackupStore(ctx.kube, ctx.namespace, ctx.name)
     keys = store.read_signing_keys(ctx.params["signing_key_file"])
     backup, problem_code = backup_source.find_backup(ctx, ctx.params["backup_id"], keys, False, progress)
-    profile = plan.resolve_profile(backup.manifest, ctx.params["profile"])
+    profile = plan.resolve_server_profile(backup.manifest, ctx.params["profile"])
     raise_first(plan.check_manifest_usable(backup.id, problem_code, plan.RestoreOptions(profile)))
-    raise_first(plan.check_backup_profile(backup.manifest, profile))
-    raise_first(manifest_objects.check_for_foreign_objects(backup.manifest, ctx.name))
+    raise_first(plan.check_server_profile_matches_backup(backup.manifest, profile))
+    raise_first(manifest_objects.check_for_unexpected_objects(backup.manifest, ctx.name))
     objects.read_member_hostnames(backup.manifest, profile)
     raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
     raise_first(drill.check_drill_pod_privileges(ctx, backup))
-    drill.check_snapshots_exist(ctx, backup)
+    drill.check_volume_snapshots_exist(ctx, backup)
     result: dict[str, t.Any] = {
         "concerns": [
             warning.to_dict("code", "message") for warning in gaps.list_message_loss_warnings(backup.manifest)

@@ -72,7 +72,7 @@ class OriginalPvc(t.NamedTuple):
 
 
 @dataclass(frozen=True)
-class Journal:
+class RestoreJournal:
     """The saved progress of one restore, from which a later run can resume it or roll it back.
 
     The field names are the keys of the stored JSON, so they cannot be renamed.
@@ -132,7 +132,7 @@ def build_restore_labels(name: str, backup_id: str) -> dict[str, str]:
     return {manifests.STATEFULSET_LABEL: name, RESTORE_LABEL: backup_id}
 
 
-def is_cluster_volume(journal: Journal, volume: Object) -> bool:
+def is_volume_owned_by_cluster(journal: RestoreJournal, volume: Object) -> bool:
     """Return whether the PersistentVolume belongs to this cluster, so that the restore may change it.
 
     The check uses the volume's claimRef, and not the list of volumes in the restore journal. Any user who can
@@ -142,7 +142,7 @@ def is_cluster_volume(journal: Journal, volume: Object) -> bool:
     return is_member_or_staging_pvc(journal, claim_ref.get("namespace", ""), claim_ref.get("name", ""))
 
 
-def is_disposable_volume(journal: Journal, volume: Object) -> bool:
+def is_volume_safe_to_delete(journal: RestoreJournal, volume: Object) -> bool:
     """Return whether the PersistentVolume is safe to delete, because it contains only data from the backup.
 
     That is true in two cases:
@@ -151,24 +151,24 @@ def is_disposable_volume(journal: Journal, volume: Object) -> bool:
     - The volume has the restore's labels and is not a member's original volume. The restore removes these
       labels once clients can write to the volume.
     """
-    if not is_cluster_volume(journal, volume):
+    if not is_volume_owned_by_cluster(journal, volume):
         return False
 
     pvc_name = volume["spec"]["claimRef"]["name"]
     is_staging = pvc_name in map(journal.staging_pvc_name, journal.ordinals)
     labels = volume["metadata"].get("labels") or {}
     has_restore_labels = journal.labels.items() <= labels.items()
-    return is_staging or (has_restore_labels and not is_marked_retained(volume))
+    return is_staging or (has_restore_labels and not has_retained_volume_annotation(volume))
 
 
-def is_member_or_staging_pvc(journal: Journal, namespace: str, name: str) -> bool:
+def is_member_or_staging_pvc(journal: RestoreJournal, namespace: str, name: str) -> bool:
     """Return whether the PVC is a member's PVC or one of this restore's temporary (staging) PVCs."""
     member_pvcs = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
     staging_pvcs = {journal.staging_pvc_name(ordinal) for ordinal in journal.ordinals}
     return namespace == journal.namespace and name in member_pvcs | staging_pvcs
 
 
-def is_marked_retained(volume: Object) -> bool:
+def has_retained_volume_annotation(volume: Object) -> bool:
     """Return whether the PersistentVolume has the annotation that marks it as retained.
 
     A restore puts that annotation on each original volume that it replaces.
@@ -187,13 +187,15 @@ class JournalSigner:
     # The exact text of an unsigned journal that the user has accepted. Earlier versions did not sign.
     accepted_unsigned_text: str = ""
 
-    def build_signed_config_map(self, journal: Journal) -> Object:
+    def build_signed_config_map(self, journal: RestoreJournal) -> Object:
         """Return the ConfigMap that stores the journal, with a signature if there is a key."""
         config_map = build_unsigned_config_map(journal)
-        config_map["data"] = {k: v for k, v in self.build_signed_data(journal).items() if v is not None}
+        config_map["data"] = {
+            k: v for k, v in self.build_signed_config_map_data(journal).items() if v is not None
+        }
         return config_map
 
-    def build_signed_data(self, journal: Journal) -> dict[str, str | None]:
+    def build_signed_config_map_data(self, journal: RestoreJournal) -> dict[str, str | None]:
         """Return ConfigMap data that contains the journal and its signature, for use in a merge patch.
 
         If there is no signing key, the signature's value is None, so the patch removes any old signature.
@@ -203,7 +205,7 @@ class JournalSigner:
         data[SIGNATURE_KEY] = next(iter(signatures), None)
         return data
 
-    def read_and_verify(self, config_map: Object) -> Journal:
+    def read_and_verify_journal(self, config_map: Object) -> RestoreJournal:
         """Parse the restore journal in the ConfigMap, verify its signature, and return the journal.
 
         The signature is not checked if the restore has already ended, because nothing acts on such a journal.
@@ -256,7 +258,7 @@ class JournalSigner:
             raise Refused("journal_unproven", message, UNVERIFIED_JOURNAL_HINT)
 
 
-def build_unsigned_config_map(journal: Journal) -> Object:
+def build_unsigned_config_map(journal: RestoreJournal) -> Object:
     """Return the ConfigMap that stores the journal, without a signature."""
     metadata = {
         "name": get_restore_journal_config_map_name(journal.name),
@@ -271,7 +273,7 @@ def build_unsigned_config_map(journal: Journal) -> Object:
     }
 
 
-def serialize_journal(journal: Journal) -> dict[str, str]:
+def serialize_journal(journal: RestoreJournal) -> dict[str, str]:
     """Return ConfigMap data that contains the journal as JSON."""
     fields = asdict(journal)
     fields["old"] = {ordinal: [original.pvc, original.volume] for ordinal, original in journal.old.items()}
@@ -289,7 +291,7 @@ _PVC_SETTINGS_FIELD_TYPES: t.Mapping[str, type] = {"size": str, "mode": str, "la
 _ORIGINAL_PVC_FIELD_TYPES: t.Mapping[str, type] = {"uid": str, "spec": dict}
 
 
-def parse_journal(config_map: Object) -> Journal:
+def parse_journal(config_map: Object) -> RestoreJournal:
     """Return the journal that the ConfigMap stores, without checking its signature.
 
     :raises ValueError: the ConfigMap does not contain a valid journal.
@@ -303,7 +305,7 @@ def parse_journal(config_map: Object) -> Journal:
                 raise ValueError(f"the original PVC of member {ordinal} (journal field 'old') is not valid")
             original_pvcs[int(ordinal)] = OriginalPvc(pvc, str(volume))
         restored_volumes = {int(ordinal): str(volume) for ordinal, volume in fields.pop("new").items()}
-        return Journal(**fields, old=original_pvcs, new=restored_volumes)
+        return RestoreJournal(**fields, old=original_pvcs, new=restored_volumes)
     except (KeyError, TypeError, ValueError) as exc:
         raise ValueError(f"the data is not a valid restore journal: {exc}") from exc
 

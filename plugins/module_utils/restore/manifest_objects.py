@@ -19,7 +19,7 @@ from ..errors import Refused
 from ..k8s.pod_references import find_config_references
 from ..nodes import spread
 from ..operation.client_access import build_block_clients_patch
-from .journal import Journal
+from .journal import RestoreJournal
 
 CREATION_ORDER = ("Secret", "ConfigMap", "Service", "PodDisruptionBudget", "NetworkPolicy", "StatefulSet")
 API_VERSIONS = {  # for every kind that a backup stores
@@ -34,7 +34,7 @@ API_VERSIONS = {  # for every kind that a backup stores
 TAMPERED_MANIFEST_HINT = "Do not restore this backup: its manifest was tampered with. Use a different backup."
 
 
-def check_for_foreign_objects(manifest: t.Mapping[str, t.Any], cluster_name: str) -> list[Refused]:
+def check_for_unexpected_objects(manifest: t.Mapping[str, t.Any], cluster_name: str) -> list[Refused]:
     """Return an error for each object in the backup manifest that does not belong to this cluster.
 
     A genuine backup never contains such an object. The list is empty if all objects are as expected.
@@ -48,7 +48,7 @@ def check_for_foreign_objects(manifest: t.Mapping[str, t.Any], cluster_name: str
             )
         ]
 
-    allowed_names = _list_allowed_names_by_kind(manifest, cluster_name)
+    allowed_names = _list_allowed_object_names_by_kind(manifest, cluster_name)
     refusals = []
     for obj in manifest["objects"]:
         kind = str(obj.get("kind"))
@@ -74,7 +74,9 @@ def _is_well_formed_object(obj: t.Any) -> bool:
         return False
 
 
-def _list_allowed_names_by_kind(manifest: t.Mapping[str, t.Any], cluster_name: str) -> dict[str, set[str]]:
+def _list_allowed_object_names_by_kind(
+    manifest: t.Mapping[str, t.Any], cluster_name: str
+) -> dict[str, set[str]]:
     """Return, for each kind, the names of the objects that a backup of this cluster can contain."""
     config_map_names = {f"{cluster_name}-config"}
     service_names = {cluster_name}
@@ -179,7 +181,7 @@ def check_for_added_privileges(obj: Object, current_statefulset: Object | None =
     return [Refused("pod_privileged", message, hint)]
 
 
-def index_by_kind_and_name(manifest: t.Mapping[str, t.Any]) -> dict[str, Object]:
+def index_objects_by_kind_and_name(manifest: t.Mapping[str, t.Any]) -> dict[str, Object]:
     """Return the backup manifest's objects, keyed by ``kind/name``, in the order in which to create them."""
     index = {}
     for obj in sorted(manifest["objects"], key=lambda obj: CREATION_ORDER.index(obj["kind"])):
@@ -193,7 +195,7 @@ def list_required_objects(manifest: t.Mapping[str, t.Any], current_statefulset: 
 
     If the StatefulSet still exists, a ConfigMap is required only if that StatefulSet references it.
     """
-    saved_objects = index_by_kind_and_name(manifest)
+    saved_objects = index_objects_by_kind_and_name(manifest)
     if current_statefulset is None:
         return list(saved_objects)
     references = find_config_references(current_statefulset["spec"]["template"])
@@ -211,8 +213,8 @@ def list_container_images(statefulset: Object) -> list[str]:
     return [str(container.get("image")) for container in containers]
 
 
-def prepare_for_recreation(
-    saved_object: Object, journal: Journal, api_server_cidrs: t.Sequence[str] = ()
+def prepare_object_to_be_recreated(
+    saved_object: Object, journal: RestoreJournal, api_server_cidrs: t.Sequence[str] = ()
 ) -> Object:
     """Return a copy of an object from the backup manifest, ready to be created in the cluster's namespace.
 

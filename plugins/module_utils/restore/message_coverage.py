@@ -13,7 +13,7 @@ from ..server.shards import Shard
 from . import verify
 
 
-def list_warnings(manifest: Object, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
+def list_message_loss_warnings(manifest: Object, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
     """Return warnings about the broker messages that this backup cannot restore.
 
     :param current_shards: the message shards that the cluster has now; None if they are unknown. They are

@@ -13,7 +13,7 @@ from ..operation import model
 from ..operation.model import Hold, Wait
 from ..timing import Timing
 from ..volumes.model import PersistentVolumeView
-from .journal import Journal
+from .journal import RestoreJournal
 
 # The states of the members' NetworkPolicy: as the user configured it, blocking clients, or missing.
 POLICY_OPEN, POLICY_RESTRICTED, POLICY_MISSING = "open", "narrow", "none"
@@ -33,7 +33,7 @@ class RestoreRunOptions(Timing):
 
 
 @dataclass(frozen=True)
-class RestoreHistory:
+class RestoreProgressTracker:
     """The timers and flags that a restore carries from one observation of the cluster to the next.
 
     They are kept only in memory, so each new run starts with the defaults.
@@ -50,7 +50,7 @@ class RestoreState:
     """One observation of the journal and the cluster, from which the next action is decided."""
 
     at: float  # the Unix time of the observation
-    journal: Journal | None
+    journal: RestoreJournal | None
     sts: StatefulSetView | None = None
     pvcs: t.Mapping[str, Pvc] = field(default_factory=dict)
     volumes: t.Mapping[str, PersistentVolumeView] = field(default_factory=dict)
@@ -69,18 +69,20 @@ class RestoreState:
     last_log_indexes: t.Mapping[str, int] = field(default_factory=dict)
     # The checks that the restored members fail. Empty if they pass all; None if they were not checked.
     verification_failures: tuple[Reason, ...] | None = None
-    history: RestoreHistory = RestoreHistory()
+    history: RestoreProgressTracker = RestoreProgressTracker()
     unready_pods: tuple[Pod, ...] = ()  # the StatefulSet's pods that are neither Ready nor terminating
     first_members_caught_up: bool = False  # the members that start first have the longest restored logs
     old_members_accept_writes: bool = False  # a raft group accepts writes and has every member as a voter
 
 
-def has_pods_or_replicas(state: RestoreState) -> bool:
+def has_running_or_desired_pods(state: RestoreState) -> bool:
     """Return whether a member pod exists, or the StatefulSet will create one."""
     return bool(state.pod_names) or (state.sts is not None and state.sts.replicas > 0)
 
 
-def are_pvcs_bound_to(state: RestoreState, journal: Journal, volumes: t.Mapping[int, str]) -> bool:
+def are_pvcs_bound_to_volumes(
+    state: RestoreState, journal: RestoreJournal, volumes: t.Mapping[int, str]
+) -> bool:
     """Return whether the members' PVCs are bound to the expected volumes, and no PVC is being deleted.
 
     :param volumes: member ordinal -> name of the expected volume. Only these members are checked.
@@ -92,7 +94,7 @@ def are_pvcs_bound_to(state: RestoreState, journal: Journal, volumes: t.Mapping[
     return True
 
 
-def restored_cluster_exists(state: RestoreState, journal: Journal) -> bool:
+def restored_cluster_exists(state: RestoreState, journal: RestoreJournal) -> bool:
     """Return whether the StatefulSet and the PVCs of a finished restore still exist.
 
     The restore journal alone does not show this, because the journal outlives a deleted cluster.
@@ -101,7 +103,7 @@ def restored_cluster_exists(state: RestoreState, journal: Journal) -> bool:
     return state.sts is not None and not state.sts.terminating and pvc_names <= state.pvcs.keys()
 
 
-def build_pvc_record_annotation(state: RestoreState, journal: Journal) -> dict[str, str]:
+def build_known_good_pvcs_annotation(state: RestoreState, journal: RestoreJournal) -> dict[str, str]:
     """Return the StatefulSet annotation that lists the current PVCs as the ones with the members' data.
 
     The restore writes this annotation when it starts the members. By then, each volume is either a restored
@@ -115,7 +117,7 @@ def build_pvc_record_annotation(state: RestoreState, journal: Journal) -> dict[s
     )
 
 
-def check_for_foreign_volumes(state: RestoreState, is_rollback: bool) -> Reason | None:
+def check_volumes_belong_to_cluster(state: RestoreState, is_rollback: bool) -> Reason | None:
     """Check that the volumes which the restore journal lists belong to this cluster.
 
     Return a Reason that names the volumes which do not, or None if all do. The original volumes are checked
@@ -146,14 +148,14 @@ def wait_with_timeout(state: RestoreState, options: RestoreRunOptions, *reasons:
     return model.wait_or_time_out(state.history.stall, options.step_timeout, reasons)
 
 
-def decide_stop_members(state: RestoreState, options: RestoreRunOptions) -> Action | None:
+def decide_how_to_stop_members(state: RestoreState, options: RestoreRunOptions) -> Action | None:
     """Return the next action that stops all members, so that their PVCs can be switched to other volumes.
 
     Return None once no member pod exists and no volume is mounted or attached.
     """
     if state.sts is not None and state.sts.replicas:
         if not state.history.scaled_to_zero:
-            return Scale(0)
+            return ScaleStatefulSet(0)
         subject = f"StatefulSet {state.journal.name}" if state.journal else "the StatefulSet"
         message = (
             f"Another user or controller scaled {subject} up to {state.sts.replicas} during the restore."
@@ -161,7 +163,7 @@ def decide_stop_members(state: RestoreState, options: RestoreRunOptions) -> Acti
         return Hold.from_reasons(Reason("scaled_back", message))
 
     if len(state.unready_pods) > 1 and state.sts is not None and state.sts.generation_observed:
-        return StopPod(state.unready_pods[-1])
+        return DeletePod(state.unready_pods[-1])
     if state.pod_names:
         message = f"These member pods have not terminated yet: {', '.join(state.pod_names)}."
         return wait_with_timeout(state, options, Reason("pod_terminating", message))
@@ -175,16 +177,18 @@ def decide_stop_members(state: RestoreState, options: RestoreRunOptions) -> Acti
     return None
 
 
-def decide_delete_pvc(state: RestoreState, options: RestoreRunOptions, pvc_name: str, ordinal: int) -> Action:
+def decide_how_to_delete_pvc(
+    state: RestoreState, options: RestoreRunOptions, pvc_name: str, ordinal: int
+) -> Action:
     """Return the action that deletes an existing PVC, or wait if its deletion is already in progress."""
     pvc = state.pvcs[pvc_name]
     if pvc.terminating and not names.has_guard_or_replacement_finalizer(pvc.finalizers):
         message = f"PVC {pvc_name} is still being deleted."
         return wait_with_timeout(state, options, Reason("claim_terminating", message, ordinal))
-    return Remove(pvc_name)
+    return DeletePvc(pvc_name)
 
 
-def decide_bind_volume(
+def decide_how_to_bind_volume(
     state: RestoreState, options: RestoreRunOptions, ordinal: int, pvc_name: str, volume_name: str
 ) -> Action | None:
     """Return the next action that binds an existing volume to a member's PVC.
@@ -214,32 +218,32 @@ def decide_bind_volume(
         )
         return Hold.from_reasons(Reason("volume_gone", message, ordinal))
     if (volume.pvc, volume.pvc_uid) != (pvc_name, ""):
-        return ReserveVolume(volume_name, pvc_name)
-    return CreateClaim(ordinal, volume_name)
+        return ReserveVolumeForPvc(volume_name, pvc_name)
+    return CreateMemberPvc(ordinal, volume_name)
 
 
-def update_history(
-    previous: RestoreHistory, state: RestoreState, action: Action, did_write: bool = False
-) -> RestoreHistory:
+def update_progress_tracker(
+    previous: RestoreProgressTracker, state: RestoreState, action: Action, did_write: bool = False
+) -> RestoreProgressTracker:
     """Return the restore's timers and flags, updated for the latest observation and action."""
     elapsed_seconds = 0.0 if previous.observed_at is None else state.at - previous.observed_at
     verified_seconds = 0.0
     if state.verification_failures == () and not did_write:
         verified_seconds = model.extend_observed_duration(previous.verified_seconds, elapsed_seconds)
     scaled_to_zero = previous.scaled_to_zero
-    if did_write and isinstance(action, Scale):
+    if did_write and isinstance(action, ScaleStatefulSet):
         scaled_to_zero = action.replicas == 0
 
     stall = model.update_stall_tracker(
         previous.stall,
-        _list_progress_facts(state),
+        _list_progress_indicators(state),
         min(elapsed_seconds, MAX_STALL_SECONDS_PER_POLL),
         did_write,
     )
-    return RestoreHistory(state.at, stall, verified_seconds, scaled_to_zero)
+    return RestoreProgressTracker(state.at, stall, verified_seconds, scaled_to_zero)
 
 
-def _list_progress_facts(state: RestoreState) -> t.Iterator[model.ProgressFact]:
+def _list_progress_indicators(state: RestoreState) -> t.Iterator[model.ProgressFact]:
     """Yield tuples (facts) that describe how far the restore or its rollback has got.
 
     The restore has made progress whenever a fact appears for the first time. A fact must therefore not
@@ -268,7 +272,7 @@ def _list_progress_facts(state: RestoreState) -> t.Iterator[model.ProgressFact]:
     for ordinal in journal.ordinals:
         for name in (journal.member_pvc_name(ordinal), journal.staging_pvc_name(ordinal)):
             pvc = state.pvcs.get(name)
-            yield "pvc", stage, name, *_summarize_pvc(pvc, restored_volumes, original_volumes)
+            yield "pvc", stage, name, *_summarize_pvc_status(pvc, restored_volumes, original_volumes)
 
     for name in restored_volumes | original_volumes:
         volume = state.volumes.get(name)
@@ -286,7 +290,7 @@ def _list_progress_facts(state: RestoreState) -> t.Iterator[model.ProgressFact]:
     yield "labelled_volumes", stage, len(state.retained_volumes), len(state.disposable_volumes)
 
 
-def _summarize_pvc(
+def _summarize_pvc_status(
     pvc: Pvc | None, restored_volumes: set[str], original_volumes: set[str]
 ) -> tuple[str, bool, bool]:
     """Return three facts about the PVC: its kind of volume, whether it is bound, and whether it is deleted.
@@ -304,7 +308,7 @@ def _summarize_pvc(
     return volume_kind, pvc.phase == "Bound", pvc.terminating
 
 
-class WriteJournal(t.NamedTuple):
+class SaveOriginalState(t.NamedTuple):
     """Save the cluster's original PVCs, replica count and NetworkPolicy in the restore journal.
 
     The action is repeated if any of these change before the members are stopped.
@@ -317,31 +321,31 @@ class RetainVolume(t.NamedTuple):
     volume: str
 
 
-class Copy(t.NamedTuple):
+class RestoreVolumes(t.NamedTuple):
     """Restore the backup to a new volume for each of these members, and verify every file."""
 
     ordinals: tuple[int, ...]
 
 
-class IsolateClients(t.NamedTuple):
+class BlockClients(t.NamedTuple):
     """Block clients from reaching the members, with a NetworkPolicy."""
 
 
-class RecordStopping(t.NamedTuple):
+class MarkMembersStopping(t.NamedTuple):
     """Save in the restore journal that the original members are being stopped.
 
     The members' last raft log indexes are saved too, to report which log entries are lost.
     """
 
 
-class Scale(t.NamedTuple):
+class ScaleStatefulSet(t.NamedTuple):
     """Set the StatefulSet's replica count."""
 
     replicas: int
     first_ordinal: int | None = None  # the lowest ordinal; None means the cluster's usual one
 
 
-class StopPod(t.NamedTuple):
+class DeletePod(t.NamedTuple):
     """Delete a member's pod directly, because a scale-down can get stuck.
 
     The StatefulSet controller does not delete an unready pod while a pod with a lower ordinal is unready too.
@@ -350,27 +354,27 @@ class StopPod(t.NamedTuple):
     pod: Pod
 
 
-class Remove(t.NamedTuple):
+class DeletePvc(t.NamedTuple):
     """Delete a PVC."""
 
     pvc: str
 
 
-class ReserveVolume(t.NamedTuple):
+class ReserveVolumeForPvc(t.NamedTuple):
     """Set a volume's claimRef, so that only this PVC can bind to it."""
 
     volume: str
     pvc: str
 
 
-class CreateClaim(t.NamedTuple):
+class CreateMemberPvc(t.NamedTuple):
     """Create a member's PVC for an existing volume."""
 
     ordinal: int
     volume: str
 
 
-class LabelKeptVolume(t.NamedTuple):
+class UpdateOriginalVolumeLabels(t.NamedTuple):
     """Mark an original volume as retained, or remove that mark if ``is_retained`` is False."""
 
     volume: str
@@ -378,82 +382,82 @@ class LabelKeptVolume(t.NamedTuple):
     is_retained: bool = True
 
 
-class CreateObject(t.NamedTuple):
+class RecreateMissingObject(t.NamedTuple):
     """Recreate a missing object from the backup manifest."""
 
     kind_and_name: str
 
 
-class RemoveLeftover(t.NamedTuple):
+class DeleteTemporaryObject(t.NamedTuple):
     """Delete a temporary Job or ConfigMap that a killed run left behind."""
 
     kind_and_name: str
 
 
-class UnmarkCopy(t.NamedTuple):
+class RemoveRestoreLabels(t.NamedTuple):
     """Remove the labels that mark a restored volume as safe to delete, because clients now write to it."""
 
     volume: str
 
 
-class RecordRollback(t.NamedTuple):
+class MarkRollbackStarted(t.NamedTuple):
     """Record in the journal that a rollback has started."""
 
 
-class Discard(t.NamedTuple):
+class DeleteRestoredVolume(t.NamedTuple):
     """Have Kubernetes delete a restored volume when its PVC is deleted, or at once if it has no PVC."""
 
     volume: str
 
 
-class DeleteSet(t.NamedTuple):
+class DeleteStatefulSet(t.NamedTuple):
     """Delete the StatefulSet that the restore created."""
 
 
-class RecordAdmission(t.NamedTuple):
+class MarkRestoreIrreversible(t.NamedTuple):
     """Save in the restore journal that clients are about to be unblocked.
 
     After this action, the restore can no longer be rolled back.
     """
 
 
-class AdmitClients(t.NamedTuple):
+class UnblockClients(t.NamedTuple):
     """Let clients connect again, by reverting the NetworkPolicy."""
 
 
-class RecordEnd(t.NamedTuple):
+class MarkRestoreEnded(t.NamedTuple):
     """Record in the journal whether the restore finished or was rolled back."""
 
     state: str
 
 
 @dataclass(frozen=True)
-class Done:
+class RestoreEnded:
     """The final action: the restore has finished or was rolled back."""
 
     state: str
 
 
 WriteAction: t.TypeAlias = (
-    WriteJournal
+    SaveOriginalState
     | RetainVolume
-    | Copy
-    | IsolateClients
-    | RecordStopping
-    | Scale
-    | StopPod
-    | Remove
-    | ReserveVolume
-    | CreateClaim
-    | LabelKeptVolume
-    | CreateObject
-    | RemoveLeftover
-    | UnmarkCopy
-    | RecordRollback
-    | Discard
-    | DeleteSet
-    | RecordAdmission
-    | AdmitClients
-    | RecordEnd
+    | RestoreVolumes
+    | BlockClients
+    | MarkMembersStopping
+    | ScaleStatefulSet
+    | DeletePod
+    | DeletePvc
+    | ReserveVolumeForPvc
+    | CreateMemberPvc
+    | UpdateOriginalVolumeLabels
+    | RecreateMissingObject
+    | DeleteTemporaryObject
+    | RemoveRestoreLabels
+    | MarkRollbackStarted
+    | DeleteRestoredVolume
+    | DeleteStatefulSet
+    | MarkRestoreIrreversible
+    | UnblockClients
+    | MarkRestoreEnded
 )
-Action: t.TypeAlias = WriteAction | Wait | Hold | Done
+Action: t.TypeAlias = WriteAction | Wait | Hold | RestoreEnded

@@ -26,7 +26,7 @@ from ..k8s.volume_specs import build_pvc
 from ..server.profiles import Profile
 from ..volumes import data_annotations
 from . import verify
-from .journal import RETAINED_ANNOTATION, Journal, build_restore_labels
+from .journal import RETAINED_ANNOTATION, RestoreJournal, build_restore_labels
 
 
 def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, template_name: str) -> Object:
@@ -56,7 +56,7 @@ def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, tem
     }
 
 
-def build_staging_pvc(journal: Journal, ordinal: int, snapshot_name: str) -> Object:
+def build_staging_pvc(journal: RestoreJournal, ordinal: int, snapshot_name: str) -> Object:
     """Return the temporary PVC into which a member's data is restored.
 
     :param snapshot_name: the VolumeSnapshot to use as the data source; empty for an empty volume.
@@ -66,7 +66,7 @@ def build_staging_pvc(journal: Journal, ordinal: int, snapshot_name: str) -> Obj
     )
 
 
-def build_member_pvc(journal: Journal, ordinal: int, volume_name: str) -> Object:
+def build_member_pvc(journal: RestoreJournal, ordinal: int, volume_name: str) -> Object:
     """Return a member's PVC that binds to an existing volume.
 
     If that volume is the member's original one, as in a rollback, the PVC is rebuilt as it was. It gets its
@@ -100,8 +100,8 @@ def summarize_pvc_for_journal(pvc: Object) -> Object:
     }
 
 
-def build_retained_volume_patch(
-    resource_version: str, journal: Journal, ordinal: int, is_retained: bool
+def build_label_patch_for_original_volume(
+    resource_version: str, journal: RestoreJournal, ordinal: int, is_retained: bool
 ) -> Object:
     """Return the patch that marks an original volume as retained, or that removes the mark."""
     qualified_pvc_name = f"{journal.namespace}/{journal.member_pvc_name(ordinal)}"
@@ -121,7 +121,7 @@ POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 
 
 @dataclass(frozen=True)
-class DrillJournal(Journal):
+class DrillJournal(RestoreJournal):
     """A restore journal for a drill (restore test), which lets the drill reuse the restore code.
 
     This journal is kept only in memory. It uses different PVC names and labels than a real restore.
@@ -344,7 +344,7 @@ def build_drill_statefulset(
     return drill_statefulset
 
 
-def build_drill_member_pvc(namespace: str, journal: Journal, ordinal: int, volume_name: str) -> Object:
+def build_drill_member_pvc(namespace: str, journal: RestoreJournal, ordinal: int, volume_name: str) -> Object:
     """Return the PVC through which a test member mounts its restored volume."""
     labels = build_drill_labels(journal.namespace, journal.name)
     pvc = build_pvc(namespace, journal.member_pvc_name(ordinal), labels, journal.like)

@@ -27,14 +27,14 @@ from ..volumes.model import parse_persistent_volume
 from . import journal as restore_journal
 from . import manifest_objects, objects, verify
 from .first_members import have_first_members_caught_up
-from .journal import Journal, JournalSigner, OriginalPvc
+from .journal import JournalSigner, OriginalPvc, RestoreJournal
 from .model import (
     POLICY_MISSING,
     POLICY_OPEN,
     POLICY_RESTRICTED,
-    RestoreHistory,
+    RestoreProgressTracker,
     RestoreState,
-    are_pvcs_bound_to,
+    are_pvcs_bound_to_volumes,
 )
 
 TEST_WRITE_KEY = "placement-center-restore"  # written to check that the restored members accept writes
@@ -69,7 +69,7 @@ class RestoreObserver:
     _target_log_indexes: dict[str, int] = field(default_factory=dict)
     _test_write_value: str = ""
 
-    def observe(self, history: RestoreHistory | None = None) -> RestoreState:
+    def observe(self, history: RestoreProgressTracker | None = None) -> RestoreState:
         """Read the journal and the cluster once, and return their state.
 
         :raises PcError: an object could not be read. A restore never acts on an incomplete observation.
@@ -119,8 +119,8 @@ class RestoreObserver:
             else None,
             pod_names=tuple(pod.name for pod in pods),
             unready_pods=tuple(pod for pod in pods if not pod.ready and not pod.terminating),
-            network_policy_state=self._classify_network_policy(journal),
-            history=history or RestoreHistory(),
+            network_policy_state=self._get_network_policy_state(journal),
+            history=history or RestoreProgressTracker(),
         )
         return (
             state
@@ -128,14 +128,14 @@ class RestoreObserver:
             else self._add_storage_state(state, journal, objects_by_kind, labelled_objects)
         )
 
-    def read_journal(self) -> Journal | None:
+    def read_journal(self) -> RestoreJournal | None:
         """Return the journal from the last observation, or None if there is no journal.
 
         :raises Refused: the journal cannot be trusted, or does not match the StatefulSet.
         """
         if self.raw_objects.journal_config_map is None:
             return None
-        journal = self.signer.read_and_verify(self.raw_objects.journal_config_map)
+        journal = self.signer.read_and_verify_journal(self.raw_objects.journal_config_map)
         statefulset = self.raw_objects.statefulset
         if (
             statefulset is not None
@@ -150,7 +150,7 @@ class RestoreObserver:
             raise Refused("journal_foreign", message, restore_journal.FOREIGN_JOURNAL_HINT)
         return journal
 
-    def build_initial_journal(self, journal: Journal) -> Journal:
+    def copy_cluster_state_into_journal(self, journal: RestoreJournal) -> RestoreJournal:
         """Return a copy of the restore journal that also describes the cluster as it is now.
 
         The copy contains the current PVCs, replica count and NetworkPolicy, which a rollback would bring
@@ -195,7 +195,7 @@ class RestoreObserver:
         owner = (claim_ref.get("namespace"), claim_ref.get("name"))
         return volume_name if owner == (self.cluster_observer.namespace, metadata["name"]) else ""
 
-    def _find_original_network_policy(self, journal: Journal) -> Object:
+    def _find_original_network_policy(self, journal: RestoreJournal) -> Object:
         """Return the cluster's NetworkPolicy as it was before the restore blocked clients.
 
         Return an empty dict if the cluster has no NetworkPolicy.
@@ -206,12 +206,12 @@ class RestoreObserver:
 
         if journal.policy or not self.manifest:
             return journal.policy
-        saved_policy = manifest_objects.index_by_kind_and_name(self.manifest).get(
+        saved_policy = manifest_objects.index_objects_by_kind_and_name(self.manifest).get(
             f"NetworkPolicy/{journal.name}"
         )
         return {"spec": saved_policy["spec"]} if saved_policy else {}
 
-    def _classify_network_policy(self, journal: Journal | None) -> str:
+    def _get_network_policy_state(self, journal: RestoreJournal | None) -> str:
         name = self.cluster_observer.name
         policy = self.raw_objects.network_policies.get(name)
         if policy is not None:
@@ -223,7 +223,7 @@ class RestoreObserver:
     def _add_storage_state(
         self,
         state: RestoreState,
-        journal: Journal,
+        journal: RestoreJournal,
         objects_by_kind: t.Mapping[str, list[Object]],
         labelled_objects: list[Object],
     ) -> RestoreState:
@@ -244,7 +244,7 @@ class RestoreObserver:
         cluster_volumes = {
             name: volume
             for name, volume in self.raw_objects.volumes.items()
-            if restore_journal.is_cluster_volume(journal, volume)
+            if restore_journal.is_volume_owned_by_cluster(journal, volume)
         }
         journal_volumes = {*journal.new.values(), *(original.volume for original in journal.old.values())}
 
@@ -267,28 +267,32 @@ class RestoreObserver:
                 journal_volumes & self.raw_objects.volumes.keys() - cluster_volumes.keys()
             ),
             retained_volumes=frozenset(
-                name for name, volume in cluster_volumes.items() if restore_journal.is_marked_retained(volume)
+                name
+                for name, volume in cluster_volumes.items()
+                if restore_journal.has_retained_volume_annotation(volume)
             ),
             disposable_volumes=frozenset(
                 name
                 for name, volume in cluster_volumes.items()
-                if restore_journal.is_disposable_volume(journal, volume)
+                if restore_journal.is_volume_safe_to_delete(journal, volume)
             ),
             pods_by_pvc=pods_by_pvc,
             attached_volumes=frozenset(attached_volumes & cluster_volumes.keys()),
             temporary_objects=_list_temporary_objects(labelled_objects, journal),
-            is_journal_current=self.build_initial_journal(journal) == journal,
+            is_journal_current=self.copy_cluster_state_into_journal(journal) == journal,
         )
         return self._add_member_state(state, journal)
 
-    def _add_member_state(self, state: RestoreState, journal: Journal) -> RestoreState:
+    def _add_member_state(self, state: RestoreState, journal: RestoreJournal) -> RestoreState:
         """Query the members, and return a copy of the state that includes their status.
 
         The members are queried only if the current step of the restore needs their status.
         """
         are_volumes_restored = len(journal.new) == journal.replicas
         are_pvcs_swapped = (
-            bool(journal.new) and are_volumes_restored and are_pvcs_bound_to(state, journal, journal.new)
+            bool(journal.new)
+            and are_volumes_restored
+            and are_pvcs_bound_to_volumes(state, journal, journal.new)
         )
 
         if are_volumes_restored and self.manifest and not (journal.ended or journal.back):
@@ -319,7 +323,7 @@ class RestoreObserver:
             )
         return state
 
-    def _find_verification_failures(self, journal: Journal) -> tuple[Reason, ...]:
+    def _find_verification_failures(self, journal: RestoreJournal) -> tuple[Reason, ...]:
         """Compare the restored members with the backup, and return the failures; empty if there are none.
 
         The checks run in this order and stop at the first check that fails:
@@ -340,7 +344,7 @@ class RestoreObserver:
         pod_names = {member.ordinal: f"{journal.name}-{member.ordinal}" for member in observation.members}
         marker = self.manifest.get("canary")
         if marker:
-            failures = verify.check_marker_values(
+            failures = verify.check_members_return_test_value(
                 marker, self._read_key_from_members(pod_names, marker["key"])
             )
             if failures:
@@ -355,7 +359,7 @@ class RestoreObserver:
             except Refused as exc:
                 return (Reason(exc.reason, str(exc)),)
             self._test_write_value = journal.run
-        return verify.check_marker_values(
+        return verify.check_members_return_test_value(
             {"key": TEST_WRITE_KEY, "value": journal.run},
             self._read_key_from_members(pod_names, TEST_WRITE_KEY),
         )
@@ -388,7 +392,7 @@ class RestoreObserver:
         return values
 
 
-def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: Journal) -> tuple[str, ...]:
+def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: RestoreJournal) -> tuple[str, ...]:
     """Return the Jobs and ConfigMaps that this restore created, as ``kind/name`` strings.
 
     The ConfigMap that stores the restore journal is not included.

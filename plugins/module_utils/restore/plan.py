@@ -29,7 +29,7 @@ from ..server.profiles import PROFILES, Profile
 from ..untrusted import has_typed_keys
 from ..volumes.model import EBS_PROVISIONERS
 from . import manifest_objects, model, objects, verify
-from .journal import Journal
+from .journal import RestoreJournal
 from .model import RestoreState
 
 # Reason code -> a clause that follows "Cannot use backup ID: ".
@@ -44,7 +44,7 @@ MANIFEST_PROBLEM_MESSAGES = {
 
 
 @dataclass(frozen=True)
-class RestoreTarget:
+class TargetClusterState:
     """The facts about the cluster to restore into that the precondition checks need."""
 
     namespace: str
@@ -69,7 +69,7 @@ class RestoreOptions:
     is_quorum_recovery: bool = False  # the ``recover`` playbook chose the backup; no user confirmed its ID
 
 
-def resolve_profile(manifest: t.Mapping[str, t.Any], requested_name: str) -> Profile:
+def resolve_server_profile(manifest: t.Mapping[str, t.Any], requested_name: str) -> Profile:
     """Return the server profile (the settings for one server version) to use for the restore.
 
     If ``requested_name`` is ``auto``, return the profile with which the backup was made. If the profile's
@@ -86,7 +86,7 @@ def resolve_profile(manifest: t.Mapping[str, t.Any], requested_name: str) -> Pro
         return profile
 
 
-def check_backup_profile(manifest: t.Mapping[str, t.Any], profile: Profile) -> list[Refused]:
+def check_server_profile_matches_backup(manifest: t.Mapping[str, t.Any], profile: Profile) -> list[Refused]:
     """Return an error if the backup was made with a different server profile; else an empty list.
 
     A server profile holds the settings for one server version.
@@ -116,19 +116,19 @@ def check_manifest_usable(backup_id: str, problem_code: str, options: RestoreOpt
 
 
 def check_preconditions(
-    manifest: t.Mapping[str, t.Any], target: RestoreTarget, options: RestoreOptions
+    manifest: t.Mapping[str, t.Any], target: TargetClusterState, options: RestoreOptions
 ) -> list[Refused]:
     """Return every failed precondition. An empty list means that the restore can start."""
     return [
-        *_check_cluster_identity(manifest, target, options),
-        *_check_statefulset(manifest, target, options),
+        *_check_backup_belongs_to_cluster(manifest, target, options),
+        *_check_statefulset_can_be_restored(manifest, target, options),
         *_check_storage_class_and_quota(manifest, target),
         *_check_backup_readable(target),
     ]
 
 
-def _check_cluster_identity(
-    manifest: t.Mapping[str, t.Any], target: RestoreTarget, options: RestoreOptions
+def _check_backup_belongs_to_cluster(
+    manifest: t.Mapping[str, t.Any], target: TargetClusterState, options: RestoreOptions
 ) -> t.Iterator[Refused]:
     """Yield an error for each mismatch between the backup and the target cluster, such as its name.
 
@@ -161,11 +161,11 @@ def _check_cluster_identity(
             f"Cannot use backup {manifest['id']} to recover from a lost quorum: that recovery needs a copy of"
             " a surviving member's volume, and this backup is an ordinary backup.",
         )
-    yield from check_backup_profile(manifest, options.profile)
+    yield from check_server_profile_matches_backup(manifest, options.profile)
 
 
-def _check_statefulset(
-    manifest: t.Mapping[str, t.Any], target: RestoreTarget, options: RestoreOptions
+def _check_statefulset_can_be_restored(
+    manifest: t.Mapping[str, t.Any], target: TargetClusterState, options: RestoreOptions
 ) -> t.Iterator[Refused]:
     statefulset = target.statefulset
     cluster = manifest["cluster"]
@@ -231,7 +231,7 @@ def _check_statefulset(
 
 
 def _check_storage_class_and_quota(
-    manifest: t.Mapping[str, t.Any], target: RestoreTarget
+    manifest: t.Mapping[str, t.Any], target: TargetClusterState
 ) -> t.Iterator[Refused]:
     statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
     if statefulset is None or not statefulset["spec"].get("volumeClaimTemplates"):
@@ -271,7 +271,7 @@ def _check_storage_class_and_quota(
         yield Refused("quota_exceeded", message, "Raise the ResourceQuota for the duration of the restore.")
 
 
-def _check_backup_readable(target: RestoreTarget) -> t.Iterator[Refused]:
+def _check_backup_readable(target: TargetClusterState) -> t.Iterator[Refused]:
     if target.snapshot_problem:
         yield Refused(
             "snapshot_gone", f"Cannot use the backup's snapshot: {end_sentence(target.snapshot_problem)}"
@@ -342,7 +342,7 @@ VERIFICATION_LEVEL_DESCRIPTIONS = {
 
 def format_restore_plan(
     manifest: t.Mapping[str, t.Any],
-    journal: Journal,
+    journal: RestoreJournal,
     objects_to_recreate: t.Sequence[str],
     lost_log_entries: t.Sequence[Object],
     resumed_stage: str,
@@ -385,7 +385,7 @@ def format_restore_plan(
             new_volume += f" with the backed-up data of member {source_ordinal}"
         lines.append(f"  PVC {journal.member_pvc_name(ordinal)} {new_volume}; {old_volume}")
 
-    saved_objects = manifest_objects.index_by_kind_and_name(manifest)
+    saved_objects = manifest_objects.index_objects_by_kind_and_name(manifest)
     for kind_and_name in objects_to_recreate:
         images = (
             manifest_objects.list_container_images(saved_objects[kind_and_name])
@@ -404,7 +404,7 @@ def format_restore_plan(
     return lines
 
 
-def format_rollback_plan(state: RestoreState, journal: Journal) -> list[str]:
+def format_rollback_plan(state: RestoreState, journal: RestoreJournal) -> list[str]:
     """Return the lines of the rollback plan: which volume each PVC gets back, and what is deleted."""
     cluster = f"{journal.namespace}/{journal.name}"
     stage = describe_restore_stage(journal)
@@ -430,7 +430,7 @@ def format_rollback_plan(state: RestoreState, journal: Journal) -> list[str]:
     return lines
 
 
-def format_confirmation_prompt(journal: Journal) -> str:
+def format_confirmation_prompt(journal: RestoreJournal) -> str:
     """Return the line that tells the user which values confirm the restore or the rollback."""
     return (
         f"To carry out this plan, run the playbook again with pc_confirm={journal.name} and"
@@ -439,7 +439,7 @@ def format_confirmation_prompt(journal: Journal) -> str:
     )
 
 
-def describe_restore_stage(journal: Journal) -> str:
+def describe_restore_stage(journal: RestoreJournal) -> str:
     """Return a short clause that says how far the restore has progressed."""
     if journal.ended:
         return journal.ended
@@ -482,7 +482,7 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
     journal = state.journal
     name = journal.name if journal else ""
     formatters: dict[type, t.Callable[[t.Any], str]] = {
-        model.WriteJournal: lambda _action: (
+        model.SaveOriginalState: lambda _action: (
             "recording the cluster's current state in the restore journal, before anything is changed"
             if journal is None or journal.ended
             else ""
@@ -490,32 +490,32 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
         model.RetainVolume: lambda action: (
             f"setting the reclaim policy of volume {action.volume} to Retain, so that it outlives its PVC"
         ),
-        model.Copy: lambda action: (
+        model.RestoreVolumes: lambda action: (
             f"restoring the backup to new volumes for {format_member_list(action.ordinals)}; no member is"
             " stopped during this step"
         ),
-        model.IsolateClients: lambda _action: (
+        model.BlockClients: lambda _action: (
             "blocking client connections; the members can still reach each other"
         ),
-        model.Scale: lambda action: (
+        model.ScaleStatefulSet: lambda action: (
             f"scaling StatefulSet {name} to {action.replicas} replicas"
             if action.replicas
             else f"scaling StatefulSet {name} to zero to stop all members"
         ),
-        model.Remove: lambda action: (
+        model.DeletePvc: lambda action: (
             f"deleting PVC {action.pvc}; the member's original volume is kept"
             if not action.pvc.startswith(f"{name}-b-")
             else ""
         ),
-        model.CreateClaim: lambda action: (
+        model.CreateMemberPvc: lambda action: (
             f"creating PVC {journal.member_pvc_name(action.ordinal) if journal else ''} for volume"
             f" {action.volume}"
         ),
-        model.CreateObject: lambda action: f"recreating {action.kind_and_name}",
-        model.RecordRollback: lambda _action: (
+        model.RecreateMissingObject: lambda action: f"recreating {action.kind_and_name}",
+        model.MarkRollbackStarted: lambda _action: (
             "rolling back the restore: every PVC gets its original volume back"
         ),
-        model.RecordAdmission: lambda _action: (
+        model.MarkRestoreIrreversible: lambda _action: (
             "allowing clients to connect again, because every member matches the backup manifest and has"
             " applied a test write"
         ),
@@ -525,7 +525,7 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
     return formatter(action) if formatter else ""
 
 
-def list_retained_volumes(journal: Journal, existing_volumes: t.Container[str]) -> list[Object]:
+def list_retained_volumes(journal: RestoreJournal, existing_volumes: t.Container[str]) -> list[Object]:
     """Return one dict for each original volume that still exists after the restore.
 
     Each dict includes the kubectl command that deletes the volume and its data.

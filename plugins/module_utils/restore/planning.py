@@ -25,8 +25,8 @@ from ..server.shard_calls import read_shards
 from ..server.shards import Shard
 from . import backup_source, manifest_objects, message_coverage, objects, verify
 from . import plan as restore_plan
-from .journal import DONE, Journal, JournalSigner
-from .model import RestoreState, check_for_foreign_volumes, restored_cluster_exists
+from .journal import DONE, JournalSigner, RestoreJournal
+from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
 from .observe import RestoreObserver
 
 
@@ -35,7 +35,9 @@ class RestorePlan:
     """What a restore or a rollback would do."""
 
     manifest: Object  # empty for a rollback, which reads no backup
-    journal: Journal  # the journal of the restore in progress, or the one that a new restore would write
+    journal: (
+        RestoreJournal  # the journal of the restore in progress, or the one that a new restore would write
+    )
     signer: JournalSigner
     lines: tuple[str, ...]
     lost_log_entries: tuple[Object, ...] = ()
@@ -67,7 +69,7 @@ def validate_options(ctx: ModuleContext) -> None:
         )
 
 
-def _is_confirmed(ctx: ModuleContext, backup_id: str) -> bool:
+def _has_user_confirmed(ctx: ModuleContext, backup_id: str) -> bool:
     """Return whether the user confirmed both the cluster name and the backup ID. False in check mode.
 
     :raises BadInput: the user confirmed a different backup ID.
@@ -84,9 +86,9 @@ def _is_confirmed(ctx: ModuleContext, backup_id: str) -> bool:
     return bool(params["confirm_name"] and params["confirm_id"]) and not ctx.check_mode
 
 
-def _read_journal_and_signer(
+def _read_journal_and_build_signer(
     ctx: ModuleContext, keys: SigningKeys | None
-) -> tuple[Journal | None, JournalSigner]:
+) -> tuple[RestoreJournal | None, JournalSigner]:
     """Read the restore journal from its ConfigMap, and return it with a JournalSigner for this cluster.
 
     The journal is None if the ConfigMap does not exist.
@@ -99,7 +101,7 @@ def _read_journal_and_signer(
     accepted_unsigned_text = journal_text if ctx.params["accept_unsigned"] else ""
 
     signer = JournalSigner(ctx.namespace, ctx.name, keys or (), accepted_unsigned_text)
-    journal = signer.read_and_verify(config_map) if config_map else None
+    journal = signer.read_and_verify_journal(config_map) if config_map else None
     return journal, signer
 
 
@@ -109,24 +111,24 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     :raises Refused: a precondition failed.
     """
     params = ctx.params
-    stored_journal, signer = _read_journal_and_signer(ctx, keys)
+    stored_journal, signer = _read_journal_and_build_signer(ctx, keys)
     unfinished_journal = stored_journal if stored_journal is not None and not stored_journal.ended else None
     backup_id = params["backup_id"]
     if unfinished_journal is not None:
-        _check_can_resume(unfinished_journal, backup_id)
+        _check_restore_can_resume(unfinished_journal, backup_id)
         backup_id = unfinished_journal.backup
 
     backup, problem_code = backup_source.find_backup(
         ctx, backup_id, keys, params["accept_unsigned"], progress
     )
     manifest = backup.manifest
-    profile = restore_plan.resolve_profile(manifest, params["profile"])
+    profile = restore_plan.resolve_server_profile(manifest, params["profile"])
     options = restore_plan.RestoreOptions(
         profile, params["clone"], params["accept_unsigned"], params["recovery"]
     )
     raise_first(restore_plan.check_manifest_usable(backup.id, problem_code, options))
-    raise_first(manifest_objects.check_for_foreign_objects(manifest, ctx.name))
-    target = backup_source.read_restore_target(ctx, manifest, progress, unfinished_journal is not None)
+    raise_first(manifest_objects.check_for_unexpected_objects(manifest, ctx.name))
+    target = backup_source.read_target_cluster_state(ctx, manifest, progress, unfinished_journal is not None)
     refusals = restore_plan.check_preconditions(manifest, target, options)
     statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
     if statefulset is None:
@@ -148,10 +150,10 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     if problem_code:
         problem = restore_plan.MANIFEST_PROBLEM_MESSAGES[problem_code]
         warnings += (Reason(problem_code, f"Backup {backup.id} is accepted although {problem}."),)
-    return replace(plan, confirmed=_is_confirmed(ctx, backup.id), warnings=warnings)
+    return replace(plan, confirmed=_has_user_confirmed(ctx, backup.id), warnings=warnings)
 
 
-def _check_can_resume(journal: Journal, requested_backup_id: str) -> None:
+def _check_restore_can_resume(journal: RestoreJournal, requested_backup_id: str) -> None:
     """Raise Refused if the unfinished restore is being rolled back, or uses a different backup."""
     message = (
         f"Cannot start a new restore: the restore from backup {journal.backup}, started at {journal.began},"
@@ -167,8 +169,8 @@ def _build_plan_from_cluster_state(
     ctx: ModuleContext,
     backup: StoredBackup,
     manifest: Object,
-    journal: Journal,
-    stored_journal: Journal | None,
+    journal: RestoreJournal,
+    stored_journal: RestoreJournal | None,
     signer: JournalSigner,
 ) -> RestorePlan:
     """Observe the cluster and return the restore plan.
@@ -179,14 +181,14 @@ def _build_plan_from_cluster_state(
     :param journal: the journal of the restore to plan, either new or unfinished.
     :param stored_journal: the journal in the ConfigMap, which may be from a restore that has ended.
     """
-    observer = build_observer(ctx, manifest, signer)
-    state = _observe_and_check_volumes(observer, is_rollback=False)
+    observer = build_restore_observer(ctx, manifest, signer)
+    state = _observe_cluster_and_check_volume_ownership(observer, is_rollback=False)
     observation = (
         observer.cluster_observer.observe()
         if observer.raw_objects.statefulset and not journal.stopped
         else None
     )
-    planned_journal = journal if journal.stopped else observer.build_initial_journal(journal)
+    planned_journal = journal if journal.stopped else observer.copy_cluster_state_into_journal(journal)
     missing_objects = observer.list_missing_objects()
 
     must_repeat = ctx.params["again"] or (
@@ -217,8 +219,8 @@ def _build_plan_from_cluster_state(
     last_log_indexes = verify.read_highest_log_indexes(observation) if observation else journal.newest
     lost_log_entries = restore_plan.list_lost_log_entries(manifest, last_log_indexes)
     resumed_stage = restore_plan.describe_restore_stage(journal) if journal is stored_journal else ""
-    warnings = message_coverage.list_warnings(
-        manifest, _read_current_shards(observer.cluster_observer, observation, manifest)
+    warnings = message_coverage.list_message_loss_warnings(
+        manifest, _read_current_message_shards(observer.cluster_observer, observation, manifest)
     )
     lines = restore_plan.format_restore_plan(
         manifest,
@@ -244,7 +246,7 @@ def _build_plan_from_cluster_state(
     )
 
 
-def _read_current_shards(
+def _read_current_message_shards(
     observer: Observer, observation: Observation | None, manifest: Object
 ) -> list[Shard] | None:
     """Ask the running members for the cluster's message shards, and return the shards.
@@ -262,13 +264,13 @@ def _read_current_shards(
     return max(filter(None, shard_lists), key=len, default=None)
 
 
-def _observe_and_check_volumes(observer: RestoreObserver, is_rollback: bool) -> RestoreState:
+def _observe_cluster_and_check_volume_ownership(observer: RestoreObserver, is_rollback: bool) -> RestoreState:
     """Observe the cluster once and return the state.
 
     :raises Refused: the journal lists volumes that do not belong to this cluster.
     """
     state = observer.observe()
-    reason = check_for_foreign_volumes(state, is_rollback)
+    reason = check_volumes_belong_to_cluster(state, is_rollback)
     if reason is not None:
         raise Refused(reason.code, reason.message)
     return state
@@ -279,7 +281,7 @@ def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: 
 
     :raises Refused: no restore is in progress, or clients can already write to the restored cluster.
     """
-    journal, signer = _read_journal_and_signer(ctx, keys)
+    journal, signer = _read_journal_and_build_signer(ctx, keys)
     cluster = f"{ctx.namespace}/{ctx.name}"
     if journal is None or (journal.ended and not journal.opened):
         raise Refused(
@@ -294,20 +296,23 @@ def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: 
         raise Refused("restore_opened", message)
 
     lines = restore_plan.format_rollback_plan(
-        _observe_and_check_volumes(build_observer(ctx, {}, signer), is_rollback=True), journal
+        _observe_cluster_and_check_volume_ownership(
+            build_restore_observer(ctx, {}, signer), is_rollback=True
+        ),
+        journal,
     )
     for line in lines:
         progress.log(line)
-    return RestorePlan({}, journal, signer, tuple(lines), confirmed=_is_confirmed(ctx, journal.backup))
+    return RestorePlan({}, journal, signer, tuple(lines), confirmed=_has_user_confirmed(ctx, journal.backup))
 
 
-def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object) -> Journal:
+def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object) -> RestoreJournal:
     """Return the journal (saved progress) for a new restore.
 
     The cluster's original PVCs, replica count and NetworkPolicy are added later, after they are observed.
     """
     template_name = names.find_data_pvc_template(statefulset)
-    return Journal(
+    return RestoreJournal(
         backup=manifest["id"],
         run=secrets.token_hex(4),
         began=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
@@ -321,17 +326,17 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
     )
 
 
-def find_profile(ctx: ModuleContext, manifest: Object) -> Profile:
+def find_server_profile(ctx: ModuleContext, manifest: Object) -> Profile:
     """Return the server profile (the settings for one server version) for this run.
 
     A restore uses the backup's profile. A rollback has no backup manifest, so it uses the StatefulSet's.
     """
-    return restore_plan.resolve_profile(manifest, ctx.params["profile"]) if manifest else ctx.profile
+    return restore_plan.resolve_server_profile(manifest, ctx.params["profile"]) if manifest else ctx.profile
 
 
-def build_observer(ctx: ModuleContext, manifest: Object, signer: JournalSigner) -> RestoreObserver:
+def build_restore_observer(ctx: ModuleContext, manifest: Object, signer: JournalSigner) -> RestoreObserver:
     """Return the observer for a restore. Pass an empty manifest for a rollback."""
-    profile = find_profile(ctx, manifest)
+    profile = find_server_profile(ctx, manifest)
     kv_client = KeyValueClient(ctx.kube, ctx.namespace, profile)
     return RestoreObserver(
         ctx.kube, ctx.new_observer(profile), ctx.health_limits(profile), kv_client, manifest, signer

@@ -26,14 +26,14 @@ from . import journal as restore_journal
 from . import plan as restore_plan
 from .act import RestoreExecutor, RestoreOperation
 from .backup_source import VolumeRestorer
-from .journal import DONE, ROLLED_BACK, Journal
+from .journal import DONE, ROLLED_BACK, RestoreJournal
 from .model import RestoreRunOptions, RestoreState
 from .planning import (
     RestorePlan,
-    build_observer,
+    build_restore_observer,
     build_restore_plan,
     build_rollback_plan,
-    find_profile,
+    find_server_profile,
     validate_options,
 )
 
@@ -96,7 +96,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
             " this account is not allowed to read those addresses."
         )
         if operation.options.can_isolate_clients:
-            message = operation.executor.describe_remaining_client_access()
+            message = operation.executor.describe_clients_not_blocked()
         if message:
             warnings = (*self._plan.warnings, Reason("clients_not_kept_away", message))
             self._plan = replace(self._plan, warnings=warnings)
@@ -145,10 +145,10 @@ class _RestoreProcedure(Procedure[RestoreState]):
         """
         if ended.action.state == DONE:
             ctx = self._ctx
-            self.add_concerns(_store_manifest_in_namespace(ctx, self._plan))
+            self.add_concerns(_store_backup_manifest_in_namespace(ctx, self._plan))
             self.add_concerns(
                 data_annotations_act.try_annotate_new_pvcs(
-                    ctx.new_observer(find_profile(ctx, self._plan.manifest))
+                    ctx.new_observer(find_server_profile(ctx, self._plan.manifest))
                 )
             )
 
@@ -156,12 +156,12 @@ class _RestoreProcedure(Procedure[RestoreState]):
 def _build_restore_operation(run: RunContext, plan: RestorePlan) -> RestoreOperation:
     ctx, kube, params = run.ctx, run.kube, run.ctx.params
     manifest, journal = plan.manifest, plan.journal
-    mover = backup_source.build_mover(
+    mover = backup_source.build_mover_config_for_backup(
         ctx, restore_journal.build_restore_labels(ctx.name, journal.backup), manifest
     )
     job_runner = JobRunner(kube, mover, run.log, run.waiter, adopt_existing_job=True)
     api_server_cidrs = list_api_server_cidrs_if_allowed(kube)
-    observer = build_observer(ctx, manifest, plan.signer)
+    observer = build_restore_observer(ctx, manifest, plan.signer)
     volume_restorer = VolumeRestorer(kube, job_runner, manifest, observer.cluster_observer.profile, run.log)
 
     options = RestoreRunOptions(
@@ -178,7 +178,7 @@ def _build_restore_operation(run: RunContext, plan: RestorePlan) -> RestoreOpera
     )
 
 
-def _build_result(plan: RestorePlan, journal: Journal, existing_volumes: t.Container[str]) -> Object:
+def _build_result(plan: RestorePlan, journal: RestoreJournal, existing_volumes: t.Container[str]) -> Object:
     manifest = plan.manifest
     backup: Object = {"id": journal.backup}
     lost_log_entries = list(plan.lost_log_entries)
@@ -202,7 +202,7 @@ def _format_warnings(reasons: t.Iterable[Reason]) -> list[Object]:
     return [reason.to_dict("code", "message") for reason in reasons]
 
 
-def _store_manifest_in_namespace(ctx: ModuleContext, plan: RestorePlan) -> tuple[Reason, ...]:
+def _store_backup_manifest_in_namespace(ctx: ModuleContext, plan: RestorePlan) -> tuple[Reason, ...]:
     """Copy the backup manifest into the cluster's namespace if it was found only in the backup repository.
 
     Return a warning if the copy fails, and otherwise an empty tuple.

@@ -39,7 +39,7 @@ class MemberIdentity(t.NamedTuple):
     address: str
 
 
-def list_identity_file_paths(
+def list_files_containing_member_id(
     manifest: t.Mapping[str, t.Any], candidate_paths: t.Sequence[str]
 ) -> tuple[str, ...]:
     """Return the paths of the backed-up files that contain the member ID (identity files).
@@ -59,7 +59,7 @@ def read_member_identities(manifest: t.Mapping[str, t.Any]) -> dict[int, MemberI
     return identities
 
 
-def rewrite_identity_file(text: str, source: MemberIdentity, target: MemberIdentity) -> str | None:
+def replace_member_id_in_file(text: str, source: MemberIdentity, target: MemberIdentity) -> str | None:
     """Return the file's text with the source member's identity replaced by the target member's.
 
     Return None if the text does not contain the source member's raft ID, because it is then unclear what to
@@ -82,7 +82,7 @@ def _rewrite_node_id_line(text: str, source: MemberIdentity, target: MemberIdent
     return rewritten_text.replace(f'"{source.address}"', f'"{target.address}"')
 
 
-def split_log_into_files(
+def extract_files_from_job_log(
     log: str, separator: str, manifest: t.Mapping[str, t.Any], paths: t.Sequence[str]
 ) -> dict[str, str] | None:
     """Split the log of a Job that printed several files, and return their contents by path.
@@ -115,7 +115,7 @@ def build_expected_file_list(manifest: t.Mapping[str, t.Any], rewritten_files: t
     return {"files": rows}
 
 
-def build_identity_config_map_data(
+def build_config_map_data_for_member_id_files(
     rewritten_files: t.Mapping[str, str], original_files: t.Mapping[str, str]
 ) -> dict[str, str]:
     """Return ConfigMap data with the files that contain the member ID, both rewritten and as backed up."""
@@ -126,7 +126,7 @@ def build_identity_config_map_data(
     return rewritten_data | original_data
 
 
-def read_original_identity_files(
+def read_original_member_id_files(
     config_map_data: t.Mapping[str, str], manifest: t.Mapping[str, t.Any], paths: t.Sequence[str]
 ) -> dict[str, str] | None:
     """Read the backed-up versions of the files that contain the member ID from ConfigMap data.
@@ -174,7 +174,7 @@ def check_raft_state(
                 failures.append(Reason("no_leader", message, group=group))
             continue
 
-        failures += _check_group_against_manifest(
+        failures += _check_raft_group_matches_backup(
             group, leader_status, expected, manifest["fence"].get(group, 0)
         )
         failures += _check_members_caught_up(group, observation, target_indexes.get(group))
@@ -189,7 +189,7 @@ def read_leader_log_indexes(observation: Observation, health: Health) -> dict[st
     }
 
 
-def _check_group_against_manifest(
+def _check_raft_group_matches_backup(
     group: str, leader_status: RaftGroupView, expected: t.Mapping[str, t.Any], backup_commit_index: int
 ) -> t.Iterator[Reason]:
     voters = [sorted(config) for config in leader_status.voters]
@@ -228,7 +228,9 @@ def _check_members_caught_up(
         yield Reason("lagging", message, member.ordinal, group)
 
 
-def check_marker_values(marker: t.Mapping[str, str], values: MarkerValuesByOrdinal) -> tuple[Reason, ...]:
+def check_members_return_test_value(
+    marker: t.Mapping[str, str], values: MarkerValuesByOrdinal
+) -> tuple[Reason, ...]:
     """Return a failure for each member that did not return the expected value for a test key.
 
     :param marker: the test ``key`` and its expected ``value``.

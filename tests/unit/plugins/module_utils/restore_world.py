@@ -23,15 +23,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
-    Journal,
     OriginalPvc,
+    RestoreJournal,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
     POLICY_OPEN,
     POLICY_RESTRICTED,
-    RestoreHistory,
+    RestoreProgressTracker,
     RestoreState,
-    are_pvcs_bound_to,
+    are_pvcs_bound_to_volumes,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
     PersistentVolumeView,
@@ -39,7 +39,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 
 PVC_SETTINGS = {"size": "1Gi", "class": "ssd", "mode": "ReadWriteOnce", "labels": {}}
 # The journal of a new restore of the three-member cluster ns/pc.
-WANTED = Journal(
+WANTED = RestoreJournal(
     "20261125-070501-4f3a", "new", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, PVC_SETTINGS
 )
 MISSING_SERVICE = "Service/pc"
@@ -86,7 +86,7 @@ class World:
         self.replicas: int | None = (3 if running else 0) if has_statefulset else None
         self.pods: set[int] = set()
         self.first_ordinal = 0
-        self.journal: Journal | None = None
+        self.journal: RestoreJournal | None = None
         self.policy = POLICY_OPEN
         self.missing_objects = [MISSING_SERVICE] if not has_statefulset else []
         self.temporary_objects = set[str]()
@@ -103,7 +103,7 @@ class World:
 
     # Observation
 
-    def observe(self, history: RestoreHistory) -> RestoreState:
+    def observe(self, history: RestoreProgressTracker) -> RestoreState:
         """Advance by one tick and return the state that a restore would observe."""
         self.tick()
         journal = self.journal
@@ -154,7 +154,7 @@ class World:
         )
         if journal is None:
             return state
-        are_pvcs_swapped = len(journal.new) == 3 and are_pvcs_bound_to(state, journal, journal.new)
+        are_pvcs_swapped = len(journal.new) == 3 and are_pvcs_bound_to_volumes(state, journal, journal.new)
         can_verify = are_pvcs_swapped and self.replicas == 3
         return replace(
             state,
@@ -180,7 +180,7 @@ class World:
         """Return the phase of the PVC, which the simulation also uses for its volume."""
         return "Bound" if self.is_bound(pvc_name) else "Pending"
 
-    def build_initial_journal(self, journal: Journal) -> Journal:
+    def build_initial_journal(self, journal: RestoreJournal) -> RestoreJournal:
         """Return the journal with the current PVCs and replica count as the originals."""
         original_pvcs = {
             ordinal: OriginalPvc({"uid": pvc.uid, "spec": {}}, pvc.volume)
@@ -240,9 +240,9 @@ class World:
     def act(self, action: model.Action, max_copy_steps: int = 99) -> bool:
         """Carry out the action, and return whether it was a completed write.
 
-        :param max_copy_steps: a Copy action is interrupted after this many steps, as in a killed run.
+        :param max_copy_steps: a RestoreVolumes action is interrupted after this many steps, as if killed.
         """
-        if isinstance(action, model.Copy):
+        if isinstance(action, model.RestoreVolumes):
             for index, step in enumerate(self.list_copy_steps(action.ordinals)):
                 if index >= max_copy_steps:
                     return False
@@ -254,7 +254,7 @@ class World:
         return handler is not None
 
     def list_copy_steps(self, ordinals: t.Sequence[int]) -> t.Iterator[t.Callable[[], None]]:
-        """Yield one function for each API write of a Copy action."""
+        """Yield one function for each API write of a RestoreVolumes action."""
         for ordinal in ordinals:
             name, volume = (
                 self.active_journal.staging_pvc_name(ordinal),
@@ -286,13 +286,13 @@ class World:
         return f"uid{self.uid_count}"
 
     @property
-    def active_journal(self) -> Journal:
+    def active_journal(self) -> RestoreJournal:
         assert self.journal is not None, "an action was carried out before the journal was written"
         return self.journal
 
     # ``act`` finds each handler by the lower-case name of the action's class.
 
-    def do_writejournal(self, _action: model.WriteJournal) -> None:
+    def do_saveoriginalstate(self, _action: model.SaveOriginalState) -> None:
         self.journal = self.build_initial_journal(
             self.journal if self.journal and not self.journal.ended else WANTED
         )
@@ -300,61 +300,61 @@ class World:
     def do_retainvolume(self, action: model.RetainVolume) -> None:
         self.volumes[action.volume].reclaim_policy = "Retain"
 
-    def do_discard(self, action: model.Discard) -> None:
+    def do_deleterestoredvolume(self, action: model.DeleteRestoredVolume) -> None:
         assert action.volume not in self.original_volumes
         volume = self.volumes[action.volume]
         volume.reclaim_policy = "Delete"
         volume.claim_ref = (volume.claim_ref[0], volume.claim_ref[1] or "discarded")
 
-    def do_isolateclients(self, _action: model.IsolateClients) -> None:
+    def do_blockclients(self, _action: model.BlockClients) -> None:
         self.policy = POLICY_RESTRICTED
 
-    def do_admitclients(self, _action: model.AdmitClients) -> None:
+    def do_unblockclients(self, _action: model.UnblockClients) -> None:
         self.policy = POLICY_OPEN
 
-    def do_recordstopping(self, _action: model.RecordStopping) -> None:
+    def do_markmembersstopping(self, _action: model.MarkMembersStopping) -> None:
         self.journal = replace(self.active_journal, stopped=True, newest={"g": 100})
 
-    def do_scale(self, action: model.Scale) -> None:
+    def do_scalestatefulset(self, action: model.ScaleStatefulSet) -> None:
         self.replicas, self.first_ordinal = action.replicas, action.first_ordinal or 0
 
-    def do_remove(self, action: model.Remove) -> None:
+    def do_deletepvc(self, action: model.DeletePvc) -> None:
         pvc = self.pvcs[action.pvc]
         volume = self.volumes.get(pvc.volume)
         assert volume is None or pvc.volume not in self.original_volumes or volume.reclaim_policy == "Retain"
         pvc.terminating = True
 
-    def do_reservevolume(self, action: model.ReserveVolume) -> None:
+    def do_reservevolumeforpvc(self, action: model.ReserveVolumeForPvc) -> None:
         self.volumes[action.volume].claim_ref = (action.pvc, "")
 
-    def do_createclaim(self, action: model.CreateClaim) -> None:
+    def do_creatememberpvc(self, action: model.CreateMemberPvc) -> None:
         pvc_name = f"data-pc-{action.ordinal}"
         assert pvc_name not in self.pvcs
         self.pvcs[pvc_name] = SimulatedPvc(self.generate_uid(), action.volume)
 
-    def do_labelkeptvolume(self, action: model.LabelKeptVolume) -> None:
+    def do_updateoriginalvolumelabels(self, action: model.UpdateOriginalVolumeLabels) -> None:
         self.volumes[action.volume].is_marked_retained = action.is_retained
 
-    def do_createobject(self, action: model.CreateObject) -> None:
+    def do_recreatemissingobject(self, action: model.RecreateMissingObject) -> None:
         self.missing_objects.remove(action.kind_and_name)
         self.replicas = 0 if self.replicas is None else self.replicas
         self.policy = POLICY_RESTRICTED
 
-    def do_unmarkcopy(self, action: model.UnmarkCopy) -> None:
+    def do_removerestorelabels(self, action: model.RemoveRestoreLabels) -> None:
         self.volumes[action.volume].has_restore_labels = False
 
-    def do_removeleftover(self, action: model.RemoveLeftover) -> None:
+    def do_deletetemporaryobject(self, action: model.DeleteTemporaryObject) -> None:
         self.temporary_objects.discard(action.kind_and_name)
 
-    def do_recordrollback(self, _action: model.RecordRollback) -> None:
+    def do_markrollbackstarted(self, _action: model.MarkRollbackStarted) -> None:
         self.journal = replace(self.active_journal, back=True)
 
-    def do_deleteset(self, _action: model.DeleteSet) -> None:
+    def do_deletestatefulset(self, _action: model.DeleteStatefulSet) -> None:
         assert not self.pods
         self.replicas = None
 
-    def do_recordadmission(self, _action: model.RecordAdmission) -> None:
+    def do_markrestoreirreversible(self, _action: model.MarkRestoreIrreversible) -> None:
         self.journal = replace(self.active_journal, opened=True)
 
-    def do_recordend(self, action: model.RecordEnd) -> None:
+    def do_markrestoreended(self, action: model.MarkRestoreEnded) -> None:
         self.journal = replace(self.active_journal, ended=action.state)

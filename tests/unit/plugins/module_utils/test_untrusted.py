@@ -136,7 +136,7 @@ ALL_VOLUMES: Object = {
 }
 JOURNAL: Object = json.loads(
     journal.serialize_journal(
-        journal.Journal(
+        journal.RestoreJournal(
             *("b", "r", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, {"size": "1Gi"}),
             old={0: journal.OriginalPvc({"uid": "u"}, "v")},
             new={1: "w"},
@@ -196,7 +196,9 @@ def read_manifest(content: str) -> None:
         row = catalog.build_backup_row(backup, known, 1.8e9)
         if row["reason"] == "signature_unknown":
             verify.read_member_identities(backup.manifest)
-            verify.list_identity_file_paths(manifests.find_volume_for_member(backup.manifest, 3), ("a",))
+            verify.list_files_containing_member_id(
+                manifests.find_volume_for_member(backup.manifest, 3), ("a",)
+            )
             gaps.list_message_loss_warnings(backup.manifest)
 
 
@@ -271,7 +273,7 @@ READERS = {
     ),
     "an identity": Reader(
         from_text(
-            lambda content: verify.rewrite_identity_file(
+            lambda content: verify.replace_member_id_in_file(
                 content, MemberIdentity(1, "a"), MemberIdentity(2, "b")
             )
         ),

@@ -15,10 +15,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     build_guard_finalizer_patch,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
-    Remove,
+    DeletePvc,
     RestoreRunOptions,
     RestoreState,
-    decide_delete_pvc,
+    decide_how_to_delete_pvc,
 )
 
 from .test_evaluation import claim as bound
@@ -77,4 +77,6 @@ def test_who_deletes_on_purpose_takes_it_off() -> None:
 def test_a_restore_lets_a_claim_go_that_only_we_keep(going: bool, held: bool, goes: bool) -> None:
     found = replace(bound(0), terminating=going, finalizers=(GUARD_FINALIZER,) if held else ())
     look = RestoreState(0.0, None, pvcs={"data-pc-0": found})
-    assert (decide_delete_pvc(look, RestoreRunOptions("r"), "data-pc-0", 0) == Remove("data-pc-0")) is goes
+    assert (
+        decide_how_to_delete_pvc(look, RestoreRunOptions("r"), "data-pc-0", 0) == DeletePvc("data-pc-0")
+    ) is goes

@@ -80,7 +80,7 @@ def test_while_a_cluster_is_restored_only_peers_and_the_api_server_get_in(client
     )
     narrow = client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, *ASKS], [*ASKS], [PEERS]]
-    assert not client_isolation.describe_allowed_cidrs(policy, ["10.0.0.1/32"])
+    assert not client_isolation.describe_cidrs_not_blocked(policy, ["10.0.0.1/32"])
 
 
 def test_where_nobody_knows_the_api_server_its_way_stays_open_and_that_is_told() -> None:
@@ -88,7 +88,7 @@ def test_where_nobody_knows_the_api_server_its_way_stays_open_and_that_is_told()
     del policy["metadata"]["annotations"]  # an earlier version did not write whose addresses are whose
     narrow = client_access.build_block_clients_patch(policy, "b")["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, BY_ADDRESS, *ASKS], [*ASKS]]
-    assert mentions(client_isolation.describe_allowed_cidrs(policy, ()), "10.1.0.0/16", "10.0.0.1/32")
+    assert mentions(client_isolation.describe_cidrs_not_blocked(policy, ()), "10.1.0.0/16", "10.0.0.1/32")
 
 
 def test_a_policy_that_lets_everybody_in_lets_the_api_server_in_when_narrowed() -> None:

@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 
 ID = "20261125-070501-4f3a"
-BEGUN = journal.Journal(ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {})
+BEGUN = journal.RestoreJournal(ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {})
 
 
 class Cluster:

@@ -86,7 +86,7 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
 @pytest.mark.parametrize("case", CASES)
 def test_what_is_lost_and_done_first(case: str) -> None:
     seen, named, lost, released, facts = CASES[case]
-    found = diagnosis.assess_damage(seen, EVERY, named)
+    found = diagnosis.assess_volume_loss(seen, EVERY, named)
     assert (list(found.lost_members), list(found.released_volumes)) == (lost, released)
     assert describe(diagnosis.decide(seen, found, named)) >= set(facts.split())
 
@@ -94,12 +94,12 @@ def test_what_is_lost_and_done_first(case: str) -> None:
 def test_a_number_from_before_a_scale_makes_no_members() -> None:
     seen = look(noted=RECORD)
     action = diagnosis.decide(
-        seen, diagnosis.assess_damage(seen, diagnosis.find_member_ordinals(seen, 5), []), []
+        seen, diagnosis.assess_volume_loss(seen, diagnosis.find_member_ordinals(seen, 5), []), []
     )
     assert describe(action) == {"Hold", "replicas_changed"}
 
 
 def test_a_plan_that_only_binds_volumes_tells_of_the_loss_that_follows() -> None:
     seen = down(gone=["data-pc-3"])
-    binding, loss = diagnosis.format_plan_lines(seen, diagnosis.assess_damage(seen, EVERY, [1, 2]))
+    binding, loss = diagnosis.format_plan_lines(seen, diagnosis.assess_volume_loss(seen, EVERY, [1, 2]))
     assert mentions(binding, "pc-3", "pv-3") and mentions(loss, [3])

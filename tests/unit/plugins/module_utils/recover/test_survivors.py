@@ -9,7 +9,9 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import survivors
-from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.survivors import Survivor
+from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.survivors import (
+    SurvivingMember,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -24,9 +26,9 @@ BACKUP = {
 }
 
 
-def left(ordinal: int, applied: int, last: int = 0, records: int = 50, **more: t.Any) -> Survivor:
+def left(ordinal: int, applied: int, last: int = 0, records: int = 50, **more: t.Any) -> SurvivingMember:
     said = view(ordinal, applied=applied, last_log=last or applied, **more)
-    return Survivor(ordinal, {GROUP: said}, {"k": [records, "sum"]})
+    return SurvivingMember(ordinal, {GROUP: said}, {"k": [records, "sum"]})
 
 
 @pytest.mark.parametrize(
@@ -41,9 +43,9 @@ def left(ordinal: int, applied: int, last: int = 0, records: int = 50, **more: t
         ([left(1, 3000, purged=2900, snapshot=2900)], "survivor_lacks"),
     ],
 )
-def test_who_is_chosen(found: list[Survivor], chosen: int | str) -> None:
+def test_who_is_chosen(found: list[SurvivingMember], chosen: int | str) -> None:
     try:
-        assert survivors.choose_most_complete(found, BACKUP, PROFILE).ordinal == chosen
+        assert survivors.choose_member_with_most_data(found, BACKUP, PROFILE).ordinal == chosen
     except Refused as refused:
         assert refused.reason == chosen
 
@@ -52,7 +54,9 @@ def test_who_is_chosen(found: list[Survivor], chosen: int | str) -> None:
 def test_nothing_that_a_survivor_has_is_told_as_lost(logs: list[tuple[int, int]]) -> None:
     found = [left(1, applied, applied + tail) for applied, tail in logs]
     try:
-        (row,) = survivors.summarize_log_indexes(survivors.choose_most_complete(found, None, PROFILE), None)
+        (row,) = survivors.summarize_log_indexes(
+            survivors.choose_member_with_most_data(found, None, PROFILE), None
+        )
     except Refused:
         assert any(tail for _applied, tail in logs)
     else:
@@ -61,6 +65,6 @@ def test_nothing_that_a_survivor_has_is_told_as_lost(logs: list[tuple[int, int]]
 
 def test_a_volume_with_other_voters_is_another_clusters() -> None:
     ours = {str(i): address for i, address in addresses(3).items()}
-    assert not survivors.describe_membership_mismatch(left(1, 9), ours)
-    assert survivors.describe_membership_mismatch(left(1, 9, voters=1), ours)
-    assert survivors.describe_membership_mismatch(left(1, 9), ours | {"2": "elsewhere:1228"})
+    assert not survivors.describe_raft_membership_mismatch(left(1, 9), ours)
+    assert survivors.describe_raft_membership_mismatch(left(1, 9, voters=1), ours)
+    assert survivors.describe_raft_membership_mismatch(left(1, 9), ours | {"2": "elsewhere:1228"})

@@ -31,7 +31,7 @@ def told(ingress: list[Object], policies: list[Object] | None, *servers: str) ->
     kube = t.cast(t.Any, SimpleNamespace(list_objects=find))
     return RestoreExecutor(
         kube, nobody, nobody, t.cast(t.Any, journal), servers, {}
-    ).describe_remaining_client_access()
+    ).describe_clients_not_blocked()
 
 
 @pytest.mark.parametrize(

@@ -21,15 +21,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
-    Journal,
     OriginalPvc,
+    RestoreJournal,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
     POLICY_OPEN,
-    RestoreHistory,
+    RestoreProgressTracker,
     RestoreRunOptions,
     RestoreState,
-    update_history,
+    update_progress_tracker,
 )
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -58,15 +58,19 @@ WORLDS = st.sampled_from(
 
 def drive(world: World, goal: RestoreRunOptions, steps: t.Sequence[Step], limit: int = 400) -> model.Action:
     """Run it: whatever the steps do to it first, then undisturbed to its end."""
-    memory, left = RestoreHistory(), list(steps)
+    memory, left = RestoreProgressTracker(), list(steps)
     for _look in range(limit):
         look = world.observe(memory)
         action = decide(look, goal)
-        if isinstance(action, (model.Done, Hold)):
+        if isinstance(action, (model.RestoreEnded, Hold)):
             return action
         kind, cut = left.pop(0) if left else ("act", 99)
         wrote = world.act(action, cut if kind == "kill" else 99) if kind != "skip" else False
-        memory = RestoreHistory() if kind == "kill" else update_history(memory, look, action, wrote)
+        memory = (
+            RestoreProgressTracker()
+            if kind == "kill"
+            else update_progress_tracker(memory, look, action, wrote)
+        )
     raise AssertionError(f"no end: {action}")
 
 
@@ -108,7 +112,7 @@ def undone(world: World) -> None:
 @given(WORLDS, STEPS)
 def test_killed_anywhere_and_run_again_it_restores(options: dict[str, t.Any], steps: list[Step]) -> None:
     world = World(**options)
-    assert drive(world, GOAL, steps) == model.Done("done")
+    assert drive(world, GOAL, steps) == model.RestoreEnded("done")
     restored(world)
 
 
@@ -117,53 +121,59 @@ def test_killed_anywhere_and_run_again_it_restores(options: dict[str, t.Any], st
 def test_undone_from_anywhere_everything_is_as_it_was(
     options: dict[str, t.Any], steps: list[Step], back: list[Step], turn: int
 ) -> None:
-    world, memory, action = World(**options), RestoreHistory(), None
+    world, memory, action = World(**options), RestoreProgressTracker(), None
     for number in range(turn):
         look = world.observe(memory)
         action = decide(look, GOAL)
         kind, cut = steps[number] if number < len(steps) else ("act", 99)
-        if isinstance(action, (model.Done, model.RecordAdmission)):
+        if isinstance(action, (model.RestoreEnded, model.MarkRestoreIrreversible)):
             break
         wrote = world.act(action, cut if kind == "kill" else 99)
-        memory = RestoreHistory() if kind == "kill" else update_history(memory, look, action, wrote)
+        memory = (
+            RestoreProgressTracker()
+            if kind == "kill"
+            else update_progress_tracker(memory, look, action, wrote)
+        )
     if world.journal is None or world.journal.ended:
         return
-    assert drive(world, replace(GOAL, rollback=True), back) == model.Done("rolled_back")
+    assert drive(world, replace(GOAL, rollback=True), back) == model.RestoreEnded("rolled_back")
     undone(world)
 
 
 def test_the_old_members_serve_until_every_copy_is_compared() -> None:
-    world, memory = World(), RestoreHistory()
+    world, memory = World(), RestoreProgressTracker()
     while True:
         look = world.observe(memory)
         action = decide(look, GOAL)
-        if isinstance(action, (model.IsolateClients, model.Scale)):
+        if isinstance(action, (model.BlockClients, model.ScaleStatefulSet)):
             break
         assert world.pods == {0, 1, 2}
-        memory = update_history(memory, look, action, world.act(action))
-    assert len(world.active_journal.new) == 3 and isinstance(action, model.IsolateClients), (
+        memory = update_progress_tracker(memory, look, action, world.act(action))
+    assert len(world.active_journal.new) == 3 and isinstance(action, model.BlockClients), (
         "clients are kept away before the members stop"
     )
 
 
 def test_somebody_who_scales_the_set_meanwhile_stops_it() -> None:
-    world, memory = World(), RestoreHistory()
+    world, memory = World(), RestoreProgressTracker()
     while not (world.journal and world.journal.stopped and world.replicas == 0):
         look = world.observe(memory)
         action = decide(look, GOAL)
-        memory = update_history(memory, look, action, world.act(action))
+        memory = update_progress_tracker(memory, look, action, world.act(action))
     world.replicas = 3
     held = decide(world.observe(memory), GOAL)
     assert isinstance(held, Hold) and held.reasons[0].code == "scaled_back"
-    assert decide(world.observe(RestoreHistory()), GOAL) == model.Scale(0), "the next run stops it again"
+    assert decide(world.observe(RestoreProgressTracker()), GOAL) == model.ScaleStatefulSet(0), (
+        "the next run stops it again"
+    )
 
 
 def test_a_claim_that_nobody_knows_is_left_alone() -> None:
-    world, memory = World(running=False, has_volumes=False), RestoreHistory()
+    world, memory = World(running=False, has_volumes=False), RestoreProgressTracker()
     while not (world.journal and world.journal.stopped):
         look = world.observe(memory)
         action = decide(look, GOAL)
-        memory = update_history(memory, look, action, world.act(action))
+        memory = update_progress_tracker(memory, look, action, world.act(action))
     world.create_pvc_with_volume("data-pc-1", "stranger")
     held = drive(world, GOAL, [])
     assert isinstance(held, Hold) and held.reasons[0].code == "claim_unexpected" and "data-pc-1" in world.pvcs
@@ -198,7 +208,7 @@ def test_the_journal_is_read_as_it_was_written() -> None:
 
 
 def test_names_are_those_of_the_set_and_of_nobody_else() -> None:
-    journal: Journal = replace(WANTED, name="x" * 52)
+    journal: RestoreJournal = replace(WANTED, name="x" * 52)
     assert (
         journal.member_pvc_name(1) == f"data-{'x' * 52}-1"
         and len(journal.staging_pvc_name(1)) <= 63
@@ -209,7 +219,7 @@ def test_names_are_those_of_the_set_and_of_nobody_else() -> None:
 class Hollow(World):
     """Members that lack records of the backup."""
 
-    def observe(self, history: RestoreHistory) -> RestoreState:
+    def observe(self, history: RestoreProgressTracker) -> RestoreState:
         found = super().observe(history)
         return (
             found
@@ -222,7 +232,7 @@ def test_members_that_lack_records_are_not_waited_for_and_no_client_meets_them()
     world = Hollow()
     held = drive(world, replace(GOAL, step_timeout=100_000), [])
     assert isinstance(held, Hold) and held.reasons[0].code == "content_lost" and world.policy != POLICY_OPEN
-    assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
+    assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")
     undone(world)
 
 
@@ -231,7 +241,7 @@ class Unsteady(World):
     the claim's volume away.
     """
 
-    def observe(self, history: RestoreHistory) -> RestoreState:
+    def observe(self, history: RestoreProgressTracker) -> RestoreState:
         found = super().observe(history)
         if found.verification_failures is None:
             return found
@@ -249,14 +259,14 @@ def test_a_member_that_never_joins_ends_the_restore_in_a_hold_whatever_it_says()
     held = drive(world, replace(GOAL, step_timeout=20), [])
     assert isinstance(held, Hold) and held.reasons[0].code == "step_timeout" and world.policy != POLICY_OPEN
     assert len([v for v in world.volumes if v.startswith("new-")]) == 3, "it made no further copies"
-    assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
+    assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")
     undone(world)
 
 
 class Restored(World):
     """Somebody lets clients in again as soon as they are kept away."""
 
-    def do_isolateclients(self, _action: model.IsolateClients) -> None:
+    def do_blockclients(self, _action: model.BlockClients) -> None:
         """It has no effect."""
 
 
@@ -267,7 +277,7 @@ def test_a_write_that_somebody_takes_back_ends_the_restore_in_a_hold() -> None:
 
 def test_clients_that_go_on_writing_do_not_keep_the_members_from_being_stopped() -> None:
     class Busy(World):
-        def observe(self, history: RestoreHistory) -> RestoreState:
+        def observe(self, history: RestoreProgressTracker) -> RestoreState:
             found = super().observe(history)
             return (
                 replace(found, last_log_indexes={"g": 1000 + int(self.now)})
@@ -276,19 +286,20 @@ def test_clients_that_go_on_writing_do_not_keep_the_members_from_being_stopped()
             )
 
     world = Busy()
-    assert drive(world, GOAL, []) == model.Done("done")
+    assert drive(world, GOAL, []) == model.RestoreEnded("done")
 
 
 def test_the_members_start_on_claims_that_are_recorded_as_theirs() -> None:
-    world, memory = World(), RestoreHistory()
+    world, memory = World(), RestoreProgressTracker()
     while True:
         look = world.observe(memory)
         action = decide(look, GOAL)
-        if action == model.Scale(3):
+        if action == model.ScaleStatefulSet(3):
             break
-        memory = update_history(memory, look, action, world.act(action))
+        memory = update_progress_tracker(memory, look, action, world.act(action))
     recorded = (
-        parse_pvc_bindings_annotation(model.build_pvc_record_annotation(look, world.active_journal)) or {}
+        parse_pvc_bindings_annotation(model.build_known_good_pvcs_annotation(look, world.active_journal))
+        or {}
     )
     assert recorded == {name: (claim.uid, claim.volume) for name, claim in world.pvcs.items()}
     assert {world.volumes[claim.volume].content for claim in recorded.values()} == {"restored"}
@@ -297,7 +308,7 @@ def test_the_members_start_on_claims_that_are_recorded_as_theirs() -> None:
 class Unmarked(World):
     """Begun by a version that did not mark its copies."""
 
-    def observe(self, history: RestoreHistory) -> RestoreState:
+    def observe(self, history: RestoreProgressTracker) -> RestoreState:
         for volume in self.volumes.values():
             volume.has_restore_labels = False
         return super().observe(history)
@@ -307,7 +318,7 @@ def test_a_copy_that_only_the_journal_tells_of_outlives_the_way_back() -> None:
     world = Unmarked()
     world.is_unhealthy = True
     assert isinstance(drive(world, replace(GOAL, step_timeout=5), []), Hold)
-    assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
+    assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")
     for _tick in range(9):
         world.tick()
     copies = set(world.volumes) - world.original_volumes
@@ -339,7 +350,7 @@ class WorldWithUnequalCopies(World):
 @settings(max_examples=count_examples(gate=30, thorough=60))
 def test_the_members_with_the_longest_log_start_first_wherever_the_run_is_killed(how, steps) -> None:
     world = WorldWithUnequalCopies(**how)
-    assert drive(world, replace(GOAL, start_first_ordinals=(1, 2)), steps) == model.Done("done")
+    assert drive(world, replace(GOAL, start_first_ordinals=(1, 2)), steps) == model.RestoreEnded("done")
     restored(world)
     assert world.first_ordinal == 0
 
@@ -348,11 +359,11 @@ def test_undoing_a_restore_while_the_first_members_run_resets_the_ordinals() -> 
     world, goal, memory = (
         WorldWithUnequalCopies(),
         replace(GOAL, start_first_ordinals=(1, 2)),
-        RestoreHistory(),
+        RestoreProgressTracker(),
     )
     while world.first_ordinal == 0:
         look = world.observe(memory)
         action = decide(look, goal)
-        memory = update_history(memory, look, action, world.act(action))
-    assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
+        memory = update_progress_tracker(memory, look, action, world.act(action))
+    assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")
     assert (world.first_ordinal, world.replicas) == (0, 3)

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import drill_cleanup, objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill import RestoreTester
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_cleanup import (
-    DrillScope,
+    DrillObjectFilter,
 )
 
 Object = dict[str, t.Any]
@@ -24,7 +24,7 @@ ID = "20261125-070501-4f3a"
 SCRATCH = objects.build_scratch_namespace_name("pc", ID)
 FILLED = f"pc-b-{ID}-d0"
 OWN = objects.build_drill_labels("ns", "pc")
-MADE_ANEW, PREPARED = DrillScope("ns", "pc"), DrillScope("ns", "pc", "drills")
+MADE_ANEW, PREPARED = DrillObjectFilter("ns", "pc"), DrillObjectFilter("ns", "pc", "drills")
 
 
 def thing(kind: str, namespace: str, name: str, **spec: t.Any) -> Object:
@@ -98,7 +98,7 @@ class Server:
         self.things = [o for o in self.things if o not in gone]
 
 
-def left(drills: DrillScope, *things: Object) -> list[str]:
+def left(drills: DrillObjectFilter, *things: Object) -> list[str]:
     found = drill_cleanup.find_leftover_objects(t.cast(t.Any, Server(*things)), drills)
     return [each["metadata"]["name"] for each in found]
 
@@ -127,7 +127,7 @@ VOLUMES = [
 
 @pytest.mark.parametrize("drills, named, owner, labels, goes", [v[1:] for v in VOLUMES], ids=lambda _v: "")
 def test_a_volume_goes_that_a_drill_has_filled(
-    drills: DrillScope, named: str, owner: str, labels: t.Mapping[str, str], goes: bool
+    drills: DrillObjectFilter, named: str, owner: str, labels: t.Mapping[str, str], goes: bool
 ) -> None:
     space = thing("Namespace", "", SCRATCH)
     found = left(drills, space, claim(named, "pv"), volume("pv", owner, labels))

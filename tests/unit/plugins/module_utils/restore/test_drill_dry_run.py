@@ -64,7 +64,9 @@ def tried(server: Server, journal: objects.DrillJournal = JOURNAL, **container: 
     kube = t.cast(Kube, server)
     members = copy.deepcopy(CONTRACT_SET)
     members["spec"]["template"]["spec"]["containers"][0] |= container
-    drill_dry_run.dry_run_drill_objects(kube, PAPER, PROFILES["contract"], journal, MOVER, members)
+    drill_dry_run.check_drill_objects_can_be_created(
+        kube, PAPER, PROFILES["contract"], journal, MOVER, members
+    )
 
 
 def test_a_secret_that_copies_would_wait_for_is_missed_before_anything_is_copied() -> None:

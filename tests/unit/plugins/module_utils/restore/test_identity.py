@@ -73,12 +73,12 @@ def written(data: Object | None, on_volume: str) -> tuple[str, Object]:
     kube = Kube(data)
     parts: dict[str, t.Any] = {"kube": kube, "job_runner": Runner(), "log": print}
     filler = VolumeRestorer(**parts, manifest=WHOLE, profile=CONTRACT)
-    found = filler._store_identity_files(WANTED, 0, "i0", "claim", (PATH,), (file(on_volume),))
+    found = filler._stage_member_id_files_in_config_map(WANTED, 0, "i0", "claim", (PATH,), (file(on_volume),))
     assert kube.live is not None
     return found[PATH], kube.live["data"]
 
 
-KEPT = verify.build_identity_config_map_data({PATH: OWN}, {PATH: TEXT})
+KEPT = verify.build_config_map_data_for_member_id_files({PATH: OWN}, {PATH: TEXT})
 
 
 @pytest.mark.parametrize(
@@ -86,9 +86,14 @@ KEPT = verify.build_identity_config_map_data({PATH: OWN}, {PATH: TEXT})
     [
         (None, TEXT),
         (KEPT, OWN),
-        ({**KEPT, **verify.build_identity_config_map_data({PATH: "node_id = 7\n"}, {})}, OWN),
-        (verify.build_identity_config_map_data({PATH: "node_id = 7\n"}, {}), TEXT),
-        (verify.build_identity_config_map_data({PATH: "node_id = 7\n"}, {PATH: "node_id = 9\n"}), TEXT),
+        ({**KEPT, **verify.build_config_map_data_for_member_id_files({PATH: "node_id = 7\n"}, {})}, OWN),
+        (verify.build_config_map_data_for_member_id_files({PATH: "node_id = 7\n"}, {}), TEXT),
+        (
+            verify.build_config_map_data_for_member_id_files(
+                {PATH: "node_id = 7\n"}, {PATH: "node_id = 9\n"}
+            ),
+            TEXT,
+        ),
     ],
     ids=["the first run", "the run after", "a changed text", "one without its original", "both changed"],
 )
@@ -98,5 +103,5 @@ def test_the_text_is_made_of_the_backups_own(data: Object | None, on_volume: str
 
 def test_what_was_written_and_cannot_be_proven_is_refused() -> None:
     with pytest.raises(Refused) as refused:
-        written(verify.build_identity_config_map_data({PATH: OWN}, {}), OWN)
+        written(verify.build_config_map_data_for_member_id_files({PATH: OWN}, {}), OWN)
     assert refused.value.reason == "identity_unknown"

@@ -17,9 +17,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
     RETAINED_ANNOTATION,
     SIGNATURE_KEY,
-    Journal,
     JournalSigner,
     OriginalPvc,
+    RestoreJournal,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
     RestoreRunOptions,
@@ -38,7 +38,7 @@ LABELS = journal.build_restore_labels("pc", WANTED.backup)
 
 def refused(seal: JournalSigner, found: Object) -> str:
     with pytest.raises(Refused) as failure:
-        seal.read_and_verify(found)
+        seal.read_and_verify_journal(found)
     return failure.value.reason
 
 
@@ -84,9 +84,9 @@ def test_a_text_that_is_no_journal_is_damaged(text: str) -> None:
 
 def test_a_journal_that_is_signed_is_read_and_a_letter_of_it_changed_is_not() -> None:
     found = SEAL.build_signed_config_map(WANTED)
-    assert SEAL.read_and_verify(found) == WANTED
+    assert SEAL.read_and_verify_journal(found) == WANTED
     older = replace(SEAL, signing_keys=SEAL.signing_keys[1:]).build_signed_config_map(WANTED)
-    assert SEAL.read_and_verify(older) == WANTED and older != found, "a key that is still accepted"
+    assert SEAL.read_and_verify_journal(older) == WANTED and older != found, "a key that is still accepted"
     found["data"][JOURNAL_KEY] = found["data"][JOURNAL_KEY].replace('"stopped": false', '"stopped": true')
     assert refused(SEAL, found) == "journal_unproven"
     found["data"][SIGNATURE_KEY] = "é"
@@ -100,24 +100,28 @@ def test_a_journal_without_a_signature_is_gone_on_with_where_the_operator_says_s
     found = journal.build_unsigned_config_map(WANTED)
     assert refused(SEAL, found) == "journal_unproven"
     accepting = replace(SEAL, accepted_unsigned_text=found["data"][JOURNAL_KEY])
-    assert accepting.read_and_verify(found) == WANTED == JournalSigner("ns", "pc").read_and_verify(found)
+    assert (
+        accepting.read_and_verify_journal(found)
+        == WANTED
+        == JournalSigner("ns", "pc").read_and_verify_journal(found)
+    )
     assert (
         refused(accepting, journal.build_unsigned_config_map(replace(WANTED, back=True)))
         == "journal_unproven"
     ), "only that text"
-    signed = {**found, "data": {**found["data"], **accepting.build_signed_data(WANTED)}}
-    assert SEAL.read_and_verify(signed) == WANTED, "the first write signs it"
+    signed = {**found, "data": {**found["data"], **accepting.build_signed_config_map_data(WANTED)}}
+    assert SEAL.read_and_verify_journal(signed) == WANTED, "the first write signs it"
 
 
 def test_a_journal_that_has_ended_needs_no_signature() -> None:
     over = replace(WANTED, ended="done")
-    assert SEAL.read_and_verify(journal.build_unsigned_config_map(over)) == over
+    assert SEAL.read_and_verify_journal(journal.build_unsigned_config_map(over)) == over
 
 
 def test_without_a_key_an_old_signature_is_taken_off() -> None:
     nobody = JournalSigner("ns", "pc")
     assert (
-        nobody.build_signed_data(WANTED)[SIGNATURE_KEY] is None
+        nobody.build_signed_config_map_data(WANTED)[SIGNATURE_KEY] is None
         and SIGNATURE_KEY not in nobody.build_signed_config_map(WANTED)["data"]
     )
 
@@ -152,7 +156,10 @@ VOLUMES: list[tuple[str, Object, bool, bool]] = [
 
 @pytest.mark.parametrize("found, ours, copy", [v[1:] for v in VOLUMES], ids=[v[0] for v in VOLUMES])
 def test_a_volume_says_itself_whose_it_is(found: Object, ours: bool, copy: bool) -> None:
-    assert (journal.is_cluster_volume(WANTED, found), journal.is_disposable_volume(WANTED, found)) == (
+    assert (
+        journal.is_volume_owned_by_cluster(WANTED, found),
+        journal.is_volume_safe_to_delete(WANTED, found),
+    ) == (
         ours,
         copy,
     )
@@ -165,7 +172,7 @@ class Found(t.NamedTuple):
 class Kube:
     """A namespace with a journal, and the volumes of everybody."""
 
-    def __init__(self, planted: Journal, volumes: t.Mapping[str, Object]) -> None:
+    def __init__(self, planted: RestoreJournal, volumes: t.Mapping[str, Object]) -> None:
         self.note = journal.build_unsigned_config_map(planted)
         self.volumes = [{**v, "metadata": {**v["metadata"], "name": name}} for name, v in volumes.items()]
 
@@ -180,7 +187,7 @@ class Cluster:
     namespace, name = "ns", "pc"
 
 
-def look(planted: Journal, volumes: t.Mapping[str, Object]) -> RestoreState:
+def look(planted: RestoreJournal, volumes: t.Mapping[str, Object]) -> RestoreState:
     parts: dict[str, t.Any] = {
         "kube": Kube(planted, volumes),
         "cluster_observer": Cluster(),

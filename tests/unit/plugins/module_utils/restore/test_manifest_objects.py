@@ -55,12 +55,12 @@ FOREIGN = [
 
 
 def test_a_backup_has_the_set_and_what_it_stands_on() -> None:
-    assert manifest_objects.check_for_foreign_objects({"objects": OWN}, "pc") == []
+    assert manifest_objects.check_for_unexpected_objects({"objects": OWN}, "pc") == []
 
 
 @pytest.mark.parametrize("planted", FOREIGN, ids=lambda o: f"{o['kind']} {o['metadata']['name']}")
 def test_what_no_backup_of_it_has_is_refused(planted: Object) -> None:
-    found = manifest_objects.check_for_foreign_objects({"objects": [*OWN, planted]}, "pc")
+    found = manifest_objects.check_for_unexpected_objects({"objects": [*OWN, planted]}, "pc")
     assert [refused.reason for refused in found] == ["object_foreign"]
 
 
@@ -76,12 +76,12 @@ def test_what_no_backup_of_it_has_is_refused(planted: Object) -> None:
     ],
 )
 def test_what_is_no_object_is_refused(damage: t.Any) -> None:
-    found = manifest_objects.check_for_foreign_objects({"objects": [*OWN, damage]}, "pc")
+    found = manifest_objects.check_for_unexpected_objects({"objects": [*OWN, damage]}, "pc")
     assert [refused.reason for refused in found] == ["object_foreign"]
 
 
 def test_it_is_made_in_the_restores_namespace_whatever_the_manifest_says() -> None:
-    made = manifest_objects.prepare_for_recreation(obj("Service", "pc"), WANTED)
+    made = manifest_objects.prepare_object_to_be_recreated(obj("Service", "pc"), WANTED)
     assert made["metadata"]["namespace"] == WANTED.namespace
 
 
@@ -137,6 +137,6 @@ def test_a_service_that_was_gone_when_the_backup_was_made_is_made_with_a_set_of_
     found = manifest_objects.add_missing_services(paper, where)
     assert [each["metadata"]["name"] for each in found["objects"] if each["kind"] == "Service"] == made
     assert (
-        manifest_objects.check_for_foreign_objects(found, "pc") == []
+        manifest_objects.check_for_unexpected_objects(found, "pc") == []
         and manifest_objects.add_missing_services(found, where) is found
     )

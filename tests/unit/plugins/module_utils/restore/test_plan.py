@@ -24,15 +24,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import OriginalPvc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.plan import (
     RestoreOptions,
-    RestoreTarget,
-    check_backup_profile,
+    TargetClusterState,
     check_manifest_usable,
     check_preconditions,
+    check_server_profile_matches_backup,
     format_confirmation_prompt,
     format_lost_log_entries,
     list_lost_log_entries,
     list_retained_volumes,
-    resolve_profile,
+    resolve_server_profile,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import MemberIdentity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -118,7 +118,7 @@ PAPER: Object = {
     "objects": [STS, POLICY],
     "files": [],
 }
-FACTS = RestoreTarget(
+FACTS = TargetClusterState(
     "ns", "pc", "here", statefulset=STS, storage_class={"provisioner": "kubernetes.io/aws-ebs"}
 )
 WISH = RestoreOptions(PROFILES["contract"])
@@ -144,7 +144,7 @@ QUOTA = {
     "metadata": {"name": "q"},
     "status": {"hard": {"requests.storage": "8Gi"}, "used": {"requests.storage": "3Gi"}},
 }
-CANNOT: list[tuple[str, RestoreTarget, RestoreOptions, list[str]]] = [
+CANNOT: list[tuple[str, TargetClusterState, RestoreOptions, list[str]]] = [
     ("nothing speaks against it", FACTS, WISH, []),
     ("under another name", replace(FACTS, name="other"), WISH, ["other_names"]),
     ("in another cluster", replace(FACTS, cluster_uid="there"), WISH, ["other_cluster"]),
@@ -208,7 +208,7 @@ CANNOT: list[tuple[str, RestoreTarget, RestoreOptions, list[str]]] = [
 
 
 @pytest.mark.parametrize("facts, wish, codes", [row[1:] for row in CANNOT], ids=[row[0] for row in CANNOT])
-def test_what_speaks_against_it(facts: RestoreTarget, wish: RestoreOptions, codes: list[str]) -> None:
+def test_what_speaks_against_it(facts: TargetClusterState, wish: RestoreOptions, codes: list[str]) -> None:
     assert [r.reason for r in check_preconditions(PAPER, facts, wish)] == codes
 
 
@@ -223,9 +223,12 @@ def test_what_speaks_against_it(facts: RestoreTarget, wish: RestoreOptions, code
 )
 def test_the_manifest_knows_the_profile(own: str, asked: str, wanted: str, refused: list[str]) -> None:
     paper = {"cluster": {"profile": own}}
-    found = resolve_profile(paper, asked)
-    assert found.name == wanted and [r.reason for r in check_backup_profile(paper, found)] == refused
-    assert resolve_profile({}, "auto").name == "contract", (
+    found = resolve_server_profile(paper, asked)
+    assert (
+        found.name == wanted
+        and [r.reason for r in check_server_profile_matches_backup(paper, found)] == refused
+    )
+    assert resolve_server_profile({}, "auto").name == "contract", (
         "a damaged manifest is refused for that, and not here"
     )
 
@@ -275,7 +278,7 @@ def test_only_peers_and_addresses_get_in_meanwhile() -> None:
     assert client_access.build_block_clients_patch(everybody, "b")["spec"]["ingress"] == [
         {"from": [{"podSelector": POLICY["spec"]["podSelector"]}]}
     ]
-    made = manifest_objects.prepare_for_recreation(POLICY, WANTED)
+    made = manifest_objects.prepare_object_to_be_recreated(POLICY, WANTED)
     assert client_access.is_blocking_clients(made) and not client_access.is_blocking_clients(POLICY)
     assert (
         client_access.build_unblock_clients_patch(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"]
@@ -294,9 +297,12 @@ def test_only_peers_and_addresses_get_in_meanwhile() -> None:
 
 
 def test_objects_are_made_in_their_order_and_without_members() -> None:
-    assert list(manifest_objects.index_by_kind_and_name(PAPER)) == ["NetworkPolicy/pc", "StatefulSet/pc"]
+    assert list(manifest_objects.index_objects_by_kind_and_name(PAPER)) == [
+        "NetworkPolicy/pc",
+        "StatefulSet/pc",
+    ]
     assert (
-        manifest_objects.prepare_for_recreation(STS, WANTED)["spec"]["replicas"] == 0
+        manifest_objects.prepare_object_to_be_recreated(STS, WANTED)["spec"]["replicas"] == 0
         and STS["spec"]["replicas"] == 3
     )
     config = {"kind": "ConfigMap", "metadata": {"name": "old-config"}}
@@ -341,13 +347,13 @@ def test_a_copy_names_the_member_whose_it_is_and_keeps_its_vote() -> None:
     who = verify.read_member_identities(PAPER)
     vote = {"leader_id": {"term": 3, "node_id": 2}, "committed": True}
     text = json.dumps({"node_id": 2, "groups": {"g": {"vote": vote}}})
-    said = json.loads(verify.rewrite_identity_file(text, who[2], who[3]) or "")
+    said = json.loads(verify.replace_member_id_in_file(text, who[2], who[3]) or "")
     assert said == {"node_id": 3, "groups": {"g": {"vote": vote}}}, "raft's own state is never touched"
     lines = 'node_id = 2\nrpc_addr = "pc-1:1228"\n'
-    assert verify.rewrite_identity_file(lines, who[2], who[3]) == 'node_id = 3\nrpc_addr = "pc-2:1228"\n'
+    assert verify.replace_member_id_in_file(lines, who[2], who[3]) == 'node_id = 3\nrpc_addr = "pc-2:1228"\n'
     assert (
-        verify.rewrite_identity_file('{"node_id": 1}', who[2], who[3]) is None
-        and verify.rewrite_identity_file("what", who[2], MemberIdentity(3, "")) is None
+        verify.replace_member_id_in_file('{"node_id": 1}', who[2], who[3]) is None
+        and verify.replace_member_id_in_file("what", who[2], MemberIdentity(3, "")) is None
     )
 
 
@@ -355,13 +361,13 @@ def test_files_that_were_read_together_are_told_apart_by_their_hashes() -> None:
     texts = {"a/b": "one\n", "c": "two"}
     rows = [{"path": p, "size": 0, "sha256": verify._compute_sha256(text)} for p, text in texts.items()]
     log = "two\n--\none\n\n--\n"
-    assert verify.split_log_into_files(log, "\n--\n", {"files": rows}, ["a/b", "c"]) == texts
-    assert verify.split_log_into_files("two\n--\n", "\n--\n", {"files": rows}, ["a/b", "c"]) is None
-    assert verify.build_identity_config_map_data(texts, {}) == {"a.b": "one\n", "c": "two"}
+    assert verify.extract_files_from_job_log(log, "\n--\n", {"files": rows}, ["a/b", "c"]) == texts
+    assert verify.extract_files_from_job_log("two\n--\n", "\n--\n", {"files": rows}, ["a/b", "c"]) is None
+    assert verify.build_config_map_data_for_member_id_files(texts, {}) == {"a.b": "one\n", "c": "two"}
 
 
 def test_a_member_without_the_canary_is_named() -> None:
-    (missing,) = verify.check_marker_values({"key": "k", "value": "v"}, {0: "v", 1: "", 2: "v"})
+    (missing,) = verify.check_members_return_test_value({"key": "k", "value": "v"}, {0: "v", 1: "", 2: "v"})
     assert missing.code == "canary_missing" and missing.member == 1 and mentions(missing.message, "k", "v")
-    (silent,) = verify.check_marker_values({"key": "k", "value": "v"}, {1: None})
+    (silent,) = verify.check_members_return_test_value({"key": "k", "value": "v"}, {1: None})
     assert silent.member == 1 and are_distinct(silent.message, missing.message)

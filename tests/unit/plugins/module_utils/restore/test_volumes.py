@@ -14,14 +14,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import RestoreExecutor
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Journal
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import RestoreJournal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import (
     parse_persistent_volume,
 )
 
 Object = dict[str, t.Any]
 ID = "20261125-070501-4f3a"
-JOURNAL = Journal(ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {})
+JOURNAL = RestoreJournal(ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {})
 
 
 class Volumes:
@@ -47,7 +47,7 @@ def discarded(kube: Volumes) -> None:
     look = SimpleNamespace(journal=JOURNAL, volumes={"pv-1": parse_persistent_volume(kube.live)})
     parts = t.cast(t.Any, None)
     executor = RestoreExecutor(t.cast(Kube, kube), parts, parts, JOURNAL, (), {})
-    executor.act(model.Discard("pv-1"), t.cast(t.Any, look))
+    executor.act(model.DeleteRestoredVolume("pv-1"), t.cast(t.Any, look))
 
 
 OWN = [("ns", "data-pc-0"), ("ns", f"pc-b-{ID}-r2")]
