@@ -59,7 +59,7 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.protection_run import (
-    set_protection,
+    set_deletion_protection,
 )
 
 SPEC: dict[str, t.Any] = {
@@ -70,7 +70,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(set_protection, SPEC)
+    run(set_deletion_protection, SPEC)
 
 
 if __name__ == "__main__":

@@ -188,7 +188,7 @@ def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
 def test_a_pod_disruption_budget_that_blocks_evictions_has_its_earlier_limit():
     (blocking,) = load(SECOND, "canary", "PodDisruptionBudget")
     assert views.is_blocking_evictions(blocking)
-    assert disruption_budget._parse_saved_limit(
+    assert disruption_budget._parse_saved_pdb_limit(
         annotations_of(blocking)[names.EVICTIONS_BLOCKED_ANNOTATION]
     ) == {"maxUnavailable": 1}
 
@@ -353,7 +353,7 @@ def test_every_phase_of_a_replacement(release, old_volume):
 
 def test_a_fenced_member():
     annotations = annotations_of(load(SECOND, "fence", "StatefulSet")[0])
-    fenced = state_annotations.read_record(
+    fenced = state_annotations.read_record_from_annotation(
         state_annotations.StoppedMemberRecord, annotations, names.FENCED_ANNOTATION
     )
     assert fenced == (2, "a0353793-ab2e-41e7-a225-616734620606", {"metadata_0": 14})
@@ -363,7 +363,9 @@ def test_a_fenced_member():
 def test_every_phase_of_scaling_to_five_members():
     versions = [annotations_of(statefulset) for statefulset in load(SECOND, "scale", "StatefulSet")]
     *running, finished = [
-        state_annotations.read_record(state_annotations.ScalingRecord, annotations, names.SCALING_ANNOTATION)
+        state_annotations.read_record_from_annotation(
+            state_annotations.ScalingRecord, annotations, names.SCALING_ANNOTATION
+        )
         for annotations in versions
     ]
     assert [each.joining for each in running] == [
@@ -387,7 +389,7 @@ def test_an_interrupted_restart_is_continued():
 
 def test_a_hibernating_cluster():
     statefulset = load(SECOND, "hibernate", "StatefulSet")[0]
-    asleep = state_annotations.read_record(
+    asleep = state_annotations.read_record_from_annotation(
         state_annotations.HibernationRecord, annotations_of(statefulset), names.HIBERNATION_ANNOTATION
     )
     assert (asleep.ordinals, asleep.leader, asleep.applied) == (range(3), 0, [{"metadata_0": 14}] * 3)

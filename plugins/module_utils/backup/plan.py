@@ -139,7 +139,7 @@ def _check_snapshot_support(
 ) -> t.Iterator[Refused]:
     if options.source != "snapshot":
         return
-    is_supported = model.can_snapshot(pvc, storage)
+    is_supported = model.can_snapshot_pvc(pvc, storage)
     if is_supported:
         return
     driver = model.find_csi_driver(pvc, storage) or "name unknown"

@@ -281,7 +281,7 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     signing_keys = store.read_signing_keys(params["signing_key_file"])
 
     with RunContext(ctx, "backup") as run:
-        run.reject_unfinished_restore()
+        run.raise_if_restore_unfinished()
         backup_run = build_backup_run(run, options, store, signing_keys)
         leftovers = store.list_leftover_objects(signing_keys)
         if (leftovers or backup_run.scaler.has_stopped_member()) and not ctx.check_mode:

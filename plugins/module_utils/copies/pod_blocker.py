@@ -17,7 +17,7 @@ from ..errors import Conflict, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.lookups import list_object_events
 from ..operation import pod_specs
-from ..operation.stepwise import build_next_member_pod
+from ..operation.stepwise import build_member_pod_at_expected_revision
 from ..wait import poll_until_timeout
 from .isolation import build_helper_pod
 from .pending_pods import explain_pending_pod
@@ -212,13 +212,15 @@ class PodSchedulingBlocker:
         return build_helper_pod(
             statefulset,
             metadata,
-            pod_specs.build_blocker_pod_spec(
+            pod_specs.build_pod_spec_to_block_scheduling(
                 statefulset, self.observer.profile, blocked_ordinals, pod, seconds
             ),
         )
 
     def _build_member_pod(self, ordinal: int) -> Object:
-        return build_next_member_pod(self.kube, self._read_statefulset(), self.observer.profile, ordinal)
+        return build_member_pod_at_expected_revision(
+            self.kube, self._read_statefulset(), self.observer.profile, ordinal
+        )
 
     def _create_blocker_pod(self, source: Member, seconds: int, dry_run: bool = False) -> Object:
         try:

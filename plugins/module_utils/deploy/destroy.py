@@ -37,7 +37,7 @@ from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch
 from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
 from ..volumes import data_annotations, protection
 from ..volumes.data_annotations import DataAnnotation
-from ..volumes.pvc_writes import delete_pvc, retain_pvcs, write_data_annotations
+from ..volumes.pvc_writes import delete_pvc, set_pvc_retention_to_retain, write_data_annotations
 from ..wait import Clock, Waiter, wait_until_stable
 from . import active_config, preserved_settings
 
@@ -63,7 +63,7 @@ class ClusterResources:
 def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterResources:
     """Read all objects that belong to the cluster."""
     objects = _read_objects_by_name(kube, namespace, name)
-    objects += _list_config_maps(kube, namespace, name) + protection.find_policy_objects_if_permitted(
+    objects += _list_config_maps(kube, namespace, name) + protection.find_policy_and_binding_if_permitted(
         kube, namespace, name
     )
     secrets = _list_admin_secrets(kube, namespace, name)
@@ -90,7 +90,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     for pvc in pvcs:
         template, _ordinal = names.split_pvc_name(pvc["metadata"]["name"], name)
         template_names.add(template)
-    annotations = data_annotations.build_annotations_from_pods(
+    annotations = data_annotations.build_pvc_annotations_from_pods(
         pods, pvcs, PROFILES[names.DEFAULT_PROFILE], statefulset
     )
     if statefulset and names.get_bootstrap_replica_count(
@@ -492,7 +492,7 @@ def _preserve_pvcs(ctx: ModuleContext, resources: ClusterResources, pvc_owner: O
     with contextlib.suppress(PcError):
         retry_on_conflict(lambda: _save_settings_in_pvc_annotations(ctx, resources))
     if pvc_owner:
-        retain_pvcs(ctx.kube, pvc_owner, resources.pod_uids, ctx.params["wait_timeout"])
+        set_pvc_retention_to_retain(ctx.kube, pvc_owner, resources.pod_uids, ctx.params["wait_timeout"])
 
 
 def _save_settings_in_pvc_annotations(ctx: ModuleContext, resources: ClusterResources) -> None:

@@ -33,7 +33,7 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
             "not_confirmed",
         )
     with RunContext(ctx, "destroy") as run:
-        run.reject_unfinished_restore()
+        run.raise_if_restore_unfinished()
         resources = destroy.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
         warnings = []
         if not ctx.check_mode and (resources.objects or resources.temporary_copies):

@@ -423,7 +423,7 @@ def _check_data_compatibility(
         )
         yield Refused("profile_differs", text, hint)
         return
-    yield from data_annotations.check_existing_pvcs(
+    yield from data_annotations.check_pvcs_can_be_reused(
         cluster.profile,
         facts.list_reusable_pvcs(cluster),
         desired,

@@ -18,7 +18,7 @@ from ..k8s.tested_versions import version_warnings
 from ..nodes.observe import check_network_policy_enforcement
 from ..operation.run_context import run_with_lease
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
-from ..volumes.pvc_record import PvcRecordResult
+from ..volumes.pvc_record import PvcRecordUpdateResult
 from . import (
     active_config,
     admin_credentials,
@@ -224,7 +224,7 @@ def _finish_deployment_and_build_result(
     pvc_record_result, annotated_pvcs, unannotated_pvcs = (
         _record_pvcs_in_annotations(ctx, deploy_plan, is_bootstrapping)
         if params["record_claims"]
-        else (PvcRecordResult(), [], [])
+        else (PvcRecordUpdateResult(), [], [])
     )
     if ctx.check_mode and sts_options and params["record_claims"]:
         annotated_pvcs += apply.list_pvcs_not_yet_created(cluster, facts)
@@ -270,8 +270,8 @@ def _finish_deployment_and_build_result(
             *actions,
             *revive_actions,
             *pruned,
-            *pvc_record.build_record_actions(ctx.name, pvc_record_result),
-            *data_annotations.build_pvc_record_actions(annotated_pvcs),
+            *pvc_record.build_result_entries_for_updated_record(ctx.name, pvc_record_result),
+            *data_annotations.build_result_entries_for_annotated_pvcs(annotated_pvcs),
         ],
         "admin_secret": admin_credentials.build_admin_secret_summary(
             facts.admin_secret, {change.desired["kind"] for change in changes}
@@ -281,7 +281,7 @@ def _finish_deployment_and_build_result(
             *(version_warnings(_read_kubernetes_version(ctx)) if sts_options else ()),
             *render.list_option_warnings(cluster, params),
             *apply.list_default_credentials_warnings(cluster, params, facts),
-            *pvc_record.format_record_warnings(pvc_record_result),
+            *pvc_record.format_unrecorded_pvc_warnings(pvc_record_result),
             *plan.list_unused_pvc_warnings(cluster, facts),
             *(f"{reason.code}: {reason.message}" for reason in enforcement_warnings),
         ],
@@ -317,7 +317,7 @@ def _build_broker_connection_info(ctx: ModuleContext, deploy_plan: DeployPlan) -
 
 def _record_pvcs_in_annotations(
     ctx: ModuleContext, deploy_plan: DeployPlan, is_bootstrapping: bool
-) -> tuple[PvcRecordResult, list[str], list[str]]:
+) -> tuple[PvcRecordUpdateResult, list[str], list[str]]:
     """Record in annotations which PVC each member uses, and which server image writes to each PVC.
 
     The first annotation is on the StatefulSet, and the second is on each PVC. Return three values: the
@@ -327,7 +327,7 @@ def _record_pvcs_in_annotations(
     """
     if is_bootstrapping or (not ctx.params["statefulset"] and _is_bootstrapping(ctx)):
         return (
-            PvcRecordResult(changed=ctx.check_mode, unrecorded_pvcs=tuple(deploy_plan.cluster.pvcs)),
+            PvcRecordUpdateResult(changed=ctx.check_mode, unrecorded_pvcs=tuple(deploy_plan.cluster.pvcs)),
             [],
             [],
         )
@@ -336,7 +336,7 @@ def _record_pvcs_in_annotations(
         content=COMPARE_IF_LOG_PURGED,
         profile_of=ctx.profile_for_statefulset,
     )
-    return pvc_record_act.record_member_pvcs(
+    return pvc_record_act.record_pvcs_on_statefulset(
         observer, ctx.check_mode
     ), *data_annotations_act.annotate_member_pvcs(observer, ctx.check_mode)
 

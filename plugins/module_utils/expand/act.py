@@ -28,7 +28,7 @@ from .decide import (
     RequestResize,
     decide,
     find_data_pvc_template,
-    update_history,
+    update_expansion_history,
 )
 from .plan import build_progress_lines
 
@@ -65,7 +65,7 @@ class VolumeExpansion(Operation[ExpandState]):
         observation = self.observer.observe()
         health = evaluation.evaluate_health(observation, self.health_limits)
         state = ExpandState(storage, observation, health, history)
-        return replace(state, history=update_history(history, state, self.options, did_write))
+        return replace(state, history=update_expansion_history(history, state, self.options, did_write))
 
     def decide(self, state: ExpandState) -> Action:
         """Return the next action."""
@@ -102,10 +102,10 @@ class VolumeExpansion(Operation[ExpandState]):
             self.kube.merge_patch("PersistentVolumeClaim", self.observer.namespace, action.pvc.name, patch)
             self.resize_requested_at[action.pvc.name] = state.storage.observed_at
         else:
-            self._recreate_if_unchanged(state)
+            self._recreate_statefulset_if_unchanged(state)
         return True
 
-    def _recreate_if_unchanged(self, state: ExpandState) -> None:
+    def _recreate_statefulset_if_unchanged(self, state: ExpandState) -> None:
         pvc_template = find_data_pvc_template(state.storage)
         statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         if (
@@ -132,13 +132,15 @@ DELETION_TIMEOUT_SECONDS = 120.0
 DELETION_POLL_SECONDS = 0.2
 
 
-def dry_run_recreation(kube: Kube, statefulset: Object, template_name: str, size: str) -> None:
+def dry_run_statefulset_recreation(kube: Kube, statefulset: Object, template_name: str, size: str) -> None:
     """Dry-run the deletion and recreation of the StatefulSet, before anything is changed.
 
     :raises PcError: the API server would reject one of the two requests.
     """
     kube.create(
-        plan.build_dry_run_statefulset(plan.build_resized_statefulset(statefulset, template_name, size)),
+        plan.rename_statefulset_for_dry_run(
+            plan.build_statefulset_with_new_pvc_size(statefulset, template_name, size)
+        ),
         dry_run=True,
     )
     kube.delete({**statefulset, "kind": "StatefulSet"}, dry_run=True)
@@ -152,8 +154,8 @@ def recreate_statefulset(
     :raises Conflict: the StatefulSet has changed since it was read. Nothing was done.
     """
     metadata = statefulset["metadata"]
-    desired = plan.build_resized_statefulset(statefulset, template_name, size)
-    mismatch = _check_saved_statefulset(kube, desired)
+    desired = plan.build_statefulset_with_new_pvc_size(statefulset, template_name, size)
+    mismatch = _find_mismatch_with_running_cluster(kube, desired)
     if mismatch:  # a later run could not finish the recreation from the ConfigMap
         raise Conflict(f"Cannot recreate StatefulSet {metadata['name']} yet: {mismatch}.")
     kube.apply(plan.build_recreation_configmap(statefulset, desired), force=True)
@@ -161,7 +163,7 @@ def recreate_statefulset(
     kube.delete({**statefulset, "kind": "StatefulSet"}, orphan=True)
     # Retry, so that a brief API server outage does not leave the members without a StatefulSet.
     replace(waiter, timeout_seconds=DELETION_TIMEOUT_SECONDS).retry(
-        lambda: finish_recreation(kube, metadata["namespace"], metadata["name"], log, waiter)
+        lambda: finish_statefulset_recreation(kube, metadata["namespace"], metadata["name"], log, waiter)
     )
 
 
@@ -173,7 +175,7 @@ def find_recreation_configmap(kube: Kube, namespace: str, name: str) -> Object |
     return kube.get("ConfigMap", names.get_recreation_state_config_map_name(name), namespace)
 
 
-def finish_recreation(kube: Kube, namespace: str, name: str, log: Log, waiter: Waiter) -> bool:
+def finish_statefulset_recreation(kube: Kube, namespace: str, name: str, log: Log, waiter: Waiter) -> bool:
     """Finish recreating the StatefulSet from the definition that was saved in a ConfigMap.
 
     Return True if the StatefulSet was missing and had to be created.
@@ -189,7 +191,7 @@ def finish_recreation(kube: Kube, namespace: str, name: str, log: Log, waiter: W
     was_missing = statefulset is None
     waiter.check()
     if statefulset is None:
-        mismatch = _check_saved_statefulset(kube, desired)
+        mismatch = _find_mismatch_with_running_cluster(kube, desired)
         if mismatch:
             text = (
                 f"Cannot recreate StatefulSet {name} from the definition in ConfigMap"
@@ -204,14 +206,14 @@ def finish_recreation(kube: Kube, namespace: str, name: str, log: Log, waiter: W
         statefulset is not None
         and statefulset["metadata"]["uid"] != old_uid
         and managers
-        and plan.is_newly_recreated(statefulset)
+        and plan.needs_managed_fields_restored(statefulset)
     ):
         _restore_field_managers(kube, namespace, name, managers)
     kube.delete({**configmap, "kind": "ConfigMap"})
     return was_missing
 
 
-def _check_saved_statefulset(kube: Kube, desired: Object) -> str:
+def _find_mismatch_with_running_cluster(kube: Kube, desired: Object) -> str:
     """Compare a StatefulSet definition with the cluster's newest ControllerRevision and its pods.
 
     Return a description of the first mismatch, or an empty string if the definition matches.

@@ -117,7 +117,7 @@ def _choose_next_action(state: ExpandState, options: ExpandOptions) -> Action:
     for pvc in list_pvcs_in_resize_order(state.storage):
         status = get_resize_status(pvc, state, options)
         if status in (RESIZE_IN_PROGRESS, RESIZE_FAILED, RESIZE_UNVERIFIED):
-            return _decide_during_resize(pvc, status, state, options)
+            return _choose_action_for_resizing_pvc(pvc, status, state, options)
         if status == RESIZE_NEEDED:
             pvcs_to_resize.append(pvc)
     is_template_outdated = parse_quantity(template.size) != parse_quantity(options.size)
@@ -126,10 +126,10 @@ def _choose_next_action(state: ExpandState, options: ExpandOptions) -> Action:
 
     blockers = find_expansion_blockers(state)
     if blockers:
-        return _wait_or_time_out(blockers, state, options)
+        return _decide_wait_or_timeout(blockers, state, options)
     healthy_seconds = state.history.healthy_seconds
     if healthy_seconds < options.stable_seconds:
-        return model.wait_for_stable_window(
+        return model.decide_wait_until_stable(
             state.history.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
 
@@ -158,7 +158,7 @@ def list_expected_pvc_names(storage: StorageObservation) -> list[str]:
     return [expected.pvc for expected in expected_pvcs if expected.template == template]
 
 
-def has_all_pvcs(storage: StorageObservation) -> bool:
+def has_pvc_for_every_member(storage: StorageObservation) -> bool:
     """Return whether the cluster has at least one member and every member's PVC exists."""
     names = list_expected_pvc_names(storage)
     return bool(names) and all(name in storage.pvcs for name in names)
@@ -168,11 +168,11 @@ def list_pvcs_in_resize_order(storage: StorageObservation) -> list[Pvc]:
     """Return the PVCs to resize: nearly full volumes first, then from the highest ordinal down."""
     names = list_expected_pvc_names(storage)
     pvcs = [storage.pvcs[name] for name in names if name in storage.pvcs]
-    full_ordinals = find_ordinals_with_full_volumes(storage)
+    full_ordinals = find_ordinals_with_nearly_full_volumes(storage)
     return sorted(pvcs, key=lambda pvc: (pvc.ordinal not in full_ordinals, -pvc.ordinal))
 
 
-def find_ordinals_with_full_volumes(storage: StorageObservation) -> set[int]:
+def find_ordinals_with_nearly_full_volumes(storage: StorageObservation) -> set[int]:
     """Return the ordinals of the members whose volume is nearly full."""
     return {
         pvc.ordinal
@@ -186,7 +186,7 @@ def find_expansion_blockers(state: ExpandState) -> tuple[Reason, ...]:
 
     Problems of a member with a full volume are ignored, because the expansion fixes them.
     """
-    full_ordinals = find_ordinals_with_full_volumes(state.storage)
+    full_ordinals = find_ordinals_with_nearly_full_volumes(state.storage)
     # No member can be healthy until a majority has free space again.
     if 2 * len(full_ordinals) > len(list_expected_pvc_names(state.storage)):
         return tuple(reason for reason in state.health.reasons if reason.code == "split_brain")
@@ -241,22 +241,24 @@ def _has_filesystem_grown(pvc: Pvc, state: ExpandState) -> bool:
     return usage.capacity_bytes > original_bytes and usage.capacity_bytes >= size * 85 / 100
 
 
-def _decide_during_resize(pvc: Pvc, status: str, state: ExpandState, options: ExpandOptions) -> Action:
+def _choose_action_for_resizing_pvc(
+    pvc: Pvc, status: str, state: ExpandState, options: ExpandOptions
+) -> Action:
     if status == RESIZE_UNVERIFIED:
-        return _wait_or_time_out((_build_unverified_size_reason(pvc),), state, options)
+        return _decide_wait_or_timeout((_explain_unconfirmed_filesystem_size(pvc),), state, options)
 
     if needs_remount_to_resize(pvc) and pvc.ordinal not in options.restarted_ordinals:
-        return _wait_for_online_resize(pvc, state, options)
+        return _decide_wait_for_online_resize(pvc, state, options)
 
     reasons = tuple(check_pvc_resize_finished(pvc))
     if status == RESIZE_FAILED:
         reasons = tuple(replace(reason, code="resize_failed") for reason in reasons)
         if state.history.failing_seconds >= options.stuck_timeout:
             return Hold(reasons)
-    return _wait_or_time_out(reasons, state, options)
+    return _decide_wait_or_timeout(reasons, state, options)
 
 
-def _wait_for_online_resize(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> Wait | Hold:
+def _decide_wait_for_online_resize(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> Wait | Hold:
     """Return a Wait action while the kubelet resizes the mounted file system.
 
     Return a Hold (stop action) instead if the resize takes too long.
@@ -265,12 +267,12 @@ def _wait_for_online_resize(pvc: Pvc, state: ExpandState, options: ExpandOptions
     if state.history.stall.stalled_seconds < max(
         options.stuck_timeout, 0 if has_started else KUBELET_RESIZE_WAIT_SECONDS
     ):
-        return _wait_or_time_out(tuple(check_pvc_resize_finished(pvc)), state, options)
+        return _decide_wait_or_timeout(tuple(check_pvc_resize_finished(pvc)), state, options)
     text = f"The file system on PVC {pvc.name} does not grow while it is mounted."
     return Hold.from_reasons(Reason("resize_offline", text, pvc.ordinal), *check_pvc_resize_finished(pvc))
 
 
-def _build_unverified_size_reason(pvc: Pvc) -> Reason:
+def _explain_unconfirmed_filesystem_size(pvc: Pvc) -> Reason:
     """Return a Reason which says that the PVC was resized, but its file system size is not confirmed yet."""
     usage = pvc.usage
     code, filesystem_size = "resize_pending", "the file system has not been measured yet"
@@ -288,11 +290,13 @@ def _build_unverified_size_reason(pvc: Pvc) -> Reason:
     )
 
 
-def _wait_or_time_out(reasons: tuple[Reason, ...], state: ExpandState, options: ExpandOptions) -> Wait | Hold:
-    return model.wait_or_time_out(state.history.stall, options.step_timeout, reasons)
+def _decide_wait_or_timeout(
+    reasons: tuple[Reason, ...], state: ExpandState, options: ExpandOptions
+) -> Wait | Hold:
+    return model.decide_wait_or_timeout(state.history.stall, options.step_timeout, reasons)
 
 
-def update_history(
+def update_expansion_history(
     previous: ExpandHistory, state: ExpandState, options: ExpandOptions, did_write: bool = False
 ) -> ExpandHistory:
     """Return the history updated with a new observation.
@@ -312,7 +316,7 @@ def update_history(
 
     is_healthy = not find_expansion_blockers(state)
     healthy_seconds = (
-        model.extend_observed_duration(previous.healthy_seconds, elapsed_seconds)
+        model.update_condition_duration_seconds(previous.healthy_seconds, elapsed_seconds)
         if is_healthy and not did_write
         else 0.0
     )

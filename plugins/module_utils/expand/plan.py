@@ -135,7 +135,7 @@ def _list_pvcs_to_resize(state: ExpandState, options: ExpandOptions) -> list[Pvc
 def _check_storage_classes(state: ExpandState, options: ExpandOptions) -> t.Iterator[Refused]:
     pvc_by_class = {pvc.storage_class or "": pvc for pvc in _list_pvcs_to_resize(state, options)}
     for class_name, pvc in sorted(pvc_by_class.items()):
-        expandable = model.can_expand(pvc, state.storage)
+        expandable = model.can_expand_pvc(pvc, state.storage)
         if expandable is None:
             continue  # the PVC's own findings already explain why this is unknown
 
@@ -324,7 +324,7 @@ EMPTY_VALUES: tuple[t.Any, ...] = (None, {}, [])  # in a pod template, these equ
 PRESERVED_METADATA_KEYS = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences")
 
 
-def build_resized_statefulset(statefulset: Object, template_name: str, size: str) -> Object:
+def build_statefulset_with_new_pvc_size(statefulset: Object, template_name: str, size: str) -> Object:
     """Return the StatefulSet to recreate, with a new size in one volumeClaimTemplate.
 
     Fields that the API server manages are left out.
@@ -349,7 +349,7 @@ def build_resized_statefulset(statefulset: Object, template_name: str, size: str
     }
 
 
-def build_dry_run_statefulset(desired: Object) -> Object:
+def rename_statefulset_for_dry_run(desired: Object) -> Object:
     """Return a copy of the StatefulSet with a different name, for a dry run of its creation.
 
     The original name cannot be used, because the original StatefulSet still exists.
@@ -477,7 +477,7 @@ def _list_field_managers(statefulset: Object) -> list[Object]:
     ]
 
 
-def is_newly_recreated(statefulset: Object) -> bool:
+def needs_managed_fields_restored(statefulset: Object) -> bool:
     """Return whether the StatefulSet was just recreated and still lacks its original managedFields.
 
     That is the case if its only managedFields entry comes from this collection's create request.

@@ -38,7 +38,7 @@ from .decide import (
     ExpandOptions,
     ExpandState,
     find_data_pvc_template,
-    has_all_pvcs,
+    has_pvc_for_every_member,
     list_pvcs_in_resize_order,
 )
 
@@ -113,7 +113,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
         steps = plan.build_resize_plan(state, options)
         self._template_name = template.name if template else ""
         template_differs = template is None or parse_quantity(template.size) != parse_quantity(options.size)
-        self._needs_expansion = template_differs or bool(steps) or not has_all_pvcs(state.storage)
+        self._needs_expansion = template_differs or bool(steps) or not has_pvc_for_every_member(state.storage)
         self.result |= {
             "plan": steps,
             "repaired": repaired,
@@ -134,14 +134,16 @@ class _ExpandProcedure(Procedure[ExpandState]):
         if ctx.check_mode:
             return True
         run.take_lease()
-        self.changed = act.finish_recreation(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter)
+        self.changed = act.finish_statefulset_recreation(
+            ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter
+        )
         return self.changed
 
     def check(self) -> None:
         """Check the preconditions, and dry-run the recreation of the StatefulSet."""
         if self._needs_expansion:
             raise_first(self._refusals)
-            raise_first(_check_recreation_by_dry_run(self._ctx, self._template_name, self._options))
+            raise_first(_check_statefulset_can_be_recreated(self._ctx, self._template_name, self._options))
 
     def start(self) -> VolumeExpansion:
         """Return the expansion operation for the loop to run."""
@@ -160,16 +162,18 @@ class _ExpandProcedure(Procedure[ExpandState]):
         """Record on the StatefulSet which PVC each member uses. If that fails, only add a warning."""
         if loop_result.write_count:
             observer = self._ctx.new_observer(content=COMPARE_IF_LOG_PURGED)
-            recorded = call_or_describe_error(Reason, pvc_record_act.record_member_pvcs, observer, False)
+            recorded = call_or_describe_error(
+                Reason, pvc_record_act.record_pvcs_on_statefulset, observer, False
+            )
             warnings = (
                 [recorded.message]
                 if isinstance(recorded, Reason)
-                else pvc_record.format_record_warnings(recorded)
+                else pvc_record.format_unrecorded_pvc_warnings(recorded)
             )
             self.result["concerns"] += warnings
 
 
-def _check_recreation_by_dry_run(
+def _check_statefulset_can_be_recreated(
     ctx: ModuleContext, template_name: str, options: ExpandOptions
 ) -> list[Refused]:
     """Dry-run the deletion and the recreation of the StatefulSet.
@@ -180,7 +184,7 @@ def _check_recreation_by_dry_run(
     if statefulset is None:
         return []
     try:
-        act.dry_run_recreation(ctx.kube, statefulset, template_name, options.size)
+        act.dry_run_statefulset_recreation(ctx.kube, statefulset, template_name, options.size)
     except (Conflict, Unreachable):
         raise
     except PcError as exc:

@@ -32,7 +32,9 @@ ELECTION_WAIT_SECONDS = 80.0
 
 def read_fence_record(state: StepState) -> StoppedMemberRecord | None:
     """Return the StatefulSet annotation's data about the fenced (deliberately stopped) member, or None."""
-    return state_annotations.read_record(StoppedMemberRecord, state.sts.annotations, names.FENCED_ANNOTATION)
+    return state_annotations.read_record_from_annotation(
+        StoppedMemberRecord, state.sts.annotations, names.FENCED_ANNOTATION
+    )
 
 
 def _get_fence_pod(state: StepState) -> Object | None:
@@ -124,7 +126,7 @@ def decide_fence(state: StepState, ordinal: int, mover: jobs.DataMoverConfig) ->
     """
     pod_name, fence_pod = state.get_pod_name(ordinal), _get_fence_pod(state)
     if blockers := tuple(check_preconditions(state, ordinal, True)):
-        return steps.wait_or_stop(state, *blockers)
+        return steps.decide_wait_or_stop(state, *blockers)
 
     member = t.cast(Member, members.find_member(state.observation, ordinal))
     if start_action := _start_higher_ordinals(state, ordinal):
@@ -134,12 +136,12 @@ def decide_fence(state: StepState, ordinal: int, mover: jobs.DataMoverConfig) ->
             state,
             f"{pod_name}  recording on the StatefulSet that the member is fenced (stopped for inspection)",
             {
-                names.FENCED_ANNOTATION: state_annotations.serialize_record(
+                names.FENCED_ANNOTATION: state_annotations.serialize_record_for_annotation(
                     build_blocked_member_record(member)
                 )
             },
         )
-        return steps.check_health_gate(state, [ordinal]) or record_patch
+        return steps.check_health_before_next_step(state, [ordinal]) or record_patch
     if fence_pod is None:
         return Create(
             f"{pod_name}  creating the fence pod, which mounts the member's volume and keeps the member"
@@ -150,22 +152,22 @@ def decide_fence(state: StepState, ordinal: int, mover: jobs.DataMoverConfig) ->
     pod_view = views.parse_pod(fence_pod, "rclone")
     if pod_view.terminating or pod_view.phase in ("Failed", "Succeeded"):
         description = f"deleting the fence pod {pod_view.name}, which has terminated"
-        return t.cast(Action, steps.plan_deletion(state, fence_pod, description))
+        return t.cast(Action, steps.plan_pod_or_pvc_deletion(state, fence_pod, description))
     if not pod_view.container_running:
         message = (
             f"The container of the fence pod {pod_view.name} is not running (pod phase {pod_view.phase})."
             f" {pod_view.message}"
         ).strip()
-        return steps.wait_or_stop(
+        return steps.decide_wait_or_stop(
             state, Reason(pod_view.problem_code or "not_started", end_sentence(message))
         )
 
-    stop_action = steps.plan_deletion(
+    stop_action = steps.plan_pod_or_pvc_deletion(
         state, _get_scheduled_pod(state, ordinal), f"{pod_name}  stopping the member"
     )
     return (
         stop_action
-        or steps.check_health_gate(state, [ordinal])
+        or steps.check_health_before_next_step(state, [ordinal])
         or Done(format_inspection_hint(state, ordinal))
     )
 
@@ -186,7 +188,7 @@ def _build_fence_pod(state: StepState, member: Member, mover: jobs.DataMoverConf
         "rclone",
         (IDLE_SCRIPT,),
         node=member.pod.node if member.pod else "",
-        affinity=pod_specs.build_blocking_anti_affinity(state.statefulset, [member.ordinal]),
+        affinity=pod_specs.build_anti_affinity_to_block_scheduling(state.statefulset, [member.ordinal]),
         source_pvc=state.sts.pvc_name(member.ordinal),
         command=("/bin/sh", "-c"),
     )
@@ -225,8 +227,8 @@ def decide_unfence(state: StepState, ordinal: int) -> Action:
             member.ordinal for member in state.observation.members if member.ordinal == ordinal
         ]
         return (
-            steps.plan_start_after_unblocking(state, ordinals_to_start)
-            or steps.check_health_gate(state)
+            steps.plan_start_of_unblocked_members(state, ordinals_to_start)
+            or steps.check_health_before_next_step(state)
             or Done(f"{pod_name} is unfenced and is serving again.")
         )
 
@@ -243,7 +245,7 @@ def decide_unfence(state: StepState, ordinal: int) -> Action:
             and state.stability.stall.stalled_seconds < ELECTION_WAIT_SECONDS
         )
         if is_election_expected and not state.can_accept_writes:
-            return steps.wait_or_stop(
+            return steps.decide_wait_or_stop(
                 state, Reason("no_leader", "The other members have not elected a raft leader yet.")
             )
         if needs_seed(state, ordinal):
@@ -258,4 +260,7 @@ def decide_unfence(state: StepState, ordinal: int) -> Action:
         f"{pod_name}  removing the StatefulSet annotation that marks the member as fenced (stopped)",
         {names.FENCED_ANNOTATION: None},
     )
-    return steps.plan_deletion(state, fence_pod, f"{pod_name}  deleting the fence pod") or remove_record_patch
+    return (
+        steps.plan_pod_or_pvc_deletion(state, fence_pod, f"{pod_name}  deleting the fence pod")
+        or remove_record_patch
+    )

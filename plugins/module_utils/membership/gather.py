@@ -68,7 +68,7 @@ def _find_blocker_pod(state: StepState) -> tuple[Object, StoppedMemberRecord] | 
     """
     pod = state.objects.get(("Pod", format_blocker_pod_name(state.sts.name)))
     record = (
-        state_annotations.read_record(
+        state_annotations.read_record_from_annotation(
             StoppedMemberRecord, pod["metadata"].get("annotations") or {}, BLOCKED_LEADER_ANNOTATION
         )
         if pod
@@ -127,9 +127,10 @@ def estimate_write_outage_seconds(state: StepState, options: GatherOptions, memb
     """
     costs = options.costs
     if _has_quorum_without(state, member):
-        return costs.estimate_election_ms(len(state.observation.members) - 1) / 1000
+        return costs.estimate_election_downtime_ms(len(state.observation.members) - 1) / 1000
     return (
-        costs.estimate_election_ms(1) + max(costs.downtime_ms, sum(costs.election_timeout_range_ms) / 2)
+        costs.estimate_election_downtime_ms(1)
+        + max(costs.downtime_ms, sum(costs.election_timeout_range_ms) / 2)
     ) / 1000
 
 
@@ -252,9 +253,9 @@ def decide(state: StepState, options: GatherOptions) -> Action:
         for member in state.observation.members
         if member.ordinal not in options.unhealthy_ordinals
     ]
-    if pending_action := steps.plan_start_after_unblocking(
+    if pending_action := steps.plan_start_of_unblocked_members(
         state, expected_ordinals
-    ) or steps.check_health_gate(state, options.unhealthy_ordinals):
+    ) or steps.check_health_before_next_step(state, options.unhealthy_ordinals):
         return pending_action
 
     leader = choose_leader_to_stop(state, options)
@@ -295,7 +296,7 @@ def _start_election_round(state: StepState, options: GatherOptions, leader: Memb
     shortened if necessary, so that the member restarts while it can still catch up from the raft log.
     """
     grace_seconds = state.statefulset["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
-    deadline_seconds = grace_seconds + math.ceil(2 * options.costs.estimate_election_ms(1) / 1000)
+    deadline_seconds = grace_seconds + math.ceil(2 * options.costs.estimate_election_downtime_ms(1) / 1000)
     if (
         content.has_incomplete_snapshots(state.observation.snapshot_behavior)
         and _has_quorum_without(state, leader)
@@ -313,13 +314,15 @@ def _start_election_round(state: StepState, options: GatherOptions, leader: Memb
         )
         deadline_seconds = min(deadline_seconds, math.ceil(max_blocked_seconds))
 
-    spec = pod_specs.build_blocker_pod_spec(
+    spec = pod_specs.build_pod_spec_to_block_scheduling(
         state.statefulset, state.profile, [leader.ordinal], t.cast(Pod, leader.pod), deadline_seconds
     )
     metadata = {
         "name": format_blocker_pod_name(state.sts.name),
         "annotations": {
-            BLOCKED_LEADER_ANNOTATION: state_annotations.serialize_record(build_blocked_member_record(leader))
+            BLOCKED_LEADER_ANNOTATION: state_annotations.serialize_record_for_annotation(
+                build_blocked_member_record(leader)
+            )
         },
     }
     return Create(
@@ -342,7 +345,7 @@ def _decide_while_leader_blocked(
     pod_name = state.get_pod_name(record.ordinal)
     unblock_action = t.cast(
         Action,
-        steps.plan_deletion(
+        steps.plan_pod_or_pvc_deletion(
             state, blocker_pod, f"{pod_name}  deleting the pod that blocks the member from starting"
         ),
     )
@@ -353,7 +356,7 @@ def _decide_while_leader_blocked(
     if pod is None:
         return steps.plan_next_pod_creation(state, [member.ordinal]) or unblock_action
     if names.is_terminating(pod):
-        return t.cast(Action, steps.plan_deletion(state, pod, ""))
+        return t.cast(Action, steps.plan_pod_or_pvc_deletion(state, pod, ""))
     if blocker_view.terminating or blocker_view.phase in ("Failed", "Succeeded"):
         return unblock_action
 
@@ -364,7 +367,9 @@ def _decide_while_leader_blocked(
         # counting down the pod's deadline, and that the node still has the member's image.
         if blocker_view.problem_code != "pod_config":
             message = f"Pod {blocker_view.name}, which blocks {pod_name} from restarting, is not active yet."
-            return steps.wait_or_stop(state, Reason(blocker_view.problem_code or "not_started", message))
+            return steps.decide_wait_or_stop(
+                state, Reason(blocker_view.problem_code or "not_started", message)
+            )
         return Delete(f"{pod_name}  stopping the member", pod)
 
     would_fall_behind_log = content.would_fall_behind_log_retention(
@@ -372,7 +377,7 @@ def _decide_while_leader_blocked(
     )
     if pod["spec"].get("nodeName") or would_fall_behind_log or _has_lost_leadership(state, options, member):
         return unblock_action
-    return steps.wait_or_stop(
+    return steps.decide_wait_or_stop(
         state, Reason("no_leader", f"The other members have not yet elected a leader to replace {pod_name}.")
     )
 

@@ -17,7 +17,7 @@ from ..errors import Refused, end_sentence, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..operation.restart_costs import read_restart_costs
 from ..operation.steps import Action, Create, StepState
-from ..operation.stepwise import StepwiseOperation, is_confirmed
+from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..replace.act import find_message_loss
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_SEED
@@ -52,7 +52,7 @@ class GatherOperation(StepwiseOperation):
         :param completed_rounds: the number of election rounds that this run has already completed.
         """
         ctx = self.ctx
-        allow_write_outage = is_confirmed(ctx)
+        allow_write_outage = is_operation_confirmed(ctx)
         state = self.observe_initial_state()
         costs = read_restart_costs(
             ctx.kube, ctx.namespace, state.observation, ctx.profile, state.sts.config_map

@@ -73,7 +73,10 @@ def build_scaling_record_patch(
     return steps.build_statefulset_patch(
         state,
         description,
-        {names.SCALING_ANNOTATION: state_annotations.serialize_record(record), **(extra_annotations or {})},
+        {
+            names.SCALING_ANNOTATION: state_annotations.serialize_record_for_annotation(record),
+            **(extra_annotations or {}),
+        },
     )
 
 
@@ -133,7 +136,7 @@ def _check_groups_have_leaders(state: StepState) -> list[Reason]:
 
 def _request_membership_change(state: StepState, description: str, call: protocol.GrpcCall) -> Action:
     if blockers := list(check_single_remaining_leader(state)):
-        return steps.wait_or_stop(state, *blockers)
+        return steps.decide_wait_or_stop(state, *blockers)
     return Ask(description, _find_metadata_leader(state), call)
 
 
@@ -184,7 +187,7 @@ def decide_join(state: StepState, record: ScalingRecord, options: ScaleOptions) 
     if member is None:
         return _start_new_member(state, record, pvc)
     if leader_problems := _check_groups_have_leaders(state):
-        return steps.wait_or_stop(state, *leader_problems)
+        return steps.decide_wait_or_stop(state, *leader_problems)
 
     membership = raft_membership.build_raft_membership(member, state.observation, state.health)
     if membership.voter_in_groups != membership.leader_statuses.keys():
@@ -192,7 +195,7 @@ def decide_join(state: StepState, record: ScalingRecord, options: ScaleOptions) 
     description = (
         f"{state.get_pod_name(ordinal)}  is a voter in every raft group and has passed the health check"
     )
-    return steps.check_health_gate(state) or build_scaling_record_patch(
+    return steps.check_health_before_next_step(state) or build_scaling_record_patch(
         state, record._replace(joining=NO_ORDINAL, seed=""), description
     )
 
@@ -224,12 +227,12 @@ def _decide_seed_copy(state: StepState, record: ScalingRecord) -> Action:
 
     source = choose_voter_to_copy(state.observation, state.health, state.options.health_limits)
     if isinstance(source, Reason):
-        return steps.wait_or_stop(state, source)
+        return steps.decide_wait_or_stop(state, source)
     description = (
         f"{state.get_pod_name(record.joining)}  copying the volume of member {source.ordinal}"
         f" (attempt {copy_count + 1})"
     )
-    return steps.check_health_gate(state) or MakeSeed(description, source, record)
+    return steps.check_health_before_next_step(state) or MakeSeed(description, source, record)
 
 
 def _bind_seed_to_pvc(state: StepState, record: ScalingRecord) -> Action:
@@ -277,10 +280,10 @@ def _start_new_member(state: StepState, record: ScalingRecord, pvc: Object) -> A
     empty volume and finds no leader would bootstrap a separate cluster.
     """
     if blockers := _check_groups_have_leaders(state) or list(check_single_remaining_leader(state)):
-        return steps.wait_or_stop(state, *blockers)
+        return steps.decide_wait_or_stop(state, *blockers)
     if record.seed and pvc.get("status", {}).get("phase") != "Bound":
         message = f"PVC {state.sts.pvc_name(record.joining)} is not bound to the copied volume yet."
-        return steps.wait_or_stop(state, Reason("claim_pending", message, record.joining))
+        return steps.decide_wait_or_stop(state, Reason("claim_pending", message, record.joining))
     return steps.build_statefulset_patch(
         state,
         f"{state.get_pod_name(record.joining)}  the new member starts",
@@ -310,7 +313,7 @@ def _add_to_raft_groups(state: StepState, record: ScalingRecord, membership: Raf
         or not (add_immediately or state.stability.stall.stalled_seconds >= state.options.stuck_timeout)
     ):
         own_problems = [reason for reason in state.health.reasons if reason.member == member.ordinal]
-        return steps.wait_or_stop(
+        return steps.decide_wait_or_stop(
             state,
             *other_member_problems,
             *own_problems,
@@ -367,7 +370,7 @@ def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardStat
     ordinal, pod_name = record.leaving, state.get_pod_name(record.leaving)
     member = members.find_member(state.observation, ordinal)
     if leader_problems := _check_groups_have_leaders(state):
-        return steps.wait_or_stop(state, *leader_problems)
+        return steps.decide_wait_or_stop(state, *leader_problems)
 
     member_id = state.profile.member_id(ordinal)
     if member_id in _get_voter_ids(state):
@@ -379,7 +382,7 @@ def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardStat
                 " voters for a removal",
             )
         if member and (blockers := _check_member_can_leave(state, member)):
-            return steps.wait_or_stop(state, *blockers)
+            return steps.decide_wait_or_stop(state, *blockers)
         if shard_action := shard_moves.move_shards(state, shard_state, ordinal, _find_metadata_leader(state)):
             return shard_action
         return _request_membership_change(
@@ -396,7 +399,9 @@ def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardStat
         )
 
     finished_record = record._replace(leaving=NO_ORDINAL)
-    stop_action = steps.plan_deletion(state, state.find_pod(ordinal), f"{pod_name}  stopping the member")
+    stop_action = steps.plan_pod_or_pvc_deletion(
+        state, state.find_pod(ordinal), f"{pod_name}  stopping the member"
+    )
     return (
         stop_action
         or shard_moves.unregister_stopped_member(state, shard_state, ordinal, _find_metadata_leader(state))
@@ -410,7 +415,7 @@ def _check_member_can_leave(state: StepState, member: Member) -> list[Reason]:
     blockers = raft_membership.find_replacement_blockers(
         membership, state.observation, state.health, state.options.health_limits
     )
-    content_problems = raft_membership.find_other_members_missing_records(member.ordinal, state.observation)
+    content_problems = raft_membership.find_missing_data_on_other_members(member.ordinal, state.observation)
     # A member with more records than the leader may be the only one that has all of them.
     content_problems += filter(None, [content.find_unexplained_extra_records(state.observation)])
     return [*content_problems, *blockers, *check_single_remaining_leader(state, [member.ordinal])]

@@ -83,7 +83,7 @@ def decide_peer_list_update(state: StepState, replicas: int) -> Action | None:
     desired_peers = build_peer_addresses(state, replicas)
     if config_map is None or not desired_peers:
         message = f"ConfigMap {sts.config_map} is missing or does not list the members by their pod names."
-        return steps.wait_or_stop(state, Reason("named_missing", message))
+        return steps.decide_wait_or_stop(state, Reason("named_missing", message))
     if read_configured_peers(state) != desired_peers:
         return _build_config_update(
             state, config.replace_peer_addresses(state.profile, config_map["data"], desired_peers), replicas
@@ -97,7 +97,7 @@ def decide_peer_list_update(state: StepState, replicas: int) -> Action | None:
         reason = Reason(
             "set_not_observed", f"The status of StatefulSet {sts.name} does not show all pods as updated yet."
         )
-        return steps.wait_or_stop(state, *steps.list_health_problems(state), reason)
+        return steps.decide_wait_or_stop(state, *steps.list_health_problems(state), reason)
     return None
 
 

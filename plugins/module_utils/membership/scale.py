@@ -22,7 +22,9 @@ from .shard_moves import NOTHING_TO_MOVE, ShardState
 
 def read_scaling_record(state: StepState) -> ScalingRecord | None:
     """Return the progress of an unfinished scaling operation from the StatefulSet, or None."""
-    return state_annotations.read_record(ScalingRecord, state.sts.annotations, names.SCALING_ANNOTATION)
+    return state_annotations.read_record_from_annotation(
+        ScalingRecord, state.sts.annotations, names.SCALING_ANNOTATION
+    )
 
 
 def list_ordinals_to_add(state: StepState, options: ScaleOptions) -> range:
@@ -161,12 +163,12 @@ def decide(state: StepState, options: ScaleOptions, shard_state: ShardState = NO
 
     if ordinals_to_remove := list_ordinals_to_remove(state, options):
         description = f"{state.get_pod_name(ordinals_to_remove[0])}  is the next member to leave"
-        return steps.check_health_gate(state, ordinals_to_remove) or build_scaling_record_patch(
+        return steps.check_health_before_next_step(state, ordinals_to_remove) or build_scaling_record_patch(
             state, record._replace(leaving=ordinals_to_remove[0]), description
         )
     return (
         peers.decide_peer_list_update(state, options.replicas)
-        or steps.check_health_gate(state)
+        or steps.check_health_before_next_step(state)
         or _add_next_member_or_finish(state, record, options)
     )
 
@@ -175,13 +177,13 @@ def _start_scaling(state: StepState, options: ScaleOptions) -> Action:
     sts = state.sts
     if sts.replicas == options.replicas:
         return Done(f"{sts.name} has {sts.replicas} members.")
-    if gate_action := steps.check_health_gate(state, list_ordinals_to_remove(state, options)):
+    if gate_action := steps.check_health_before_next_step(state, list_ordinals_to_remove(state, options)):
         return gate_action
     if blockers := tuple(check_preconditions(state, options)):
         return Hold(blockers)
 
     annotations = {
-        names.SCALING_ANNOTATION: state_annotations.serialize_record(
+        names.SCALING_ANNOTATION: state_annotations.serialize_record_for_annotation(
             ScalingRecord(sts.partition, peers.hash_template_ignoring_config(state))
         )
     }
@@ -221,7 +223,9 @@ def _finish_scaling(state: StepState, record: ScalingRecord) -> Action:
     the StatefulSet and removes the scaling annotation.
     """
     sts = state.sts
-    for pvc_name, annotation in data_annotations.build_annotations_from_members(state.observation).items():
+    for pvc_name, annotation in data_annotations.build_pvc_annotations_from_members(
+        state.observation
+    ).items():
         pvc = state.objects.get((steps.PVC_KIND, pvc_name))
         if pvc and (patch := data_annotations.build_annotation_patch(pvc, annotation)):
             return Patch(f"recording on the PVCs that the cluster has {sts.replicas} members", pvc, patch)

@@ -154,7 +154,7 @@ class ScaleOperation(StepwiseOperation):
     def _build_volume_copier(self, state: StepState) -> VolumeCopier:
         return build_volume_copier(self.run_context, state.statefulset)
 
-    def read_extra_objects(self, state: StepState) -> t.Iterator[Object | None]:
+    def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
         """Read the server's ConfigMap, and the PersistentVolumes of the member that is joining or leaving."""
         kube = self.ctx.kube
         if state.sts.config_map:
@@ -243,7 +243,7 @@ class ScaleOperation(StepwiseOperation):
         self.run_context.waiter.check()
         statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         if (
-            state_annotations.read_record(
+            state_annotations.read_record_from_annotation(
                 state_annotations.ScalingRecord,
                 statefulset["metadata"].get("annotations") or {},
                 names.SCALING_ANNOTATION,
@@ -256,7 +256,9 @@ class ScaleOperation(StepwiseOperation):
             )
 
         annotations = {
-            names.SCALING_ANNOTATION: state_annotations.serialize_record(record._replace(seed=volume_name))
+            names.SCALING_ANNOTATION: state_annotations.serialize_record_for_annotation(
+                record._replace(seed=volume_name)
+            )
         }
         self._apply_patch(statefulset, {"metadata": {"annotations": annotations}, "spec": {}})
 

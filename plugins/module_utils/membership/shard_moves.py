@@ -96,7 +96,7 @@ def move_shards(
     if state.stability.stall.stalled_seconds >= (call_count + 1) * max(state.options.stuck_timeout, 1):
         return _build_unregister_action(state, ordinal, leader_ordinal, stopped=False)
     topics = shards.format_topics(shard.topic for shard in remaining_shards)
-    return steps.wait_or_stop(
+    return steps.decide_wait_or_stop(
         state,
         Reason(
             "messages_at_risk", f"Member {ordinal} still stores shards of these topics: {topics}.", ordinal

@@ -27,7 +27,7 @@ from .gather import list_groups_led_by
 
 def read_hibernation_record(state: StepState) -> HibernationRecord | None:
     """Return the members' state that was recorded when the cluster hibernated, or None if there is none."""
-    return state_annotations.read_record(
+    return state_annotations.read_record_from_annotation(
         HibernationRecord, state.sts.annotations, names.HIBERNATION_ANNOTATION
     )
 
@@ -85,7 +85,7 @@ def build_hibernate_plan(state: StepState) -> list[str]:
 def decide_hibernate(state: StepState) -> Action:
     """Return the next action to hibernate: record the members' state, stop the followers, stop the leader."""
     sts, record = state.sts, find_active_hibernation(state)
-    if record is None and (gate_action := steps.check_health_gate(state)):
+    if record is None and (gate_action := steps.check_health_before_next_step(state)):
         return gate_action
     if blockers := tuple(check_hibernate_preconditions(state)):
         return Hold(blockers)
@@ -97,12 +97,12 @@ def decide_hibernate(state: StepState) -> Action:
         return steps.build_statefulset_patch(
             state,
             description,
-            {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(record)},
+            {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(record)},
             **leader_only_spec,
         )
     if not sts.generation_observed:
         message = f"The controller has not yet observed the scale-down of StatefulSet {sts.name}."
-        return steps.wait_or_stop(state, Reason("set_not_observed", message))
+        return steps.decide_wait_or_stop(state, Reason("set_not_observed", message))
 
     pods_to_stop = [
         pod
@@ -112,7 +112,8 @@ def decide_hibernate(state: StepState) -> Action:
     if pods_to_stop:
         pod = min(pods_to_stop, key=names.is_terminating)
         return t.cast(
-            Action, steps.plan_deletion(state, pod, f"{pod['metadata']['name']}  stopping the member")
+            Action,
+            steps.plan_pod_or_pvc_deletion(state, pod, f"{pod['metadata']['name']}  stopping the member"),
         )
     if sts.replicas:
         return steps.build_statefulset_patch(
@@ -158,7 +159,7 @@ def restore_client_access(state: StepState) -> Patch | None:
     return Patch(
         "allowing client traffic again in the NetworkPolicy",
         policy,
-        client_access.build_unblock_clients_patch(policy, {}),
+        client_access.build_patch_to_unblock_clients(policy, {}),
     )
 
 
@@ -234,18 +235,18 @@ def decide_wake(state: StepState, api_server_cidrs: t.Sequence[str]) -> Action:
             return Patch(
                 "blocking client traffic in the NetworkPolicy",
                 policy,
-                client_access.build_block_clients_patch(policy, "wake", api_server_cidrs),
+                client_access.build_patch_to_block_clients(policy, "wake", api_server_cidrs),
             )
         return steps.build_statefulset_patch(
             state, "starting all members", {}, **build_ordinal_range_spec(record.first, len(record.volumes))
         )
 
-    if pending_action := steps.plan_next_pod_creation(state, record.ordinals) or steps.check_health_gate(
-        state
-    ):
+    if pending_action := steps.plan_next_pod_creation(
+        state, record.ordinals
+    ) or steps.check_health_before_next_step(state):
         return pending_action
     if data_loss_reasons := list(_check_no_raft_entries_lost(state, record)):
-        return steps.wait_or_stop(state, *data_loss_reasons)
+        return steps.decide_wait_or_stop(state, *data_loss_reasons)
     return restore_client_access(state) or steps.build_statefulset_patch(
         state,
         "removing the hibernation annotation from the StatefulSet",

@@ -58,7 +58,7 @@ class WakeOperation(StepwiseOperation):
         """Wake the cluster and return the result of ``pc_hibernate``."""
         return self.run(self.observe_initial_state(), f"{self.ctx.name} is awake.")
 
-    def read_extra_objects(self, state: StepState) -> t.Iterator[Object | None]:
+    def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
         """Read the NetworkPolicy, which blocks clients while the members start."""
         yield self.ctx.kube.get("NetworkPolicy", self.ctx.name, self.ctx.namespace)
 

@@ -16,7 +16,7 @@ from ..untrusted import parse_json
 ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"
 
 
-def build_block_clients_patch(
+def build_patch_to_block_clients(
     policy: Object, backup_id: str, api_server_cidrs: t.Sequence[str] = ()
 ) -> Object:
     """Return a NetworkPolicy patch that blocks all clients of the cluster.
@@ -52,7 +52,7 @@ def build_block_clients_patch(
     }
 
 
-def build_unblock_clients_patch(policy: Object, original_policy: Object) -> Object:
+def build_patch_to_unblock_clients(policy: Object, original_policy: Object) -> Object:
     """Return a NetworkPolicy patch that lets clients connect again.
 
     The patch restores the ingress rules from the policy's own annotation. A restore also saves the policy in

@@ -77,11 +77,11 @@ def allow_evictions(kube: Kube, namespace: str, name: str) -> None:
     annotation = (pdb["metadata"].get("annotations") or {}).get(EVICTIONS_BLOCKED_ANNOTATION) if pdb else None
     if pdb and annotation is not None:
         _patch_pdb(
-            kube, pdb, None, _parse_saved_limit(annotation) if is_blocking_evictions(pdb) else pdb["spec"]
+            kube, pdb, None, _parse_saved_pdb_limit(annotation) if is_blocking_evictions(pdb) else pdb["spec"]
         )
 
 
-def _parse_saved_limit(annotation: str) -> Object:
+def _parse_saved_pdb_limit(annotation: str) -> Object:
     """Return the PDB limit saved in the annotation, or the default limit if the annotation is invalid."""
     try:
         saved = parse_json_object(annotation)

@@ -84,11 +84,13 @@ def estimate_downtime_ms_from_receipts(
     The result is the median of the most recent downtimes and ``initial_estimate_ms``. The initial estimate
     always counts as one sample, because the downtimes of two rolling updates can differ by 50%.
     """
-    downtimes_ms = [downtime_ms for receipt in receipts if (downtime_ms := _read_downtime_ms(receipt, group))]
+    downtimes_ms = [
+        downtime_ms for receipt in receipts if (downtime_ms := _read_longest_downtime_ms(receipt, group))
+    ]
     return round(statistics.median([*downtimes_ms[:RECENT_RECEIPT_COUNT], initial_estimate_ms]))
 
 
-def _read_downtime_ms(receipt: t.Mapping[str, t.Any], group: str) -> int:
+def _read_longest_downtime_ms(receipt: t.Mapping[str, t.Any], group: str) -> int:
     """Return the longest member downtime in one receipt (operation record), or 0 if it contains none.
 
     The most precise value is how long test writes failed while the leader restarted without an election. If
@@ -153,7 +155,7 @@ class RestartCosts:
     extra_elections_per_restart: float = 0.0
     reconnect_seconds: int = 0  # how long a restarted member can stay cut off from the leader
 
-    def estimate_first_vote_ms(self, follower_count: int) -> int:
+    def estimate_ms_until_election_starts(self, follower_count: int) -> int:
         """Return the average time from the loss of the leader until a follower starts an election.
 
         The followers first wait for the raft leader's lease to expire. Each follower then waits for a random
@@ -162,6 +164,6 @@ class RestartCosts:
         shortest, longest = self.election_timeout_range_ms
         return longest + shortest + (longest - shortest) // (follower_count + 1)
 
-    def estimate_election_ms(self, follower_count: int) -> int:
+    def estimate_election_downtime_ms(self, follower_count: int) -> int:
         """Return how long client writes wait for a new leader."""
-        return self.estimate_first_vote_ms(follower_count) + self.election_settle_ms
+        return self.estimate_ms_until_election_starts(follower_count) + self.election_settle_ms

@@ -24,10 +24,10 @@ from . import disruption_budget
 from .lease_rules import (
     LEASE_DURATION_SECONDS,
     MAX_LEASE_DURATION_SECONDS,
-    build_acquired_lease_spec,
+    build_spec_to_acquire_lease,
     decide_lease_action,
-    describe_holder,
-    format_micro_time,
+    describe_lease_holder,
+    format_kubernetes_microtime,
     get_holder_identity,
 )
 
@@ -63,7 +63,7 @@ class LeaseHolder(t.Protocol):
     """The Lease interface that the reconcile loop uses."""
 
     @property
-    def lease_lost_to(self) -> str:
+    def lease_loss_description(self) -> str:
         """Text that says who took the Lease from this run, or how else the run lost it.
 
         The text is empty if the run has not lost the Lease.
@@ -197,10 +197,10 @@ class Lease:
 
             if lease is None or decision.action == "take":
                 with contextlib.suppress(Conflict):
-                    return self._write_self_as_holder(lease, request_started_at)
+                    return self._set_holder_to_this_run(lease, request_started_at)
                 continue
 
-            holder = describe_holder(lease, time.time())
+            holder = describe_lease_holder(lease, time.time())
             if (
                 decision.action == "refuse"
                 or read_boot_clock_seconds() - wait_started_at + decision.wait_seconds
@@ -219,8 +219,8 @@ class Lease:
                 has_logged_wait = True
             self._stop_event.wait(min(LEASE_POLL_SECONDS, decision.wait_seconds))
 
-    def _write_self_as_holder(self, lease: Object | None, request_started_at: float) -> None:
-        spec = build_acquired_lease_spec(lease, self.holder_identity, time.time())
+    def _set_holder_to_this_run(self, lease: Object | None, request_started_at: float) -> None:
+        spec = build_spec_to_acquire_lease(lease, self.holder_identity, time.time())
         if lease is None:
             metadata = {
                 "name": self.name,
@@ -248,15 +248,15 @@ class Lease:
         """Try to renew the Lease, and return the seconds until the next attempt."""
         request_started_at = read_boot_clock_seconds()
         try:
-            self._patch_spec({"renewTime": format_micro_time(time.time())})
+            self._patch_spec({"renewTime": format_kubernetes_microtime(time.time())})
             self._renewed_at = request_started_at
             return RENEW_INTERVAL_SECONDS
         except Unreachable:
             return LEASE_POLL_SECONDS
         except PcError:  # the Lease was modified or deleted, so check who holds it now
-            return self._recheck_holder()
+            return self._check_if_lease_was_lost()
 
-    def _recheck_holder(self) -> float:
+    def _check_if_lease_was_lost(self) -> float:
         """Check whether this run still holds the Lease, after the API server has rejected a renewal.
 
         If the run has lost the Lease, describe the loss in ``lost_to``. Return the seconds until the next
@@ -272,7 +272,7 @@ class Lease:
         elif not get_holder_identity(lease):
             self.lost_to = "the Lease was released by another client"
         elif get_holder_identity(lease) != self.holder_identity:
-            self.lost_to = describe_holder(lease, time.time())
+            self.lost_to = describe_lease_holder(lease, time.time())
         else:
             self._resource_version = lease["metadata"]["resourceVersion"]
             return LEASE_POLL_SECONDS

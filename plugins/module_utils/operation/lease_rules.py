@@ -71,7 +71,7 @@ def get_seconds_since_renewal(lease: Object, now: float) -> float | None:
     return _get_timestamp_age_seconds(lease, "renewTime", now)
 
 
-def describe_holder(lease: Object, now: float) -> str:
+def describe_lease_holder(lease: Object, now: float) -> str:
     """Return a description of the Lease's holder, for use in messages.
 
     The text names the operation and its process. It also says how long ago the Lease was acquired and last
@@ -88,15 +88,15 @@ def describe_holder(lease: Object, now: float) -> str:
     return f"{holder} ({', '.join(ages)})" if ages else holder
 
 
-def format_micro_time(now: float) -> str:
+def format_kubernetes_microtime(now: float) -> str:
     """Format a Unix time as a Kubernetes MicroTime string."""
     return datetime.fromtimestamp(now, UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 
-def build_acquired_lease_spec(lease: Object | None, own_identity: str, now: float) -> Object:
+def build_spec_to_acquire_lease(lease: Object | None, own_identity: str, now: float) -> Object:
     """Return the Lease ``spec`` that makes ``own_identity`` the holder from ``now`` on."""
     transitions = (lease or {}).get("spec", {}).get("leaseTransitions") or 0
-    timestamp = format_micro_time(now)
+    timestamp = format_kubernetes_microtime(now)
     return {
         "holderIdentity": own_identity,
         "leaseDurationSeconds": LEASE_DURATION_SECONDS,

@@ -38,10 +38,10 @@ def describe_member_state(
         )
     if member.raft is None:
         return "silent", "server is running but does not answer yet"
-    return _describe_raft_phase(member, health, stability, observation)
+    return _describe_member_raft_state(member, health, stability, observation)
 
 
-def _describe_raft_phase(
+def _describe_member_raft_state(
     member: Member, health: Health, stability: Stability, observation: Observation
 ) -> tuple[str, str]:
     """Return the raft state of a member whose server is answering, as a pair of a key and a description.

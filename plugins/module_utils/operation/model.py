@@ -89,19 +89,21 @@ def compute_effective_step_timeout(
     )
 
 
-def wait_or_time_out(stall: StallTracker, timeout_seconds: float, reasons: tuple[Reason, ...]) -> Wait | Hold:
+def decide_wait_or_timeout(
+    stall: StallTracker, timeout_seconds: float, reasons: tuple[Reason, ...]
+) -> Wait | Hold:
     """Return a Wait action, or a Hold (stop action) after ``timeout_seconds`` without progress.
 
     :param reasons: what the operation is waiting for.
     """
     return (
-        build_timeout_hold(stall.stalled_seconds, reasons)
+        build_stop_action_for_timeout(stall.stalled_seconds, reasons)
         if stall.stalled_seconds >= timeout_seconds
         else Wait(reasons)
     )
 
 
-def wait_for_stable_window(
+def decide_wait_until_stable(
     stall: StallTracker,
     timeout_seconds: float,
     healthy_seconds: float,
@@ -121,7 +123,7 @@ def wait_for_stable_window(
         "not_stable",
         f"The members must stay {condition} for another {stable_seconds - healthy_seconds:.0f} s.",
     )
-    return wait_or_time_out(stall, timeout_seconds + stable_seconds, (reason,))
+    return decide_wait_or_timeout(stall, timeout_seconds + stable_seconds, (reason,))
 
 
 @dataclass(frozen=True)
@@ -149,7 +151,7 @@ class Hold:
         return cls(reasons)
 
 
-def build_timeout_hold(waited_seconds: float, reasons: tuple[Reason, ...]) -> Hold:
+def build_stop_action_for_timeout(waited_seconds: float, reasons: tuple[Reason, ...]) -> Hold:
     """Return the Hold (stop action) for a step that has timed out.
 
     :param reasons: the problems that the step was waiting on.
@@ -165,7 +167,7 @@ def build_timeout_hold(waited_seconds: float, reasons: tuple[Reason, ...]) -> Ho
 MAX_COUNTED_GAP_SECONDS = 10.0
 
 
-def extend_observed_duration(previous_seconds: float, elapsed_seconds: float) -> float:
+def update_condition_duration_seconds(previous_seconds: float, elapsed_seconds: float) -> float:
     """Return for how many seconds a condition has been true. Call this only if the condition is true now.
 
     The count starts when the condition is first observed. The time between two observations counts for at
@@ -216,7 +218,7 @@ def update_stability(previous: Stability, observation: Observation, health: Heal
         if member.pod
     }
     terms = tuple((group.name, group.term) for group in health.groups)
-    targets = _update_catch_up_targets(previous.catch_up_targets, observation, health)
+    targets = _update_target_log_indexes(previous.catch_up_targets, observation, health)
     lagging_ordinals = frozenset(
         member.ordinal
         for member in observation.members
@@ -255,7 +257,7 @@ def update_stability(previous: Stability, observation: Observation, health: Heal
     )
 
 
-def record_progress(
+def record_operation_progress(
     previous: Stability, current: Stability, facts: t.Iterable[ProgressFact], did_write: bool
 ) -> Stability:
     """Return ``current`` with updated counters for the time and the API writes since the last progress.
@@ -287,7 +289,7 @@ def _find_healthy_ordinals(observation: Observation, health: Health) -> frozense
     )
 
 
-def _update_catch_up_targets(
+def _update_target_log_indexes(
     previous: CatchUpTargets, observation: Observation, health: Health
 ) -> CatchUpTargets:
     """Return the raft log index that each member must reach to count as caught up.

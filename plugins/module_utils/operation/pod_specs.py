@@ -125,7 +125,7 @@ def _extract_security_context(pod_or_container: Object) -> Object:
     )
 
 
-def build_blocker_pod_spec(
+def build_pod_spec_to_block_scheduling(
     statefulset: Object,
     profile: Profile,
     blocked_ordinals: t.Iterable[int],
@@ -148,10 +148,10 @@ def build_blocker_pod_spec(
     spec = build_short_lived_pod_spec(
         statefulset, profile, container_fields, member_pod.node, deadline_seconds
     )
-    return {**spec, "affinity": build_blocking_anti_affinity(statefulset, blocked_ordinals)}
+    return {**spec, "affinity": build_anti_affinity_to_block_scheduling(statefulset, blocked_ordinals)}
 
 
-def build_blocking_anti_affinity(statefulset: Object, blocked_ordinals: t.Iterable[int]) -> Object:
+def build_anti_affinity_to_block_scheduling(statefulset: Object, blocked_ordinals: t.Iterable[int]) -> Object:
     """Return a pod anti-affinity that keeps new pods of these ordinals off every node."""
     name = statefulset["metadata"]["name"]
     pod_name_expression = {

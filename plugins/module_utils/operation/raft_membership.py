@@ -64,14 +64,14 @@ def build_raft_membership(member: Member, observation: Observation, health: Heal
         if group_name in voter_groups or member.id in leader_status.nodes:
             known_groups.add(group_name)
 
-    has_complete_data = has_all_records(member, observation) is not False and not is_waiting_for_snapshot(
-        member, health
-    )
-    is_serving = has_complete_data and _is_following_as_voter(member, leaders, voter_groups, health)
+    has_complete_data = has_all_records(
+        member, observation
+    ) is not False and not is_waiting_for_raft_snapshot(member, health)
+    is_serving = has_complete_data and _is_active_voter_in_all_groups(member, leaders, voter_groups, health)
     return RaftMembership(member, leaders, frozenset(voter_groups), frozenset(known_groups), is_serving)
 
 
-def _is_following_as_voter(
+def _is_active_voter_in_all_groups(
     member: Member, leader_statuses: t.Mapping[str, RaftGroupView], voter_groups: set[str], health: Health
 ) -> bool:
     if member.pod is None or member.pod.terminating or not member.raft or not health.groups:
@@ -87,14 +87,14 @@ def _is_following_as_voter(
     return True
 
 
-def is_waiting_for_snapshot(member: Member, health: Health) -> bool:
+def is_waiting_for_raft_snapshot(member: Member, health: Health) -> bool:
     """Return whether the member is waiting for a raft snapshot transfer that may never finish."""
     return any(
         reason.code == "snapshot_unfinished" and reason.member == member.ordinal for reason in health.reasons
     )
 
 
-def find_other_members_missing_records(ordinal: int, observation: Observation) -> list[Reason]:
+def find_missing_data_on_other_members(ordinal: int, observation: Observation) -> list[Reason]:
     """Return the health problems that report missing data on members other than ``ordinal``.
 
     The replacement of member ``ordinal`` must not wait for these problems to clear. They are fixed only by
@@ -115,7 +115,7 @@ def find_other_members_missing_records(ordinal: int, observation: Observation) -
     ]
 
 
-def find_reasons_from_offline_members(observation: Observation, health: Health) -> list[Reason]:
+def find_problems_caused_by_offline_members(observation: Observation, health: Health) -> list[Reason]:
     """Return the health problems that are caused by members that are offline on purpose.
 
     A member is offline on purpose if the ``fence`` playbook stopped it, or if it has a terminating PVC and no
@@ -127,7 +127,9 @@ def find_reasons_from_offline_members(observation: Observation, health: Health) 
         for member in observation.members
         if member.pod is None and member.pvc and member.pvc.terminating
     }
-    offline_ordinals |= {member.ordinal for member in observation.members if is_fenced(member, observation)}
+    offline_ordinals |= {
+        member.ordinal for member in observation.members if is_stopped_by_fence_playbook(member, observation)
+    }
     return [
         reason
         for reason in health.reasons
@@ -165,17 +167,21 @@ def find_replacement_blockers(
         blockers += health.reasons[:1]
 
     blockers += [
-        *_check_pvc_readers(membership.member, observation),
+        *_check_read_only_pvc_mounts(membership.member, observation),
         *_check_voter_configuration(membership, health),
     ]
     if keeps_vote:
-        return (*blockers, *_check_remaining_majority(membership, observation, limits))
-    return (*blockers, *_check_member_can_stop(membership, health), *find_join_blockers(membership, health))
+        return (*blockers, *_check_quorum_without_member(membership, observation, limits))
+    return (
+        *blockers,
+        *_check_member_can_stop(membership, health),
+        *find_membership_change_blockers(membership, health),
+    )
 
 
-def is_fenced(member: Member, observation: Observation) -> bool:
+def is_stopped_by_fence_playbook(member: Member, observation: Observation) -> bool:
     """Return whether the ``fence`` playbook is blocking this member from starting."""
-    record = state_annotations.read_record(
+    record = state_annotations.read_record_from_annotation(
         state_annotations.StoppedMemberRecord,
         observation.sts.annotations if observation.sts else {},
         names.FENCED_ANNOTATION,
@@ -183,7 +189,7 @@ def is_fenced(member: Member, observation: Observation) -> bool:
     return record is not None and record.ordinal == member.ordinal
 
 
-def _check_pvc_readers(member: Member, observation: Observation) -> t.Iterator[Reason]:
+def _check_read_only_pvc_mounts(member: Member, observation: Observation) -> t.Iterator[Reason]:
     """Yield a reason for each other pod that mounts the member's PVC read-only.
 
     Such a pod cannot damage the data, but it prevents Kubernetes from deleting the PVC.
@@ -224,7 +230,7 @@ def _check_voter_configuration(membership: RaftMembership, health: Health) -> t.
             yield Reason("membership_changing", message, group=group.name)
 
 
-def _check_remaining_majority(
+def _check_quorum_without_member(
     membership: RaftMembership, observation: Observation, limits: HealthLimits
 ) -> t.Iterator[Reason]:
     """Yield a reason for each raft group that has no caught-up majority without the member.
@@ -264,7 +270,7 @@ def _check_member_can_stop(membership: RaftMembership, health: Health) -> t.Iter
             yield Reason("would_break_quorum", message, ordinal)
 
 
-def find_join_blockers(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
+def find_membership_change_blockers(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
     """Yield a reason if no member can join or leave, because the raft groups have different leaders.
 
     Also yield a reason if the groups will probably elect different leaders once this member stops.
@@ -350,7 +356,7 @@ def find_raft_address(membership: RaftMembership, observation: Observation) -> s
     return ""
 
 
-def ignore_operation_reasons(health: Health) -> Health:
+def ignore_unfinished_operation_problems(health: Health) -> Health:
     """Return a copy of ``health`` without the problems that a member replacement must not wait for.
 
     These problems are an unfinished replacement, an unfinished scaling operation, and a member that the

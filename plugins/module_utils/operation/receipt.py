@@ -57,7 +57,7 @@ class MemberStatus:
 
 
 @dataclass(frozen=True)
-class StepReceipt:
+class MemberRestartRecord:
     """The record of one member's restart, which is one step in a receipt (operation record).
 
     Times are Unix seconds.
@@ -75,7 +75,7 @@ class StepReceipt:
     leader_changes: tuple[RaftLeaderChange, ...] = ()  # the initial leaders, then every change
     write_latency_ms: t.Mapping[str, float] | None = None
 
-    def record_phase(self, phase: str, at: float) -> StepReceipt:
+    def record_phase_reached(self, phase: str, at: float) -> MemberRestartRecord:
         """Return a copy that records when the member's restart reached ``phase``.
 
         If the phase already has a time, that time is kept.
@@ -84,7 +84,7 @@ class StepReceipt:
             return self
         return replace(self, phase_reached_at={**self.phase_reached_at, phase: at})
 
-    def record_leaders(self, leaders: t.Sequence[RaftLeaderChange]) -> StepReceipt:
+    def record_leader_changes(self, leaders: t.Sequence[RaftLeaderChange]) -> MemberRestartRecord:
         """Return a copy with an entry added for each raft group whose leader or term has changed.
 
         :param leaders: the current leader of each raft group.
@@ -96,7 +96,7 @@ class StepReceipt:
                 changes.append(change)
         return replace(self, leader_changes=tuple(changes[:MAX_SERIES_POINTS]))
 
-    def record_delay_reasons(self, *reasons: Reason) -> StepReceipt:
+    def record_delay_reasons(self, *reasons: Reason) -> MemberRestartRecord:
         """Return a copy that also lists these reasons why the member's restart was delayed.
 
         Reasons with the same code, member and raft group are recorded only once.
@@ -126,7 +126,7 @@ class Receipt:
     ended: float | None
     state: str
     reason: str = ""
-    steps: tuple[StepReceipt, ...] = ()
+    steps: tuple[MemberRestartRecord, ...] = ()
     writer: t.Mapping[str, t.Any] = field(default_factory=dict)  # the write probe's summary
     forecast: t.Mapping[str, t.Any] = field(default_factory=dict)  # for the write probe's raft group
     requests: int = 0  # the number of API requests
@@ -135,7 +135,7 @@ class Receipt:
     clients_feel: str = ""  # effects of a leader's restart on clients that the write probe does not measure
 
 
-def collect_group_statuses(observation: Observation, health: Health) -> dict[str, RaftGroupStatus]:
+def collect_raft_group_statuses(observation: Observation, health: Health) -> dict[str, RaftGroupStatus]:
     """Return the current status of every raft group, by group name."""
     leaders = get_leader_status_by_group(observation, health)
     statuses = {}
@@ -145,7 +145,7 @@ def collect_group_statuses(observation: Observation, health: Health) -> dict[str
     return statuses
 
 
-def compute_phase_durations(step: StepReceipt) -> dict[str, float]:
+def compute_phase_durations(step: MemberRestartRecord) -> dict[str, float]:
     """Return how many seconds each phase of a member's restart took, by phase name.
 
     Phases that were not observed are left out. Each duration starts where the last observed phase ended.
@@ -160,7 +160,7 @@ def compute_phase_durations(step: StepReceipt) -> dict[str, float]:
     return durations
 
 
-def count_elections(step: StepReceipt) -> dict[str, int | None]:
+def count_elections(step: MemberRestartRecord) -> dict[str, int | None]:
     """Return the number of elections in each raft group during one member's restart.
 
     Each observed change of the leader or of its term counts as one election. A group's count is None if no
@@ -186,7 +186,7 @@ def count_elections(step: StepReceipt) -> dict[str, int | None]:
     return counts
 
 
-def summarize_measurements(receipt: Receipt) -> dict[str, t.Any]:
+def summarize_elections_and_write_gap(receipt: Receipt) -> dict[str, t.Any]:
     """Return how many elections took place during the operation, and for how long writes were interrupted.
 
     Both values are for the raft group that the receipt's forecast covers, so that a user can compare the
@@ -201,7 +201,7 @@ def summarize_measurements(receipt: Receipt) -> dict[str, t.Any]:
     }
 
 
-def compute_totals(receipt: Receipt) -> dict[str, t.Any]:
+def compute_totals_over_steps(receipt: Receipt) -> dict[str, t.Any]:
     """Return totals over all member restarts, such as the number of elections and the longest downtime.
 
     A value is None if it is unknown.
@@ -227,7 +227,7 @@ def _sum_known_counts(counts: t.Iterable[int | None]) -> int | None:
     return sum(known_counts) if known_counts else None
 
 
-def build_receipt_data(receipt: Receipt) -> dict[str, t.Any]:
+def convert_receipt_to_dict(receipt: Receipt) -> dict[str, t.Any]:
     """Return the receipt as JSON-compatible data, with secrets redacted."""
     has_client_warning = receipt.clients_feel and any(step.led_groups for step in receipt.steps)
     data = asdict(receipt)
@@ -235,9 +235,9 @@ def build_receipt_data(receipt: Receipt) -> dict[str, t.Any]:
     data |= {
         "started": _format_timestamp(receipt.started),
         "ended": _format_timestamp(receipt.ended),
-        "steps": [_build_step_data(step) for step in receipt.steps],
-        "measured": summarize_measurements(receipt),
-        "totals": compute_totals(receipt),
+        "steps": [_convert_step_to_dict(step) for step in receipt.steps],
+        "measured": summarize_elections_and_write_gap(receipt),
+        "totals": compute_totals_over_steps(receipt),
         "notes": [receipt.clients_feel] if has_client_warning else [],
         "seconds": None if receipt.ended is None else round(receipt.ended - receipt.started, 3),
     }
@@ -256,7 +256,7 @@ def format_receipt_filename(started: str, operation: str) -> str:
     return f"{re.sub('[-:]', '', started)}-{operation}.json"
 
 
-def build_receipts_patch(data: t.Mapping[str, str], new_key: str, text: str) -> dict[str, str | None]:
+def build_patch_to_add_receipt(data: t.Mapping[str, str], new_key: str, text: str) -> dict[str, str | None]:
     """Return a merge patch that adds a receipt (operation record) to a ConfigMap's data.
 
     The patch also deletes the oldest receipts if the ConfigMap would exceed the count or size limit.
@@ -270,7 +270,7 @@ def build_receipts_patch(data: t.Mapping[str, str], new_key: str, text: str) -> 
     return patch
 
 
-def list_surplus_receipt_files(file_names: t.Iterable[str], new_name: str) -> list[str]:
+def list_receipt_files_to_delete(file_names: t.Iterable[str], new_name: str) -> list[str]:
     """Return the names of the old receipt files to delete when the file ``new_name`` is added.
 
     At most ``MAX_STORED_RECEIPTS`` files are kept. Files that are not named like receipts are never returned.
@@ -283,10 +283,10 @@ def list_surplus_receipt_files(file_names: t.Iterable[str], new_name: str) -> li
 
 def serialize_receipt(receipt: Receipt) -> str:
     """Return the receipt as the compact JSON text that is stored."""
-    return json.dumps(build_receipt_data(receipt), separators=(",", ":"), sort_keys=True)
+    return json.dumps(convert_receipt_to_dict(receipt), separators=(",", ":"), sort_keys=True)
 
 
-def _build_step_data(step: StepReceipt) -> dict[str, t.Any]:
+def _convert_step_to_dict(step: MemberRestartRecord) -> dict[str, t.Any]:
     after = step.after
     return {
         "ordinal": step.ordinal,
@@ -320,7 +320,7 @@ LagPoint: t.TypeAlias = tuple[float, int | None]  # (Unix time, lag in entries o
 LagSeries: t.TypeAlias = tuple[LagPoint, ...]
 
 
-def append_lag_point(series: LagSeries, at: float, lag: int | None) -> LagSeries:
+def append_replication_lag_point(series: LagSeries, at: float, lag: int | None) -> LagSeries:
     """Return the series of replication lag measurements with one point added.
 
     If several consecutive points have the same lag, only the first and the last of them are kept.
@@ -330,10 +330,10 @@ def append_lag_point(series: LagSeries, at: float, lag: int | None) -> LagSeries
         series = series[:-1]
 
     extended = (*series, (at, lag))
-    return extended if len(extended) <= MAX_SERIES_POINTS else _downsample_series(extended)
+    return extended if len(extended) <= MAX_SERIES_POINTS else _downsample_lag_series(extended)
 
 
-def _downsample_series(series: LagSeries) -> LagSeries:
+def _downsample_lag_series(series: LagSeries) -> LagSeries:
     """Return the series of lag measurements with about half as many points.
 
     The first and the last point are kept. The other points are taken in pairs, and the point with the higher
@@ -343,9 +343,9 @@ def _downsample_series(series: LagSeries) -> LagSeries:
     kept_points = []
     for index in range(0, len(inner), 2):
         pair = inner[index : index + 2]
-        kept_points.append(max(pair, key=_rank_lag_point))
+        kept_points.append(max(pair, key=_get_lag_sort_key))
     return (first, *kept_points, last)
 
 
-def _rank_lag_point(point: LagPoint) -> float:
+def _get_lag_sort_key(point: LagPoint) -> float:
     return float("inf") if point[1] is None else point[1]

@@ -74,7 +74,7 @@ def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> str:
             kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {key: text}})
             return
 
-        data_patch = operation_receipt.build_receipts_patch(config_map.get("data") or {}, key, text)
+        data_patch = operation_receipt.build_patch_to_add_receipt(config_map.get("data") or {}, key, text)
         precondition = {"resourceVersion": config_map["metadata"]["resourceVersion"]}
         kube.merge_patch("ConfigMap", receipt.namespace, name, {"metadata": precondition, "data": data_patch})
 
@@ -119,7 +119,7 @@ def write_receipt_file(receipt: Receipt, dest: str | None) -> str:
 
     try:
         local_files.write_atomically(path, operation_receipt.serialize_receipt(receipt) + "\n")
-        surplus_files = operation_receipt.list_surplus_receipt_files(
+        surplus_files = operation_receipt.list_receipt_files_to_delete(
             os.listdir(directory), os.path.basename(path)
         )
     except OSError as error:
@@ -148,11 +148,11 @@ def emit_event(kube: Kube, statefulset: Object, event_type: str, code: str, mess
     try:
         kube.create(build_event(statefulset, event_type, code, message, time.time()))
     except PcError as error:
-        return build_event_warning(statefulset["metadata"]["name"], error.full_message)
+        return build_warning_for_failed_event(statefulset["metadata"]["name"], error.full_message)
     return None
 
 
-def build_event_warning(statefulset_name: str, error_text: str) -> Reason:
+def build_warning_for_failed_event(statefulset_name: str, error_text: str) -> Reason:
     """Return the warning for an Event that could not be created."""
     message = f"The Event for StatefulSet {statefulset_name} could not be created: {error_text}"
     return Reason("event_not_written", end_sentence(message))

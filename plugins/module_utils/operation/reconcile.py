@@ -95,7 +95,7 @@ class Operation(abc.ABC, t.Generic[S]):
         Return immediately if the iteration wrote something.
         """
 
-    def handle_missed_observation(self, previous: Iteration[S]) -> Iteration[S]:
+    def handle_failed_observation(self, previous: Iteration[S]) -> Iteration[S]:
         """Handle a failed observation, and return the iteration to pass to the next call of ``observe``.
 
         The default implementation returns ``previous`` unchanged.
@@ -170,7 +170,7 @@ class ReconcileLoop(t.Generic[S]):
         while True:
             state = self._try_observe(previous)
             if state is None:
-                previous = self.operation.handle_missed_observation(previous) if previous else None
+                previous = self.operation.handle_failed_observation(previous) if previous else None
                 continue
             outcome = self._run_iteration(state)
             if isinstance(outcome, LoopResult):
@@ -182,7 +182,7 @@ class ReconcileLoop(t.Generic[S]):
         """Decide and act once. Return a LoopResult if the loop must end, and an Iteration otherwise."""
         operation = self.operation
         action = self._decide_action(state)
-        if self._is_write_action(action) and self._take_lease_and_check_staleness():
+        if self._is_write_action(action) and self._take_lease_and_check_observation_age():
             return Iteration(state, Wait(()), False)
 
         for line in operation.format_progress_lines(state, action):
@@ -225,7 +225,7 @@ class ReconcileLoop(t.Generic[S]):
         action = self.operation.decide(state)
         if isinstance(action, self.operation.final_action_types):
             return action
-        abort_reason = find_reason_to_abort(not self.lease.lease_lost_to, self.progress.abandoned)
+        abort_reason = find_reason_to_abort(not self.lease.lease_loss_description, self.progress.abandoned)
         return Hold.from_reasons(abort_reason) if abort_reason else action
 
     def _try_observe(self, previous: Iteration[S] | None) -> S | None:
@@ -250,7 +250,7 @@ class ReconcileLoop(t.Generic[S]):
     def _is_write_action(self, action: t.Any) -> bool:
         return not isinstance(action, (Wait, Hold, *self.operation.final_action_types))
 
-    def _take_lease_and_check_staleness(self) -> bool:
+    def _take_lease_and_check_observation_age(self) -> bool:
         """Take the Lease, and return True if that took so long that the observation is stale.
 
         :raises Refused: another operation holds the Lease.
@@ -270,13 +270,13 @@ class ReconcileLoop(t.Generic[S]):
         except Unreachable as error:
             # Do not retry a partly applied action, because only a new run can work out how to continue it.
             # Also stop retrying once writes have failed for too long.
-            if error.partial_result.get("changed") or self._has_write_retry_expired(error):
+            if error.partial_result.get("changed") or self._has_write_retry_timeout_expired(error):
                 raise
             return False
         self._writes_failing_since = None
         return did_write
 
-    def _has_write_retry_expired(self, error: Unreachable) -> bool:
+    def _has_write_retry_timeout_expired(self, error: Unreachable) -> bool:
         """Return whether writes have failed for too long. The first failure starts the timer."""
         now = time.monotonic()
         if self._writes_failing_since is None:

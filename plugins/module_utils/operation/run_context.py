@@ -74,7 +74,7 @@ class RunContext(contextlib.ExitStack):
 
         It also aborts a wait if the run loses its Lease or the playbook ends.
         """
-        return Waiter(self.ctx.params["step_timeout"], self._check_may_continue)
+        return Waiter(self.ctx.params["step_timeout"], self._raise_if_run_must_stop)
 
     @cached_property
     def observer(self) -> Observer:
@@ -86,7 +86,7 @@ class RunContext(contextlib.ExitStack):
             records_installs=not ctx.check_mode,
         )
 
-    def reject_unfinished_restore(self) -> None:
+    def raise_if_restore_unfinished(self) -> None:
         """Raise Refused while a restore is unfinished, unless this run is the restore."""
         if self.operation != "restore":
             raise_first(check_for_unfinished_restore(self.kube, self.ctx.namespace, self.ctx.name))
@@ -112,7 +112,7 @@ class RunContext(contextlib.ExitStack):
             )
 
     @property
-    def lease_lost_to(self) -> str:
+    def lease_loss_description(self) -> str:
         """Text that says who took the Lease from this run, or how else the run lost it.
 
         The text is empty if the run has not lost the Lease.
@@ -124,9 +124,9 @@ class RunContext(contextlib.ExitStack):
         """Whether this run has the Lease and may write."""
         return self._lease is not None and self._lease.is_held
 
-    def _check_may_continue(self) -> None:
+    def _raise_if_run_must_stop(self) -> None:
         """Raise Refused if this run has lost its Lease or the playbook has ended."""
-        reason = find_reason_to_abort(not self.lease_lost_to, self.ctx.progress.abandoned)
+        reason = find_reason_to_abort(not self.lease_loss_description, self.ctx.progress.abandoned)
         if reason is not None:
             raise Refused(reason.code, f"The {self.operation} operation stopped: {reason.message}")
 

@@ -137,7 +137,7 @@ def run_procedure(procedure: Procedure[S]) -> Object:
         try:
             plan = procedure.plan()
             if plan.has_changes:
-                run.reject_unfinished_restore()
+                run.raise_if_restore_unfinished()
                 procedure.check()
             if not _prepare_loop(procedure, plan):
                 state = "planned" if run.ctx.check_mode else "done"
@@ -224,7 +224,7 @@ def _write_event(run: RunContext, ending: Ending) -> list[Reason]:
     try:
         statefulset = run.kube.get("StatefulSet", run.ctx.name, run.ctx.namespace)
     except PcError as error:
-        return [receipts_and_events.build_event_warning(run.ctx.name, str(error))]
+        return [receipts_and_events.build_warning_for_failed_event(run.ctx.name, str(error))]
     if statefulset is None:
         return []
 

@@ -53,12 +53,14 @@ class HibernationRecord(t.NamedTuple):
 RecordT = t.TypeVar("RecordT", StoppedMemberRecord, ScalingRecord, HibernationRecord)
 
 
-def serialize_record(record: StoppedMemberRecord | ScalingRecord | HibernationRecord) -> str:
+def serialize_record_for_annotation(record: StoppedMemberRecord | ScalingRecord | HibernationRecord) -> str:
     """Return the record as the JSON value of its annotation."""
     return json.dumps(record._asdict(), sort_keys=True)
 
 
-def read_record(record_type: type[RecordT], annotations: t.Mapping[str, str], key: str) -> RecordT | None:
+def read_record_from_annotation(
+    record_type: type[RecordT], annotations: t.Mapping[str, str], key: str
+) -> RecordT | None:
     """Parse the JSON in the annotation ``key`` into an instance of ``record_type``.
 
     Return None if the annotation is absent.
@@ -75,7 +77,7 @@ def read_record(record_type: type[RecordT], annotations: t.Mapping[str, str], ke
 
     field_types = t.get_type_hints(record_type)
     has_valid_types = all(
-        _has_type(values.get(name), expected_type) for name, expected_type in field_types.items()
+        _matches_type_hint(values.get(name), expected_type) for name, expected_type in field_types.items()
     )
     if not has_valid_types or not all(
         NO_ORDINAL <= value <= MAX_PLAUSIBLE_MEMBERS for value in values.values() if isinstance(value, int)
@@ -87,7 +89,7 @@ def read_record(record_type: type[RecordT], annotations: t.Mapping[str, str], ke
     return record_type(*(values[name] for name in field_types))
 
 
-def _has_type(value: t.Any, expected_type: t.Any) -> bool:
+def _matches_type_hint(value: t.Any, expected_type: t.Any) -> bool:
     """Return whether a JSON value, including any items in it, matches a type annotation."""
     container_type = t.get_origin(expected_type)
     if not isinstance(value, container_type or expected_type) or isinstance(value, bool):
@@ -95,6 +97,6 @@ def _has_type(value: t.Any, expected_type: t.Any) -> bool:
     if container_type is None:
         return not isinstance(value, int) or value.bit_length() <= 64
     return all(
-        _has_type(item, t.get_args(expected_type)[-1])
+        _matches_type_hint(item, t.get_args(expected_type)[-1])
         for item in (value.values() if container_type is dict else value)
     )

@@ -198,7 +198,7 @@ def build_statefulset_patch(
     )
 
 
-def wait_or_stop(state: StepState, *reasons: Reason) -> Wait | Hold:
+def decide_wait_or_stop(state: StepState, *reasons: Reason) -> Wait | Hold:
     """Return a Wait action for these problems, or a Hold (stop action) once the timeout has expired.
 
     The timeout is normally ``step_timeout``. The shorter ``stuck_timeout`` applies to problems that rarely
@@ -211,7 +211,7 @@ def wait_or_stop(state: StepState, *reasons: Reason) -> Wait | Hold:
     ]
     if persistent_reasons and state.stability.stall.stalled_seconds >= state.options.stuck_timeout:
         return Hold(tuple(dict.fromkeys([*persistent_reasons, *reasons])))
-    return model.wait_or_time_out(state.stability.stall, state.options.step_timeout, reasons)
+    return model.decide_wait_or_timeout(state.stability.stall, state.options.step_timeout, reasons)
 
 
 def list_health_problems(state: StepState, ignored_ordinals: t.Container[int | None] = ()) -> list[Reason]:
@@ -226,7 +226,9 @@ def list_health_problems(state: StepState, ignored_ordinals: t.Container[int | N
     ]
 
 
-def check_health_gate(state: StepState, ignored_ordinals: t.Container[int | None] = ()) -> Wait | Hold | None:
+def check_health_before_next_step(
+    state: StepState, ignored_ordinals: t.Container[int | None] = ()
+) -> Wait | Hold | None:
     """Return None if the members are healthy enough for the next step.
 
     Otherwise return a Wait action, or a Hold (stop action) once the timeout has expired.
@@ -235,14 +237,14 @@ def check_health_gate(state: StepState, ignored_ordinals: t.Container[int | None
     interruption. Its data must also have been compared with the other members' data.
     """
     if reasons := list_health_problems(state, ignored_ordinals):
-        return wait_or_stop(state, *reasons)
+        return decide_wait_or_stop(state, *reasons)
 
     checked_ordinals = [
         member.ordinal for member in state.observation.members if member.ordinal not in ignored_ordinals
     ]
     for ordinal in checked_ordinals:
         if ordinal not in state.stability.healthy_seconds_by_ordinal:
-            return wait_or_stop(
+            return decide_wait_or_stop(
                 state,
                 Reason("not_caught_up", f"Member {ordinal} has not caught up with the leader yet.", ordinal),
             )
@@ -252,13 +254,13 @@ def check_health_gate(state: StepState, ignored_ordinals: t.Container[int | None
         (state.stability.healthy_seconds_by_ordinal[ordinal] for ordinal in checked_ordinals), default=0.0
     )
     if healthy_seconds < options.stable_seconds:
-        return model.wait_for_stable_window(
+        return model.decide_wait_until_stable(
             state.stability.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
     return None
 
 
-def plan_deletion(state: StepState, target: Object | None, description: str) -> Action | None:
+def plan_pod_or_pvc_deletion(state: StepState, target: Object | None, description: str) -> Action | None:
     """Return the next action that deletes a pod or a PVC, or None once the object no longer exists."""
     if target is None:
         return None
@@ -266,7 +268,7 @@ def plan_deletion(state: StepState, target: Object | None, description: str) -> 
         return Delete(description, target)
 
     code = "pod_terminating" if target["kind"] == "Pod" else "claim_terminating"
-    return wait_or_stop(
+    return decide_wait_or_stop(
         state, Reason(code, f"{target['kind']} {target['metadata']['name']} is still terminating.")
     )
 
@@ -279,7 +281,7 @@ def plan_pvc_deletion(state: StepState, ordinal: int) -> Action | None:
     pvc, description = state.find_pvc(ordinal), f"{state.get_pod_name(ordinal)}  deleting the member's PVC"
     if pvc and (finalizer_patch := build_finalizer_removal_patch(pvc)):
         return Patch(description, pvc, finalizer_patch)
-    return plan_deletion(state, pvc, description)
+    return plan_pod_or_pvc_deletion(state, pvc, description)
 
 
 def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> WriteAction | None:
@@ -293,7 +295,7 @@ def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> Write
     return None
 
 
-def plan_start_after_unblocking(state: StepState, ordinals: t.Sequence[int]) -> WriteAction | None:
+def plan_start_of_unblocked_members(state: StepState, ordinals: t.Sequence[int]) -> WriteAction | None:
     """Return the next action that starts members after a scheduling block on their pods was removed.
 
     Return None if there is nothing to do now. Some schedulers do not notice that the block has ended

@@ -65,7 +65,7 @@ def read_step_options(ctx: ModuleContext) -> StepOptions:
     return replace(timing, step_timeout=timeout)
 
 
-def is_confirmed(ctx: ModuleContext) -> bool:
+def is_operation_confirmed(ctx: ModuleContext) -> bool:
     """Return whether the user confirmed the operation by setting ``confirm`` to the cluster's name.
 
     :raises BadInput: ``confirm`` is set to a different name.
@@ -79,7 +79,9 @@ def is_confirmed(ctx: ModuleContext) -> bool:
     return bool(confirmation)
 
 
-def build_next_member_pod(kube: Kube, statefulset: Object, profile: Profile, ordinal: int) -> Object:
+def build_member_pod_at_expected_revision(
+    kube: Kube, statefulset: Object, profile: Profile, ordinal: int
+) -> Object:
     """Return the pod that the StatefulSet controller would create for an ordinal now.
 
     :raises Refused: the pod's ControllerRevision is missing or has no pod template.
@@ -149,7 +151,7 @@ class StepwiseOperation(Operation[StepState]):
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action. This method must not do any I/O."""
 
-    def read_extra_objects(self, state: StepState) -> t.Iterable[Object | None]:
+    def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterable[Object | None]:
         """Read any objects that the decisions need besides the StatefulSet, pods and PVCs."""
         return ()
 
@@ -218,13 +220,13 @@ class StepwiseOperation(Operation[StepState]):
         state = StepState(
             observation, health, statefulset, objects, self.options, stability, tuple(self.completed_writes)
         )
-        stability_with_progress = model.record_progress(
+        stability_with_progress = model.record_operation_progress(
             previous_stability, stability, steps.list_progress_facts(state), did_write
         )
         return replace(
             state,
             stability=stability_with_progress,
-            objects=objects | _index_by_kind_and_name(self.read_extra_objects(state)),
+            objects=objects | _index_by_kind_and_name(self.read_extra_kubernetes_objects(state)),
         )
 
     def decide(self, state: StepState) -> Action:
@@ -305,7 +307,9 @@ class StepwiseOperation(Operation[StepState]):
         elif isinstance(action, Delete):
             kube.delete(action.target)
         elif isinstance(action, MakePod):
-            kube.create(build_next_member_pod(kube, state.statefulset, state.profile, action.ordinal))
+            kube.create(
+                build_member_pod_at_expected_revision(kube, state.statefulset, state.profile, action.ordinal)
+            )
 
     def _apply_patch(self, target: Object, change: Object) -> None:
         kube, namespace, metadata = self.ctx.kube, self.ctx.namespace, target["metadata"]
@@ -339,7 +343,7 @@ class _StepwiseProcedure(Procedure[StepState]):
         The plan is valid only if the preconditions are met, so they are checked even if nothing is left to
         do.
         """
-        self.run.reject_unfinished_restore()
+        self.run.raise_if_restore_unfinished()
         raise_first(
             [
                 Refused(reason.code, reason.message)

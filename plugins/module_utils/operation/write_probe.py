@@ -23,7 +23,7 @@ from ..server import protocol
 from ..server.profiles import Profile
 from ..server.protocol import GRPC_WEB_HEADERS, MalformedReply
 from ..untrusted import parse_non_negative_int
-from .write_probe_log import WriteLog, merge_overlapping_spans, sum_overlap_seconds
+from .write_probe_log import WriteLog, count_seconds_covered_by_time_spans, merge_overlapping_time_spans
 
 PROBE_KEY_PREFIX = "placement-center-canary"
 FAILOVER_AFTER_SECONDS = 0.25  # then try another member, although the first may still answer
@@ -101,7 +101,7 @@ class WriteProbe:
         return self._kube.request_count
 
     @property
-    def acknowledged_count(self) -> int:
+    def acknowledged_write_count(self) -> int:
         """The number of probe writes that the cluster has acknowledged."""
         return len(self._write_log.acknowledgement_times)
 
@@ -157,10 +157,10 @@ class WriteProbe:
         with self._lock:
             gaps = self._write_log.list_write_gaps(started_at, ended_at, MIN_REPORTED_GAP_SECONDS)
             longest_gap_seconds = self._write_log.find_longest_gap_seconds(started_at, ended_at)
-            acknowledged_count = self.acknowledged_count
+            acknowledged_count = self.acknowledged_write_count
             latency = self._write_log.compute_latency_percentiles(started_at, ended_at)
-            excluded_seconds = sum_overlap_seconds(
-                merge_overlapping_spans(self._write_log.excluded_intervals), started_at, ended_at
+            excluded_seconds = count_seconds_covered_by_time_spans(
+                merge_overlapping_time_spans(self._write_log.excluded_intervals), started_at, ended_at
             )
 
         longest_gaps = sorted(gaps, key=lambda gap: -gap[1])[:MAX_REPORTED_GAPS]
@@ -213,7 +213,7 @@ class WriteProbe:
             # A member that acknowledges this write has applied every earlier acknowledged write.
             if self._write_through_any_member():
                 try:
-                    stored_numbers = self._read_stored_numbers()
+                    stored_numbers = self._read_probe_key_values()
                     break
                 except (PcError, MalformedReply) as error:
                     read_error = str(error)
@@ -235,11 +235,11 @@ class WriteProbe:
         if not lost_writes:
             self._delete_probe_keys(stored_numbers)
         return tuple(
-            self._build_write_lost_reason(key_index, number, stored_numbers[key_index])
+            self._build_reason_for_lost_write(key_index, number, stored_numbers[key_index])
             for key_index, number in lost_writes.items()
         )
 
-    def _build_write_lost_reason(self, key_index: int, number: int, stored_number: int) -> Reason:
+    def _build_reason_for_lost_write(self, key_index: int, number: int, stored_number: int) -> Reason:
         message = (
             f"The cluster acknowledged test write {number} and then lost it: key"
             f" {self._build_key_name(key_index)} on pod {self._leader_pod} should contain that number, but"
@@ -254,7 +254,9 @@ class WriteProbe:
             started_at = monotonic_now()
             if started_at - self._last_round_ended_at > 2 * self._interval_seconds:
                 # This process was delayed, so the gap is not the cluster's fault.
-                self._exclude_interval(self._last_round_ended_at + self._interval_seconds, started_at)
+                self._exclude_interval_from_gaps(
+                    self._last_round_ended_at + self._interval_seconds, started_at
+                )
             self._write_through_any_member()
             self._last_round_ended_at = monotonic_now()
             self._stop_event.wait(self._interval_seconds)
@@ -268,11 +270,11 @@ class WriteProbe:
             sleep_started_at = monotonic_now()
             self._stop_event.wait(self._interval_seconds)
             if monotonic_now() - sleep_started_at - self._interval_seconds > PROCESS_PAUSE_THRESHOLD_SECONDS:
-                self._exclude_interval(sleep_started_at + self._interval_seconds, monotonic_now())
+                self._exclude_interval_from_gaps(sleep_started_at + self._interval_seconds, monotonic_now())
 
-    def _exclude_interval(self, start: float, end: float) -> None:
+    def _exclude_interval_from_gaps(self, start: float, end: float) -> None:
         with self._lock:
-            self._write_log.exclude_interval(start, end)
+            self._write_log.exclude_interval_from_gaps(start, end)
 
     def _write_through_any_member(self) -> bool:
         """Send a test write to the raft leader, and return whether any member acknowledged a write.
@@ -309,7 +311,7 @@ class WriteProbe:
             return future.result(FAILOVER_AFTER_SECONDS)
         except TimeoutError:
             with self._lock:
-                self._write_log.record_unconfirmed(key_index, number)
+                self._write_log.record_unconfirmed_write(key_index, number)
             return WriteOutcome(
                 False, error_message=f"Pod {pod} did not answer within {FAILOVER_AFTER_SECONDS} s."
             )
@@ -329,14 +331,14 @@ class WriteProbe:
 
         with self._lock:
             if response.acknowledged:
-                self._write_log.record_acknowledged(
+                self._write_log.record_acknowledged_write(
                     key_index, number, monotonic_now(), monotonic_now() - started_at
                 )
             else:
-                self._write_log.record_unconfirmed(key_index, number)
+                self._write_log.record_unconfirmed_write(key_index, number)
             # If the API server also failed the previous write, exclude the time between the two as well.
             if is_api_failure:
-                self._write_log.exclude_interval(
+                self._write_log.exclude_interval_from_gaps(
                     min(started_at, self._last_api_failure_at or started_at), monotonic_now()
                 )
             self._last_api_failure_at = monotonic_now() if is_api_failure else None
@@ -370,7 +372,7 @@ class WriteProbe:
             self._namespace, pod, self._profile.grpc_port, path, body, GRPC_WEB_HEADERS, retry=False
         )
 
-    def _read_stored_numbers(self) -> dict[int, int]:
+    def _read_probe_key_values(self) -> dict[int, int]:
         """Read the probe's test keys from the leader, and return the stored numbers by key index.
 
         Only keys with an acknowledged write are read. The number is 0 for a key that does not exist.

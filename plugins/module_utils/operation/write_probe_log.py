@@ -17,7 +17,7 @@ TimeSpan = tuple[float, float]
 
 
 @dataclass
-class KeyWrites:
+class KeyWriteHistory:
     """The write probe's history of one test key.
 
     It contains the last number that the cluster acknowledged, and all numbers whose writes were not
@@ -42,7 +42,7 @@ class WriteLog:
     It records when each write was acknowledged, and the intervals in which the probe could not measure.
     """
 
-    writes_by_key: list[KeyWrites] = field(default_factory=lambda: [KeyWrites()])
+    writes_by_key: list[KeyWriteHistory] = field(default_factory=lambda: [KeyWriteHistory()])
     acknowledgement_times: list[float] = field(default_factory=list)
     latencies_seconds: list[float] = field(default_factory=list)  # one for each acknowledgement
     excluded_intervals: list[TimeSpan] = field(default_factory=list)
@@ -53,7 +53,7 @@ class WriteLog:
         self.last_write_number += 1
         return self.last_write_number, len(self.writes_by_key) - 1
 
-    def record_acknowledged(
+    def record_acknowledged_write(
         self, key_index: int, number: int, at: float, latency_seconds: float = 0.0
     ) -> None:
         """Record that the cluster acknowledged a write."""
@@ -63,7 +63,7 @@ class WriteLog:
         self.acknowledgement_times.append(at)
         self.latencies_seconds.append(latency_seconds)
 
-    def record_unconfirmed(self, key_index: int, number: int) -> None:
+    def record_unconfirmed_write(self, key_index: int, number: int) -> None:
         """Record a write that was not acknowledged, but that the cluster may still have stored.
 
         Such a write could be applied late and overwrite a newer one. If its key already has an acknowledged
@@ -79,9 +79,9 @@ class WriteLog:
         The current key then keeps its value, which can be verified later.
         """
         if self.writes_by_key[-1].last_acknowledged:
-            self.writes_by_key.append(KeyWrites())
+            self.writes_by_key.append(KeyWriteHistory())
 
-    def exclude_interval(self, start: float, end: float) -> None:
+    def exclude_interval_from_gaps(self, start: float, end: float) -> None:
         """Exclude an interval from the write gaps, because the cluster did not cause the delay."""
         self.excluded_intervals.append((start, end))
 
@@ -90,12 +90,12 @@ class WriteLog:
 
         Time in which the probe could not measure does not count towards a gap's length.
         """
-        excluded = merge_overlapping_spans(self.excluded_intervals)
+        excluded = merge_overlapping_time_spans(self.excluded_intervals)
         acknowledged_times = [at for at in self.acknowledgement_times if since < at < until]
 
         gaps = []
         for start, end in itertools.pairwise([since, *acknowledged_times, until]):
-            seconds = end - start - sum_overlap_seconds(excluded, start, end)
+            seconds = end - start - count_seconds_covered_by_time_spans(excluded, start, end)
             if seconds >= min_seconds:
                 gaps.append((start, seconds))
         return gaps
@@ -130,7 +130,7 @@ class WriteLog:
         return lost_writes
 
 
-def merge_overlapping_spans(spans: t.Iterable[TimeSpan]) -> list[TimeSpan]:
+def merge_overlapping_time_spans(spans: t.Iterable[TimeSpan]) -> list[TimeSpan]:
     """Return the (start, end) spans in order, with overlapping spans merged."""
     merged: list[TimeSpan] = []
     for start, end in sorted(spans):
@@ -141,7 +141,7 @@ def merge_overlapping_spans(spans: t.Iterable[TimeSpan]) -> list[TimeSpan]:
     return merged
 
 
-def sum_overlap_seconds(spans: t.Sequence[TimeSpan], start: float, end: float) -> float:
+def count_seconds_covered_by_time_spans(spans: t.Sequence[TimeSpan], start: float, end: float) -> float:
     """Return how many seconds between ``start`` and ``end`` are covered by the time spans.
 
     The spans must not overlap each other.

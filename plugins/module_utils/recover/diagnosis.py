@@ -464,7 +464,7 @@ def _decide_how_to_rebind_volume(state: StepState, ordinal: int) -> Action | Non
 
     volume_name = volume["metadata"]["name"]
     if pvc and not _does_pvc_point_to_volume(pvc, volume):
-        pod_deletion = steps.plan_deletion(
+        pod_deletion = steps.plan_pod_or_pvc_deletion(
             state, state.find_pod(ordinal), f"{state.get_pod_name(ordinal)}  deleting the member's pod"
         )
         return (
@@ -476,7 +476,7 @@ def _decide_how_to_rebind_volume(state: StepState, ordinal: int) -> Action | Non
         reason = Reason(
             "claim_pending", f"PVC {pvc_name} is not bound to PersistentVolume {volume_name} yet.", ordinal
         )
-        return None if _read_pvc_phase(pvc) == "Bound" else steps.wait_or_stop(state, reason)
+        return None if _read_pvc_phase(pvc) == "Bound" else steps.decide_wait_or_stop(state, reason)
 
     if parse_persistent_volume(volume).pvc_uid:
         return Patch(
@@ -514,13 +514,13 @@ def _decide_how_to_keep_lost_member_stopped(state: StepState, ordinal: int) -> A
             else Patch(description, pvc, finalizer_patch)
         )
 
-    pod_deletion = steps.plan_deletion(
+    pod_deletion = steps.plan_pod_or_pvc_deletion(
         state, state.find_pod(ordinal), f"{pod_name}  deleting the member's pod"
     )
     return pod_deletion or (
         None
         if names.has_guard_or_replacement_finalizer(finalizers)
-        else steps.plan_deletion(state, pvc, description)
+        else steps.plan_pod_or_pvc_deletion(state, pvc, description)
     )
 
 
@@ -553,14 +553,14 @@ def _decide_how_to_start_surviving_members(state: StepState, damage: VolumeLossA
     if pod_creation := steps.plan_next_pod_creation(state, damage.surviving_ordinals):
         return pod_creation
     if not damage.lost_members:
-        return steps.check_health_gate(state)
+        return steps.check_health_before_next_step(state)
 
     # Ignore cluster-wide health problems, because the lost members contribute to those.
     survivor_reasons = [
         reason for reason in state.health.reasons if reason.member in damage.surviving_ordinals
     ]
     if survivor_reasons or not can_survivors_accept_writes(state, damage):
-        return steps.wait_or_stop(
+        return steps.decide_wait_or_stop(
             state,
             *survivor_reasons,
             Reason("no_leader", "The surviving members have not elected a leader yet."),

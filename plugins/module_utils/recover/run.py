@@ -35,7 +35,7 @@ from ..membership import peers
 from ..membership.gather_run import run_with_gather_if_needed
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
-from ..operation.stepwise import StepwiseOperation, is_confirmed
+from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
 from ..server.shards import stores_messages
@@ -62,7 +62,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
     parse_discard_messages_option(ctx)  # a wrong name fails before anything is changed
 
     # An unconfirmed run only plans. Unlike real check mode, it may create and inspect volume copies for that.
-    effective_ctx = replace(ctx, check_mode=not is_confirmed(ctx) or ctx.check_mode)
+    effective_ctx = replace(ctx, check_mode=not is_operation_confirmed(ctx) or ctx.check_mode)
     if backup_id := _find_backup_id_of_unfinished_recovery(effective_ctx):
         result = _log_plan_and_build_result(
             effective_ctx,
@@ -338,7 +338,7 @@ class Recovery(StepwiseOperation):
             return _log_plan_and_build_result(ctx, [line], "rollback")
 
         storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
-        if (full_ordinals := sorted(decide.find_ordinals_with_full_volumes(storage))) and (
+        if (full_ordinals := sorted(decide.find_ordinals_with_nearly_full_volumes(storage))) and (
             template := decide.find_data_pvc_template(storage)
         ):
             problem = f"the volumes of members {full_ordinals} are full"
@@ -478,7 +478,7 @@ class Recovery(StepwiseOperation):
             )
         return surviving_ordinals if chosen_ordinal is None else [chosen_ordinal]
 
-    def read_extra_objects(self, state: StepState) -> t.Iterator[Object | None]:
+    def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
         """Read the additional objects that a recovery needs.
 
         These are the members' current and last known good PersistentVolumes, the NetworkPolicy and the

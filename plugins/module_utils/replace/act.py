@@ -34,7 +34,7 @@ from ..k8s.client import Kube, require_statefulset
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..operation.model import Stability
-from ..operation.raft_membership import ignore_operation_reasons
+from ..operation.raft_membership import ignore_unfinished_operation_problems
 from ..operation.reconcile import Iteration, Operation
 from ..server import calls, protocol
 from ..volumes.model import PersistentVolumeView, parse_persistent_volume
@@ -104,7 +104,9 @@ class Replacement(Operation[ReplaceState]):
         This also sets ``use_seed`` and ``file_copy_bytes`` in ``options``, which depend on the cluster.
         """
         observation = self.observer.observe()
-        health = ignore_operation_reasons(evaluation.evaluate_health(observation, self.options.health_limits))
+        health = ignore_unfinished_operation_problems(
+            evaluation.evaluate_health(observation, self.options.health_limits)
+        )
         member = members.find_member(observation, self.options.ordinal)
         record = names.parse_replacement_annotation(observation.sts.annotations) if observation.sts else None
         state = ReplaceState(

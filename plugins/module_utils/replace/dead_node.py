@@ -244,7 +244,7 @@ def _decide_old_pod_removal(
     if not pod.terminating:
         return model.check_for_stall(state.stability.stall, options.step_timeout) or EvictPod(pod)
     reason = Reason("pod_terminating", f"Kubernetes has not removed pod {pod.name} yet.", options.ordinal)
-    return model.wait_or_time_out(state.stability.stall, options.step_timeout, (reason,))
+    return model.decide_wait_or_timeout(state.stability.stall, options.step_timeout, (reason,))
 
 
 def _decide_for_unreachable_volume(
@@ -263,7 +263,7 @@ def _decide_for_unreachable_volume(
         f"No other node can mount the volume of member {member.ordinal}, but an autoscaler may still add"
         " such a node."
     )
-    return model.wait_or_time_out(
+    return model.decide_wait_or_timeout(
         state.stability.stall,
         options.step_timeout + REQUIRED_SILENCE_SECONDS,
         (Reason("pod_unschedulable", message, member.ordinal),),
@@ -289,13 +289,13 @@ def _decide_for_rescheduled_member(
             f"Member {options.ordinal} has not caught up with the leader yet.",
             options.ordinal,
         )
-        return model.wait_or_time_out(
+        return model.decide_wait_or_timeout(
             state.stability.stall, options.step_timeout, (*member_reasons, *state.health.reasons, lag_reason)
         )
 
     healthy_seconds = state.stability.healthy_seconds_by_ordinal[options.ordinal]
     if healthy_seconds < options.stable_seconds:
-        return model.wait_for_stable_window(
+        return model.decide_wait_until_stable(
             state.stability.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
     return Done(kept_volume=True)

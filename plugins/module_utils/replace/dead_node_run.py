@@ -56,14 +56,14 @@ class NodeEvacuation(Operation[DeadNodeState]):
 
         previous_stability = previous.state.stability if previous else Stability()
         stability = model.update_stability(previous_stability, observation, state.health)
-        stability_with_progress = model.record_progress(
+        stability_with_progress = model.record_operation_progress(
             previous_stability,
             stability,
             dead_node.list_progress_facts(state, self.options),
             bool(previous and previous.did_write),
         )
         silent_seconds = (
-            model.extend_observed_duration(
+            model.update_condition_duration_seconds(
                 previous.state.silent_seconds, observation.timestamp - previous.state.at
             )
             if previous

@@ -26,7 +26,7 @@ from ..cluster.names import (
 )
 from ..errors import end_sentence
 from ..operation import model, raft_membership
-from ..operation.model import Hold, Wait, build_timeout_hold
+from ..operation.model import Hold, Wait, build_stop_action_for_timeout
 from ..operation.raft_membership import (
     JOIN_AWAITING_ADMISSION,
     JOIN_OUTSIDE_CLUSTER,
@@ -204,7 +204,7 @@ def list_start_blockers(
     )
     is_data_unverified = content.has_all_records(
         member, state.observation
-    ) is None and not raft_membership.is_waiting_for_snapshot(member, state.health)
+    ) is None and not raft_membership.is_waiting_for_raft_snapshot(member, state.health)
     if is_data_unverified and not options.discard_volume:
         blockers += [
             reason
@@ -271,7 +271,7 @@ def _decide_member_removal(
             return pvc_action
         if pod is not None and names.has_guard_or_replacement_finalizer(pvc.finalizers):
             return stop_pod(pod, state, options)
-        if raft_membership.is_fenced(membership.member, state.observation):
+        if raft_membership.is_stopped_by_fence_playbook(membership.member, state.observation):
             return LiftFence()
 
     if membership.voter_in_groups and not record.by_copy:
@@ -362,7 +362,7 @@ def _decide_raft_leave(state: ReplaceState, options: ReplaceOptions) -> Action:
         return LeaveRaftGroups(leader_id)
     error_text = state.history.last_call_error or "the raft leader has not responded"
     message = end_sentence(f"Could not remove member {options.ordinal} from the raft groups: {error_text}")
-    return build_timeout_hold(
+    return build_stop_action_for_timeout(
         state.stall.stalled_seconds, (Reason("leave_refused", message, options.ordinal),)
     )
 
@@ -411,7 +411,7 @@ def _decide_member_rejoin(
     if content.has_all_records(member, state.observation) is False and not is_lagging:
         return _decide_for_missing_records(member, state, options, record)
     if (
-        raft_membership.is_waiting_for_snapshot(member, state.health)
+        raft_membership.is_waiting_for_raft_snapshot(member, state.health)
         and state.stall.stalled_seconds >= options.stuck_timeout
     ):
         return retry_replacement(
@@ -425,8 +425,10 @@ def _decide_member_rejoin(
         return join_action
 
     # Problems of other members that can only be fixed after this replacement has ended.
-    deferred_reasons = raft_membership.find_other_members_missing_records(member.ordinal, state.observation)
-    deferred_reasons += raft_membership.find_reasons_from_offline_members(state.observation, state.health)
+    deferred_reasons = raft_membership.find_missing_data_on_other_members(member.ordinal, state.observation)
+    deferred_reasons += raft_membership.find_problems_caused_by_offline_members(
+        state.observation, state.health
+    )
     blockers = [reason for reason in state.health.reasons if reason not in deferred_reasons]
     if record.seed:  # a member that starts on a copy keeps its vote, so it does not join
         blockers = [reason for reason in blockers if reason.code != "join_blocked"]
@@ -443,7 +445,7 @@ def _decide_member_rejoin(
         else stability.healthy_seconds
     )
     if healthy_seconds < options.stable_seconds:
-        return model.wait_for_stable_window(
+        return model.decide_wait_until_stable(
             state.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
 
@@ -533,7 +535,7 @@ def update_run_history(
         )
 
     return RunHistory(
-        stability=model.record_progress(
+        stability=model.record_operation_progress(
             previous.stability,
             stability,
             _list_progress_facts(state, options, stability, stall_kind),

@@ -148,7 +148,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
     def clean_up(self) -> None:
         """If a healthy member was stopped so that its volume could be copied, let it start again."""
-        if not self.run.lease_lost_to:
+        if not self.run.lease_loss_description:
             self._replacement.end_write_pause()
 
     def update_result(self, loop_result: LoopResult[ReplaceState]) -> None:
@@ -171,7 +171,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         """Annotate the new PVC, and fail if another member is still missing records."""
         if loop_result.write_count:
             self.add_concerns(data_annotations_act.try_annotate_new_pvcs(self._ctx.new_observer()))
-        for reason in raft_membership.find_other_members_missing_records(
+        for reason in raft_membership.find_missing_data_on_other_members(
             self._options.ordinal, loop_result.state.observation
         ):
             hint = f"Run the ``replace_member`` playbook again now, with ``pc_ordinal={reason.member}``."

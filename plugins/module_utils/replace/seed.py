@@ -76,7 +76,7 @@ def is_choice_size_dependent(member: Member, observation: Observation, health: H
     """
     return (
         observation.snapshot_behavior.completeness == SNAPSHOT_KEEPS_DELETED
-        and not raft_membership.is_waiting_for_snapshot(member, health)
+        and not raft_membership.is_waiting_for_raft_snapshot(member, health)
     )
 
 
@@ -87,7 +87,7 @@ def explain_empty_volume_risk(membership: RaftMembership, observation: Observati
         if content.has_purged_log(observation.members)
         else ""
     )
-    if not risk and any(raft_membership.find_join_blockers(membership, health)):
+    if not risk and any(raft_membership.find_membership_change_blockers(membership, health)):
         return (
             "The member could neither leave nor rejoin the raft groups, because that needs one member to"
             " lead all groups and they have different leaders."

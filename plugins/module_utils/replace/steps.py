@@ -134,4 +134,4 @@ def wait_or_time_out(state: ReplaceState, options: ReplaceOptions, *reasons: Rea
         and get_rule(sorted_reasons[0].code).needs_intervention
     ):
         return Hold(tuple(sorted_reasons))
-    return model.wait_or_time_out(state.stall, options.step_timeout, reasons)
+    return model.decide_wait_or_timeout(state.stall, options.step_timeout, reasons)

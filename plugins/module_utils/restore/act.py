@@ -306,7 +306,7 @@ class RestoreExecutor:
             self._patch_network_policy(
                 journal,
                 policy,
-                client_access.build_block_clients_patch(policy, journal.backup, self.api_server_cidrs),
+                client_access.build_patch_to_block_clients(policy, journal.backup, self.api_server_cidrs),
             )
 
     def _unblock_clients(self, state: RestoreState, _action: model.UnblockClients) -> None:
@@ -315,7 +315,7 @@ class RestoreExecutor:
         policy = policies.get(journal.name)
         if policy is not None and client_access.is_blocking_clients(policy):
             self._patch_network_policy(
-                journal, policy, client_access.build_unblock_clients_patch(policy, journal.policy)
+                journal, policy, client_access.build_patch_to_unblock_clients(policy, journal.policy)
             )
 
         temporary_policy = policies.get(names.get_restore_journal_config_map_name(self.planned_journal.name))

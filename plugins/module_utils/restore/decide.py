@@ -294,7 +294,7 @@ def _decide_how_to_start_and_verify_members(
         return wait_with_timeout(state, options, *state.verification_failures)
     verified_seconds = state.history.verified_seconds
     if verified_seconds < options.stable_seconds:
-        return model.wait_for_stable_window(
+        return model.decide_wait_until_stable(
             state.history.stall, options.step_timeout, verified_seconds, options.stable_seconds, "verified"
         )
     return None

@@ -18,7 +18,7 @@ from ..deploy.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.pod_references import find_config_references
 from ..nodes import spread
-from ..operation.client_access import build_block_clients_patch
+from ..operation.client_access import build_patch_to_block_clients
 from .journal import RestoreJournal
 
 CREATION_ORDER = ("Secret", "ConfigMap", "Service", "PodDisruptionBudget", "NetworkPolicy", "StatefulSet")
@@ -228,7 +228,7 @@ def prepare_object_to_be_recreated(
         template = obj["spec"]["template"]
         template["spec"] = spread.relax_spread_constraints(template["spec"])
     if obj["kind"] == "NetworkPolicy":
-        patch = build_block_clients_patch(obj, journal.backup, api_server_cidrs)
+        patch = build_patch_to_block_clients(obj, journal.backup, api_server_cidrs)
         obj["spec"] |= patch["spec"]
         metadata = obj["metadata"]
         metadata["annotations"] = {**metadata.get("annotations", {}), **patch["metadata"]["annotations"]}

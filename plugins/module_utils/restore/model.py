@@ -145,7 +145,7 @@ def wait_with_timeout(state: RestoreState, options: RestoreRunOptions, *reasons:
 
     A step times out when it makes no progress for ``step_timeout`` seconds.
     """
-    return model.wait_or_time_out(state.history.stall, options.step_timeout, reasons)
+    return model.decide_wait_or_timeout(state.history.stall, options.step_timeout, reasons)
 
 
 def decide_how_to_stop_members(state: RestoreState, options: RestoreRunOptions) -> Action | None:
@@ -229,7 +229,7 @@ def update_progress_tracker(
     elapsed_seconds = 0.0 if previous.observed_at is None else state.at - previous.observed_at
     verified_seconds = 0.0
     if state.verification_failures == () and not did_write:
-        verified_seconds = model.extend_observed_duration(previous.verified_seconds, elapsed_seconds)
+        verified_seconds = model.update_condition_duration_seconds(previous.verified_seconds, elapsed_seconds)
     scaled_to_zero = previous.scaled_to_zero
     if did_write and isinstance(action, ScaleStatefulSet):
         scaled_to_zero = action.replicas == 0

@@ -68,4 +68,4 @@ def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[out
         outage.simulate_outage(node_or_zone, layout, observation, health, placement)
         for node_or_zone in ctx.params["what_if"]
     ]
-    return impacts, costs.estimate_election_ms(max(1, len(observation.members) - 1))
+    return impacts, costs.estimate_election_downtime_ms(max(1, len(observation.members) - 1))

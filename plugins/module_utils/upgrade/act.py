@@ -91,7 +91,7 @@ class RollingUpdate(Operation[UpgradeState]):
         stability = update_stability(stability, observation, health, self.options, did_write)
         return UpgradeState(observation, health, stability, self.recorder.list_stop_reasons())
 
-    def handle_missed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
+    def handle_failed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
         """Reset the counters of healthy time to zero after the cluster could not be observed.
 
         The cluster may have been unhealthy meanwhile.

@@ -409,7 +409,7 @@ def _build_not_caught_up_reason(ordinal: int) -> Reason:
 
 
 def _wait_until_stable(state: UpgradeState, options: UpgradeOptions, healthy_seconds: float) -> Wait | Hold:
-    return model.wait_for_stable_window(
+    return model.decide_wait_until_stable(
         state.stability.stall, options.step_timeout, healthy_seconds, options.stable_seconds
     )
 
@@ -437,7 +437,7 @@ def _wait_or_time_out(state: UpgradeState, options: UpgradeOptions, *reasons: Re
         if stuck_seconds >= options.stuck_timeout:
             other_reasons = [reason for reason in reasons if reason != problem]
             return Hold.from_reasons(problem, *other_reasons)
-    return model.wait_or_time_out(stability.stall, options.step_timeout, reasons)
+    return model.decide_wait_or_timeout(stability.stall, options.step_timeout, reasons)
 
 
 def update_stability(
@@ -454,7 +454,7 @@ def update_stability(
     :param did_write: whether the action after the previous observation wrote to the API server.
     """
     current = model.update_stability(previous, observation, health)
-    return model.record_progress(
+    return model.record_operation_progress(
         previous, current, _list_progress_facts(observation, health, current, options), did_write
     )
 

@@ -58,7 +58,7 @@ def estimate_order_cost(
                 order.index(leader), len(order), member_count, costs
             )
             elections.append(group_elections + extra_elections)
-            gaps_ms.append(gap_ms + extra_elections * costs.estimate_election_ms(member_count - 1))
+            gaps_ms.append(gap_ms + extra_elections * costs.estimate_election_downtime_ms(member_count - 1))
 
     return Forecast(round(sum(elections), 2), round(max(gaps_ms, default=0)))
 
@@ -71,7 +71,7 @@ def _estimate_group_cost(
     The estimate covers the restart of the group's leader and all later restarts.
     """
     follower_count = member_count - 1
-    if not follower_count or costs.downtime_ms <= costs.estimate_first_vote_ms(follower_count):
+    if not follower_count or costs.downtime_ms <= costs.estimate_ms_until_election_starts(follower_count):
         return 0, costs.downtime_ms
 
     # Each follower is equally likely to win. A new leader that is restarted later causes another election.
@@ -81,7 +81,7 @@ def _estimate_group_cost(
     ]
     elections = sum(elections for elections, _gap_ms in successor_costs) / follower_count
     gap_ms = sum(gap_ms for _elections, gap_ms in successor_costs) / follower_count
-    return 1 + elections, costs.estimate_election_ms(follower_count) + gap_ms
+    return 1 + elections, costs.estimate_election_downtime_ms(follower_count) + gap_ms
 
 
 def list_restart_orders(

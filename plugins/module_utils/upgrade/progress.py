@@ -13,11 +13,11 @@ from ..cluster.model import Health, Member, Observation
 from ..operation.member_progress import MEMBER_DOWN_STATES, describe_member_state, format_elapsed_time
 from ..operation.model import Hold, Stability, Wait
 from ..operation.receipt import (
+    MemberRestartRecord,
     MemberStatus,
     RaftLeaderChange,
-    StepReceipt,
-    append_lag_point,
-    collect_group_statuses,
+    append_replication_lag_point,
+    collect_raft_group_statuses,
 )
 from ..reasons import get_rule
 from ..server.versions import parse_image_tag
@@ -91,7 +91,7 @@ def _format_wait_line(action: Action) -> str:
     return f"waiting: {reason.code}: {reason.message}"
 
 
-StepReceipts = tuple[StepReceipt, ...]
+StepReceipts = tuple[MemberRestartRecord, ...]
 
 
 def update_step_receipts(
@@ -111,9 +111,9 @@ def update_step_receipts(
     return (*steps, _start_step_receipt(action.ordinal, observation, health))
 
 
-def _start_step_receipt(ordinal: int, observation: Observation, health: Health) -> StepReceipt:
+def _start_step_receipt(ordinal: int, observation: Observation, health: Health) -> MemberRestartRecord:
     member = find_member(observation, ordinal)
-    step = StepReceipt(
+    step = MemberRestartRecord(
         ordinal=ordinal,
         started_at=observation.timestamp,
         before=_capture_member_state(member, observation, health),
@@ -123,30 +123,32 @@ def _start_step_receipt(ordinal: int, observation: Observation, health: Health) 
     return _record_lag_and_leaders(step, observation, health)
 
 
-def _record_lag_and_leaders(step: StepReceipt, observation: Observation, health: Health) -> StepReceipt:
+def _record_lag_and_leaders(
+    step: MemberRestartRecord, observation: Observation, health: Health
+) -> MemberRestartRecord:
     """Return a copy of the step that also records the member's current raft lag and the current leaders."""
     member = find_member(observation, step.ordinal)
     lag = compute_max_lag(member, observation, health) if member else None
-    step = replace(step, lag_series=append_lag_point(step.lag_series, observation.timestamp, lag))
+    step = replace(step, lag_series=append_replication_lag_point(step.lag_series, observation.timestamp, lag))
 
     ordinal_by_id = {member.id: member.ordinal for member in observation.members}
     leaders = []
     for group in health.groups:
         leader = ordinal_by_id.get(group.leader or 0)
         leaders.append(RaftLeaderChange(observation.timestamp, group.name, leader, group.term))
-    return step.record_leaders(leaders)
+    return step.record_leader_changes(leaders)
 
 
 def _capture_member_state(member: Member | None, observation: Observation, health: Health) -> MemberStatus:
-    group_statuses = collect_group_statuses(observation, health)
+    group_statuses = collect_raft_group_statuses(observation, health)
     if member is None or member.pod is None:
         return MemberStatus("", "", group_statuses)
     return MemberStatus(member.pod.revision, member.pod.image, group_statuses)
 
 
 def _record_milestones(
-    step: StepReceipt, observation: Observation, health: Health, stability: Stability, action: Action
-) -> StepReceipt:
+    step: MemberRestartRecord, observation: Observation, health: Health, stability: Stability, action: Action
+) -> MemberRestartRecord:
     if "stable" in step.phase_reached_at:
         return step
     step = _record_lag_and_leaders(step, observation, health)
@@ -155,20 +157,22 @@ def _record_milestones(
 
     member = find_member(observation, step.ordinal)
     if member is None or member.pod is None:
-        return step.record_phase("gone", observation.timestamp)
+        return step.record_phase_reached("gone", observation.timestamp)
     if member.pod.terminating or observation.sts is None or not is_up_to_date(member, observation.sts):
         return step
 
-    step = step.record_phase("gone", observation.timestamp).record_phase("created", observation.timestamp)
+    step = step.record_phase_reached("gone", observation.timestamp).record_phase_reached(
+        "created", observation.timestamp
+    )
     if member.pod.ready:
-        step = step.record_phase("ready", observation.timestamp)
+        step = step.record_phase_reached("ready", observation.timestamp)
     is_voter = bool(health.groups) and all(member.id in group.voters for group in health.groups)
     if member.raft and is_voter:
-        step = step.record_phase("joined", observation.timestamp)
+        step = step.record_phase_reached("joined", observation.timestamp)
     if "joined" in step.phase_reached_at and member.ordinal not in stability.lagging_ordinals:
-        step = step.record_phase("caught_up", observation.timestamp)
+        step = step.record_phase_reached("caught_up", observation.timestamp)
 
     starts_next_member = isinstance(action, ReplacePod) and action.ordinal != step.ordinal
     if starts_next_member or isinstance(action, (Done, ReachedTarget, RestoreStrategy)):
-        step = step.record_phase("stable", observation.timestamp)
+        step = step.record_phase_reached("stable", observation.timestamp)
     return replace(step, after=_capture_member_state(member, observation, health))

@@ -16,7 +16,7 @@ from ..operation.reconcile import LoopResult
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import RunContext
 from ..operation.write_probe import WriteProbe
-from ..volumes.data_annotations import build_annotations_from_members
+from ..volumes.data_annotations import build_pvc_annotations_from_members
 from ..volumes.pvc_writes import write_data_annotations
 from .decide import Action, ReplacePod, UpgradeOptions, UpgradeState
 from .forecast import estimate_remaining_cost
@@ -58,7 +58,7 @@ class UpgradeRecorder:
         if not self._receipt.steps:
             return {}
         return {
-            **receipt.build_receipt_data(self._receipt),
+            **receipt.convert_receipt_to_dict(self._receipt),
             "concerns": [warning.message for warning in self._warnings],
         }
 
@@ -130,7 +130,7 @@ class UpgradeRecorder:
         A failure to write the annotations is only a warning.
         """
         if loop_result.write_count:
-            annotations = build_annotations_from_members(loop_result.state.observation)
+            annotations = build_pvc_annotations_from_members(loop_result.state.observation)
             outcome = call_or_describe_error(
                 Reason, write_data_annotations, self._ctx.kube, self._ctx.namespace, annotations
             )

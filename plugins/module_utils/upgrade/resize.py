@@ -108,7 +108,7 @@ def decide(state: StepState, template_digest: str, pod_uids: t.Container[str]) -
             )
         )
     if not sts.generation_observed:
-        return steps.wait_or_stop(
+        return steps.decide_wait_or_stop(
             state,
             Reason(
                 "set_not_observed",
@@ -129,7 +129,7 @@ def decide(state: StepState, template_digest: str, pod_uids: t.Container[str]) -
         return _decide_after_resize_request(state, pod, desired)
     if sts.annotations.get(names.PAUSED_ANNOTATION) == "true":
         return Done("No more pods are resized, because updates are paused.")
-    return steps.check_health_gate(state) or ResizePod(
+    return steps.check_health_before_next_step(state) or ResizePod(
         f"{pod['metadata']['name']}  is being resized in place", pod, desired
     )
 
@@ -167,4 +167,4 @@ def _decide_after_resize_request(state: StepState, pod: Object, desired: Object)
             actual,
             Hold.from_reasons(reason),
         )
-    return steps.wait_or_stop(state, reason)
+    return steps.decide_wait_or_stop(state, reason)

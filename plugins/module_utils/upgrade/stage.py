@@ -25,7 +25,7 @@ from ..k8s.lookups import ignore_node_size_if_autoscaled
 from ..k8s.pod_references import find_config_references
 from ..server import versions
 from ..server.profiles import Profile
-from ..volumes.pvc_record import is_transient
+from ..volumes.pvc_record import can_problems_clear_by_themselves
 from ..wait import Clock, wait_until_stable
 from . import checks
 from . import template as upgrade_template
@@ -204,7 +204,7 @@ def observe_settled_health(ctx: ModuleContext, records_installs: bool) -> tuple[
 
     return wait_until_stable(
         observe=observe_health,
-        is_good=lambda latest: latest[1].healthy or not is_transient(latest[1].reasons),
+        is_good=lambda latest: latest[1].healthy or not can_problems_clear_by_themselves(latest[1].reasons),
         stable_seconds=0,
         timeout_seconds=HEALTH_TIMEOUT_SECONDS,
         clock=Clock(),

@@ -48,7 +48,7 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
             },
         )
     evaluation = findings.evaluate_pvcs(observation, min_free_percent)
-    result = {"changed": False, **report.build_check_result(observation, evaluation, previous_rows)}
+    result = {"changed": False, **report.build_pvc_check_result(observation, evaluation, previous_rows)}
     if ctx.params["must_pass"] and evaluation.reasons:
         first_reason = evaluation.reasons[0]
         message = f"The PVC check failed: {first_reason.code}: {first_reason.message}"

@@ -100,7 +100,7 @@ def _resolve_pod_image(pod: Pod, sts: StatefulSetView | None) -> str:
     return pod.image
 
 
-def build_annotations_from_members(observation: Observation) -> dict[str, DataAnnotation]:
+def build_pvc_annotations_from_members(observation: Observation) -> dict[str, DataAnnotation]:
     """Return the annotation (server image and member count) for each member's PVC, by PVC name.
 
     Members whose server has never run are left out.
@@ -129,7 +129,7 @@ def is_bootstrap_incomplete(statefulset: Object, volume_names: t.Sequence[str]) 
     return PVC_RECORD_ANNOTATION not in annotations and 2 * len(list(filter(None, volume_names))) <= replicas
 
 
-def build_annotations_from_pods(
+def build_pvc_annotations_from_pods(
     pods: t.Iterable[Object], pvcs: t.Sequence[Object], profile: Profile, statefulset: Object | None = None
 ) -> dict[str, DataAnnotation]:
     """Return the annotation (server image and member count) for each PVC that the pods mount, by PVC name.
@@ -168,7 +168,7 @@ def build_annotations_from_pods(
     return new_annotations
 
 
-def check_existing_pvcs(
+def check_pvcs_can_be_reused(
     profile: Profile, pvcs: t.Iterable[Object], desired: DataAnnotation, is_image_explicit: bool
 ) -> t.Iterator[Refused]:
     """Yield the reasons why a new StatefulSet cannot reuse these PVCs. Unbound PVCs have no data to check.
@@ -227,7 +227,7 @@ def check_existing_pvcs(
         )
 
 
-def build_pvc_record_actions(pvc_names: t.Iterable[str]) -> list[dict[str, str]]:
+def build_result_entries_for_annotated_pvcs(pvc_names: t.Iterable[str]) -> list[dict[str, str]]:
     """Return the entries that report the annotated PVCs in the ``actions`` list of a deployment's result."""
     return [{"action": "record", "kind": "PersistentVolumeClaim", "name": name} for name in pvc_names]
 

@@ -40,7 +40,7 @@ def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], 
     if not evaluate_health(observation, limits).healthy:
         return [], pending_names
 
-    annotations = data_annotations.build_annotations_from_members(observation)
+    annotations = data_annotations.build_pvc_annotations_from_members(observation)
     names_or_error = call_or_describe_error(
         Refused, write_data_annotations, kube, namespace, annotations, dry_run
     )

@@ -62,7 +62,7 @@ def evaluate_pvcs(observation: StorageObservation, min_free_percent: int) -> Pvc
     if sts is None:
         return PvcFindings((Reason("set_missing", "The StatefulSet does not exist."),))
 
-    reasons = [*_check_statefulset(sts), *_list_read_failures(observation)]
+    reasons = [*_check_statefulset_uses_pvcs(sts), *_list_read_failures(observation)]
     concerns = [
         *pvc_findings.check_retention_policy(sts.deletes_pvcs_when),
         *pvc_findings.check_pvc_annotation_is_valid(sts.annotations),
@@ -130,7 +130,7 @@ def _list_read_failures(observation: StorageObservation) -> t.Iterator[Reason]:
             yield value
 
 
-def _check_statefulset(sts: StatefulSetStorageView) -> t.Iterator[Reason]:
+def _check_statefulset_uses_pvcs(sts: StatefulSetStorageView) -> t.Iterator[Reason]:
     """Yield a reason if the StatefulSet has no PVCs to check, or has PVCs that no container mounts."""
     if not sts.ordinals:
         yield Reason(

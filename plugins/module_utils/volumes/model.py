@@ -142,7 +142,7 @@ def find_csi_driver(pvc: Pvc, observation: StorageObservation) -> str | None:
     return storage_class.driver if storage_class else None
 
 
-def can_expand(pvc: Pvc, observation: StorageObservation) -> bool | None:
+def can_expand_pvc(pvc: Pvc, observation: StorageObservation) -> bool | None:
     """Return whether the PVC has a StorageClass that allows volume expansion, or None if that is unknown."""
     class_name = pvc.storage_class or ""
     storage_class = observation.storage_classes.get(class_name) if class_name else None
@@ -153,7 +153,7 @@ def can_expand(pvc: Pvc, observation: StorageObservation) -> bool | None:
     )
 
 
-def can_snapshot(pvc: Pvc, observation: StorageObservation) -> bool | None:
+def can_snapshot_pvc(pvc: Pvc, observation: StorageObservation) -> bool | None:
     """Return whether the PVC's CSI driver has a VolumeSnapshotClass, or None if that is unknown."""
     driver = find_csi_driver(pvc, observation)
     if isinstance(observation.snapshot_drivers, Reason) or driver is None:

@@ -57,19 +57,21 @@ class StorageObserver:
         started_at = time.monotonic()
         initial_request_count = self.kube.request_count
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            observation = self._read_storage(pool)
+            observation = self._read_storage_objects(pool)
         return replace(
             observation,
             duration_ms=round((time.monotonic() - started_at) * 1000),
             request_count=self.kube.request_count - initial_request_count,
         )
 
-    def _read_storage(self, pool: ThreadPoolExecutor) -> StorageObservation:
+    def _read_storage_objects(self, pool: ThreadPoolExecutor) -> StorageObservation:
         statefulset_future = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
         pods_future = pool.submit(
             call_or_describe_error, Reason, lambda: self.kube.list_objects("Pod", self.namespace).items
         )
-        snapshot_drivers_future = pool.submit(call_or_describe_error, Reason, self._read_snapshot_drivers)
+        snapshot_drivers_future = pool.submit(
+            call_or_describe_error, Reason, self._read_snapshot_capable_drivers
+        )
         pvcs = self.kube.list_objects("PersistentVolumeClaim", self.namespace).items
 
         statefulset = statefulset_future.result()
@@ -106,7 +108,9 @@ class StorageObserver:
             kind: str, names: t.Iterable[str | None], parse: t.Callable[[Object], T]
         ) -> dict[str, Future[T | Reason | None]]:
             return {
-                name: pool.submit(call_or_describe_error, Reason, self._read_and_parse, kind, name, parse)
+                name: pool.submit(
+                    call_or_describe_error, Reason, self._read_and_parse_object, kind, name, parse
+                )
                 for name in set(names)
                 if name
             }
@@ -147,7 +151,7 @@ class StorageObserver:
                 pvc,
                 usage=usage,
                 event_message=format_relevant_event(events, pvc.uid),
-                event_timestamp=find_last_event_time(events, pvc.uid),
+                event_timestamp=find_relevant_event_time(events, pvc.uid),
             )
         return replace(
             observation,
@@ -157,14 +161,14 @@ class StorageObserver:
             read_failures=read_failures,
         )
 
-    def _read_and_parse(self, kind: str, name: str, parse: t.Callable[[Object], T]) -> T | None:
+    def _read_and_parse_object(self, kind: str, name: str, parse: t.Callable[[Object], T]) -> T | None:
         obj = self.kube.get(kind, name)
         return None if obj is None else parse(obj)
 
     def _read_volume_usage(self, node: str) -> dict[str, VolumeUsage]:
         return parse_volume_stats(self.kube.read_kubelet_stats(node), self.namespace)
 
-    def _read_snapshot_drivers(self) -> frozenset[str] | None:
+    def _read_snapshot_capable_drivers(self) -> frozenset[str] | None:
         listing = self.kube.list_objects("VolumeSnapshotClass")
         has_snapshot_api = bool(listing.resource_version)  # even an empty list has a resourceVersion
         return (
@@ -238,7 +242,7 @@ def parse_statefulset_pvcs(
     return parsed_pvcs
 
 
-def find_last_event_time(events: list[Object], object_uid: str) -> float | None:
+def find_relevant_event_time(events: list[Object], object_uid: str) -> float | None:
     """Return the Unix time of the object's newest Warning Event, or else of its newest Event of any type.
 
     Return None if the object has no Events.

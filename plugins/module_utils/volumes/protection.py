@@ -95,7 +95,7 @@ def build_policy_and_binding(
     ]
 
 
-def require_policy_api(kube: Kube, cluster_name: str) -> None:
+def require_admission_policy_api(kube: Kube, cluster_name: str) -> None:
     """Check that the API server supports ValidatingAdmissionPolicy.
 
     :raises Refused: the API server does not offer that kind.
@@ -129,7 +129,7 @@ def apply_changed_objects(kube: Kube, desired_objects: t.Iterable[Object], dry_r
     return changed_objects
 
 
-def find_policy_objects(kube: Kube, namespace: str, cluster_name: str) -> list[Object]:
+def find_policy_and_binding(kube: Kube, namespace: str, cluster_name: str) -> list[Object]:
     """Return the admission policy binding and the admission policy that protect the cluster from deletion.
 
     Objects that do not exist are left out. The binding comes first, because it must be deleted first.
@@ -147,12 +147,12 @@ def find_policy_objects(kube: Kube, namespace: str, cluster_name: str) -> list[O
     )
 
 
-def find_policy_objects_if_permitted(kube: Kube, namespace: str, cluster_name: str) -> list[Object]:
+def find_policy_and_binding_if_permitted(kube: Kube, namespace: str, cluster_name: str) -> list[Object]:
     """Return the admission policy binding and the admission policy that protect the cluster from deletion.
 
     Return an empty list if the Kubernetes user is not allowed to read them.
     """
     try:
-        return find_policy_objects(kube, namespace, cluster_name)
+        return find_policy_and_binding(kube, namespace, cluster_name)
     except Forbidden:
         return []

@@ -11,15 +11,15 @@ from ..context import ModuleContext
 from . import protection
 
 
-def set_protection(ctx: ModuleContext) -> dict[str, t.Any]:
+def set_deletion_protection(ctx: ModuleContext) -> dict[str, t.Any]:
     """Create, update or delete the admission policy, and return the result of ``pc_protect``."""
-    existing_objects = protection.find_policy_objects(ctx.kube, ctx.namespace, ctx.name)
+    existing_objects = protection.find_policy_and_binding(ctx.kube, ctx.namespace, ctx.name)
     if ctx.params["state"] == "absent":
         for obj in existing_objects:
             ctx.kube.delete(obj, dry_run=ctx.check_mode)
         return {"changed": bool(existing_objects), "summary": f"{ctx.name} is not protected from deletion."}
 
-    protection.require_policy_api(ctx.kube, ctx.name)
+    protection.require_admission_policy_api(ctx.kube, ctx.name)
     is_protected = {obj["kind"] for obj in existing_objects} == {
         protection.POLICY_KIND,
         protection.BINDING_KIND,

@@ -18,7 +18,7 @@ from ..reasons import get_rule
 UNKNOWN_PVC_CODE = "claim_unknown"
 
 
-class PvcRecordResult(t.NamedTuple):
+class PvcRecordUpdateResult(t.NamedTuple):
     """The result of an attempt to update the StatefulSet annotation that records the members' PVCs."""
 
     changed: bool = False  # whether the record was written, or would be in check mode
@@ -52,13 +52,15 @@ def has_replaced_pvc(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) ->
     )
 
 
-def is_transient(reasons: t.Iterable[Reason]) -> bool:
+def can_problems_clear_by_themselves(reasons: t.Iterable[Reason]) -> bool:
     """Return whether all of these problems can clear without intervention."""
     rules = [get_rule(reason.code) for reason in reasons]
     return not any(rule.is_stuck or rule.needs_intervention for rule in rules)
 
 
-def find_recording_blockers(observation: Observation, health: Health, namespace: str) -> tuple[Reason, ...]:
+def find_reasons_not_to_record_pvcs(
+    observation: Observation, health: Health, namespace: str
+) -> tuple[Reason, ...]:
     """Return the reasons not to record the current PVCs on the StatefulSet; empty if recording is safe.
 
     A member with a new volume is trusted only if a majority of the members still use their recorded volumes.
@@ -78,19 +80,21 @@ def find_recording_blockers(observation: Observation, health: Health, namespace:
         hint = (
             "Restore a backup with the ``restore`` playbook. If you are sure that no data was lost, you can"
             " instead remove the annotation that records the volumes with"
-            f" ``{_format_remove_record_command(observation, namespace)}``, and then run the ``deploy``"
+            f" ``{_format_command_to_remove_pvc_record(observation, namespace)}``, and then run the ``deploy``"
             " playbook."
         )
         return (Reason(UNKNOWN_PVC_CODE, f"{message} {hint}"),)
     return content.check_members_have_same_records(observation)
 
 
-def _format_remove_record_command(observation: Observation, namespace: str) -> str:
+def _format_command_to_remove_pvc_record(observation: Observation, namespace: str) -> str:
     name = observation.sts.name if observation.sts else ""
     return f"kubectl annotate statefulset {name} -n {namespace} {names.PVC_RECORD_ANNOTATION}-"
 
 
-def build_record_actions(statefulset_name: str, result: PvcRecordResult) -> list[dict[str, str]]:
+def build_result_entries_for_updated_record(
+    statefulset_name: str, result: PvcRecordUpdateResult
+) -> list[dict[str, str]]:
     """Return the entries for the ``actions`` list of a deployment's result.
 
     The list has one entry if the PVCs were newly recorded on the StatefulSet, and is empty otherwise.
@@ -98,7 +102,7 @@ def build_record_actions(statefulset_name: str, result: PvcRecordResult) -> list
     return [{"action": "record", "kind": "StatefulSet", "name": statefulset_name}] if result.changed else []
 
 
-def format_record_warnings(result: PvcRecordResult) -> list[str]:
+def format_unrecorded_pvc_warnings(result: PvcRecordUpdateResult) -> list[str]:
     """Return a list with one warning that says why the PVCs were not recorded on the StatefulSet.
 
     The warning gives only the first reason. The list is empty if nothing blocked the recording.

@@ -14,14 +14,14 @@ from ..errors import Conflict, call_or_describe_error
 from ..server.profiles import PROFILES
 from . import pvc_record
 from .observe import parse_statefulset_pvcs, parse_statefulset_storage
-from .pvc_record import PvcRecordResult
+from .pvc_record import PvcRecordUpdateResult
 
 MEMBER_CATCH_UP_TIMEOUT_SECONDS = 60.0  # time for a member that has just started on a replaced PVC
 MAX_CONFLICT_ATTEMPTS = 5  # the controller writes the StatefulSet's status whenever a pod changes
 RETRY_INTERVAL_SECONDS = 0.5
 
 
-def record_member_pvcs(observer: Observer, check_mode: bool) -> PvcRecordResult:
+def record_pvcs_on_statefulset(observer: Observer, check_mode: bool) -> PvcRecordUpdateResult:
     """Record in an annotation on the StatefulSet which PVC each member uses.
 
     If the annotation is up to date, no member is queried and nothing is written.
@@ -36,7 +36,7 @@ def record_member_pvcs(observer: Observer, check_mode: bool) -> PvcRecordResult:
     deadline = time.monotonic() + MEMBER_CATCH_UP_TIMEOUT_SECONDS
     conflict_count = 0
     while True:
-        result, should_wait = _try_record_pvcs(observer, check_mode)
+        result, should_wait = _try_to_record_pvcs_once(observer, check_mode)
         had_conflict = any(reason.code == Conflict.reason for reason in result.blockers)
         conflict_count += had_conflict
         if not (had_conflict and conflict_count < MAX_CONFLICT_ATTEMPTS) and not (
@@ -46,7 +46,7 @@ def record_member_pvcs(observer: Observer, check_mode: bool) -> PvcRecordResult:
         time.sleep(RETRY_INTERVAL_SECONDS)
 
 
-def _try_record_pvcs(observer: Observer, check_mode: bool) -> tuple[PvcRecordResult, bool]:
+def _try_to_record_pvcs_once(observer: Observer, check_mode: bool) -> tuple[PvcRecordUpdateResult, bool]:
     """Make one attempt to record the members' PVCs on the StatefulSet.
 
     Return the result and a flag. The flag is True if the caller should retry, because a member on a replaced
@@ -55,7 +55,7 @@ def _try_record_pvcs(observer: Observer, check_mode: bool) -> tuple[PvcRecordRes
     kube, namespace, name = observer.kube, observer.namespace, observer.name
     statefulset = kube.get("StatefulSet", name, namespace)
     if statefulset is None:  # in check mode, the StatefulSet may not have been created
-        return PvcRecordResult(changed=check_mode), False
+        return PvcRecordUpdateResult(changed=check_mode), False
 
     sts = parse_statefulset_storage(statefulset, [])
     template_name = names.find_data_pvc_template(statefulset)
@@ -64,22 +64,22 @@ def _try_record_pvcs(observer: Observer, check_mode: bool) -> tuple[PvcRecordRes
     current_bindings = pvc_findings.collect_pvc_bindings(pvcs)
     unrecorded_names = pvc_record.list_unrecorded_pvcs(expected_names, current_bindings, sts.annotations)
     if not unrecorded_names:
-        return PvcRecordResult(), False
+        return PvcRecordUpdateResult(), False
 
     member_pvcs = [pvc for pvc in pvcs if pvc.name in expected_names]
     should_wait = not check_mode and pvc_record.has_replaced_pvc(member_pvcs, sts.annotations)
     if any(pvc_name not in current_bindings for pvc_name in expected_names):
-        return PvcRecordResult(unrecorded_pvcs=unrecorded_names), should_wait
-    blockers = _verify_and_write_record(observer, check_mode)
+        return PvcRecordUpdateResult(unrecorded_pvcs=unrecorded_names), should_wait
+    blockers = _record_pvcs_if_member_data_matches(observer, check_mode)
     if not blockers:
-        return PvcRecordResult(changed=True), False
+        return PvcRecordUpdateResult(changed=True), False
     return (
-        PvcRecordResult(unrecorded_pvcs=unrecorded_names, blockers=blockers),
-        should_wait and pvc_record.is_transient(blockers),
+        PvcRecordUpdateResult(unrecorded_pvcs=unrecorded_names, blockers=blockers),
+        should_wait and pvc_record.can_problems_clear_by_themselves(blockers),
     )
 
 
-def _verify_and_write_record(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
+def _record_pvcs_if_member_data_matches(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
     """Record the members' PVCs on the StatefulSet, if all members have the same data.
 
     The write fails if the StatefulSet has changed since it was observed. Return the reasons why the PVCs were
@@ -94,7 +94,7 @@ def _verify_and_write_record(observer: Observer, check_mode: bool) -> tuple[Reas
     limits = HealthLimits(
         max_quorum_ack_ms=PROFILES[observation.profile].quorum_ack_stale_ms, min_free_percent=0
     )
-    blockers = pvc_record.find_recording_blockers(
+    blockers = pvc_record.find_reasons_not_to_record_pvcs(
         observation, evaluation.evaluate_health(observation, limits), observer.namespace
     )
     if blockers:

@@ -68,7 +68,7 @@ def delete_pvc(kube: Kube, pvc: Object, dry_run: bool = False) -> None:
     kube.delete({**pvc, "kind": PVC_KIND}, dry_run)
 
 
-def retain_pvcs(
+def set_pvc_retention_to_retain(
     kube: Kube, statefulset: Object, pod_uids: t.AbstractSet[str], timeout_seconds: float
 ) -> None:
     """Set the PVC retention policy to Retain, and wait until neither the StatefulSet nor its pods own a PVC.

@@ -40,7 +40,7 @@ _DISK_USAGE_KEYS = (
 )
 
 
-def build_check_result(
+def build_pvc_check_result(
     observation: StorageObservation, evaluation: findings.PvcFindings, previous_rows: t.Iterable[t.Any]
 ) -> Row:
     """Return the result of ``pc_pvc_check``.
@@ -58,7 +58,7 @@ def build_check_result(
         "concerns": [_build_finding_row(finding) for finding in evaluation.concerns],
         "claims": rows,
         "orphans": [
-            {**_build_finding_row(finding), **_build_orphan_details(finding, observation)}
+            {**_build_finding_row(finding), **_build_orphaned_pvc_details(finding, observation)}
             for finding in evaluation.orphaned_pvcs
         ],
         "foreign": [_build_finding_row(finding) for finding in evaluation.foreign_pvcs],
@@ -73,7 +73,7 @@ def _build_finding_row(finding: Reason) -> Row:
     return {"code": finding.code, "claim": finding.pvc, "ordinal": finding.member, "message": finding.message}
 
 
-def _build_orphan_details(finding: Reason, observation: StorageObservation) -> Row:
+def _build_orphaned_pvc_details(finding: Reason, observation: StorageObservation) -> Row:
     pvc = observation.pvcs[finding.pvc or ""]
     volume = model.find_volume(pvc, observation)
     return {
@@ -109,8 +109,8 @@ def _build_pvc_row(expected: findings.ExpectedPvc, observation: StorageObservati
         "volume": pvc.volume or None,
         "reclaim_policy": volume.reclaim_policy if volume else None,
         "driver": model.find_csi_driver(pvc, observation) or None,
-        "expandable": model.can_expand(pvc, observation),
-        "snapshot_capable": model.can_snapshot(pvc, observation),
+        "expandable": model.can_expand_pvc(pvc, observation),
+        "snapshot_capable": model.can_snapshot_pvc(pvc, observation),
         "pods": sorted(mount.pod for mount in pvc.mounts),
         **_build_disk_usage_fields(pvc, previous_row),
     }

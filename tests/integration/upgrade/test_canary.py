@@ -35,12 +35,12 @@ def writing(cluster: Cluster, profile: str = "contract", kube: Kube | None = Non
     pods = [f"{NAME}-{shape.first_ordinal + at}" for at in range(3)]
     writer = WriteProbe(kube or Kube({}, 3), cluster.namespace, shape, pods, "test").start()
     try:
-        wait_until(lambda: writer.acknowledged_count > 20, seconds=20)
+        wait_until(lambda: writer.acknowledged_write_count > 20, seconds=20)
         writer.start_measurement_window()
         yield writer
     finally:
         assert writer.verify_acknowledged_writes() == (), writer.build_summary()
-    assert writer.request_count > writer.acknowledged_count
+    assert writer.request_count > writer.acknowledged_write_count
 
 
 def lead(cluster: Cluster, profile: str = "contract") -> int:
@@ -66,8 +66,8 @@ def outage(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None]:
     started_at = time.monotonic()
     writer.start_measurement_window()
     yield
-    before = writer.acknowledged_count
-    wait_until(lambda: writer.acknowledged_count > before + 20, seconds=20)
+    before = writer.acknowledged_write_count
+    wait_until(lambda: writer.acknowledged_write_count > before + 20, seconds=20)
     assert longer_than_ms < writer.longest_gap_ms < 1000 * (time.monotonic() - started_at), (
         writer.build_summary()
     )
@@ -91,7 +91,7 @@ def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(running: Clus
     writer = WriteProbe(
         Kube({}, 3), running.namespace, CONTRACT, [f"{NAME}-{o}" for o in range(3)], "test"
     ).start()
-    wait_until(lambda: writer.acknowledged_count > 5, seconds=20)
+    wait_until(lambda: writer.acknowledged_write_count > 5, seconds=20)
     writer.stop()
     host = running.get("pod", f"{NAME}-{lead(running)}")["status"]["podIP"]
     raw_grpc.put_key(host, "placement-center-canary/test/0", "2")
@@ -109,8 +109,8 @@ def test_silence_of_the_api_server_and_of_ourselves_is_no_gap(running: Cluster) 
         mood.failure_rate = 1.0
         time.sleep(8)
         mood.failure_rate = 0.0
-        before = writer.acknowledged_count
-        wait_until(lambda: writer.acknowledged_count > before + 10, seconds=20)
+        before = writer.acknowledged_write_count
+        wait_until(lambda: writer.acknowledged_write_count > before + 10, seconds=20)
         assert writer.longest_gap_ms < 3000, writer.build_summary()
         writer.start_measurement_window()
         asleep(8)
@@ -132,6 +132,6 @@ def test_every_generation_takes_the_canarys_writes(
     assert run.exit_code == 0, run.output
     with writing(cluster, profile) as writer:
         kill_member(cluster, lead(cluster, profile))
-        before = writer.acknowledged_count
-        wait_until(lambda: writer.acknowledged_count > before + 40, seconds=60)
+        before = writer.acknowledged_write_count
+        wait_until(lambda: writer.acknowledged_write_count > before + 40, seconds=60)
         assert 100 < writer.longest_gap_ms < 45000, writer.build_summary()

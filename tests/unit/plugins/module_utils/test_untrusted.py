@@ -264,7 +264,7 @@ READERS = {
     ),
     "a hibernation": Reader(
         from_text(
-            lambda content: state_annotations.read_record(
+            lambda content: state_annotations.read_record_from_annotation(
                 state_annotations.HibernationRecord, {"": content}, ""
             )
         ),

@@ -124,7 +124,7 @@ def test_the_outcome_reports_the_first_failure_or_last_result(given: Object, exp
 
 def test_the_receipt_name_is_its_configmap_key() -> None:
     receipt = Receipt("update-1a2b3c", "placement-center", "robustmq", 1767225600.25, 1767225700.0, "done")
-    assert outcome([{**DONE, "receipt": operation_receipt.build_receipt_data(receipt)}], "a")[
+    assert outcome([{**DONE, "receipt": operation_receipt.convert_receipt_to_dict(receipt)}], "a")[
         "receipt"
     ] == operation_receipt.get_receipt_filename(receipt)
 

@@ -79,7 +79,12 @@ def test_a_cluster_that_hibernated_on_1_33_wakes():
     )
     assert "foreign_change" not in describe(
         sleep.decide_wake(
-            look(noted={names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(asleep)}), ()
+            look(
+                noted={
+                    names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(asleep)
+                }
+            ),
+            (),
         )
     )
 

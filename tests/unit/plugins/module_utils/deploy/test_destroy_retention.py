@@ -79,7 +79,7 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def retain(world: World, seconds: float) -> None:
-    pvc_writes.retain_pvcs(t.cast(t.Any, world), world.set, {"pod"}, seconds)
+    pvc_writes.set_pvc_retention_to_retain(t.cast(t.Any, world), world.set, {"pod"}, seconds)
 
 
 @pytest.mark.parametrize("late, conflicts", [(0, 0), (3, 0), (0, 2)])

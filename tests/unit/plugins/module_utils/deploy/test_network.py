@@ -78,7 +78,7 @@ def test_while_a_cluster_is_restored_only_peers_and_the_api_server_get_in(client
     policy = network.build_network_policy(
         cluster("v0_4"), [client], [SCRAPER, client], ["10.0.0.1/32"], engine_ports=[1779]
     )
-    narrow = client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
+    narrow = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, *ASKS], [*ASKS], [PEERS]]
     assert not client_isolation.describe_cidrs_not_blocked(policy, ["10.0.0.1/32"])
 
@@ -86,25 +86,25 @@ def test_while_a_cluster_is_restored_only_peers_and_the_api_server_get_in(client
 def test_where_nobody_knows_the_api_server_its_way_stays_open_and_that_is_told() -> None:
     policy = network.build_network_policy(cluster("contract"), [BY_ADDRESS], [], ["10.0.0.1/32"])
     del policy["metadata"]["annotations"]  # an earlier version did not write whose addresses are whose
-    narrow = client_access.build_block_clients_patch(policy, "b")["spec"]["ingress"]
+    narrow = client_access.build_patch_to_block_clients(policy, "b")["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, BY_ADDRESS, *ASKS], [*ASKS]]
     assert mentions(client_isolation.describe_cidrs_not_blocked(policy, ()), "10.1.0.0/16", "10.0.0.1/32")
 
 
 def test_a_policy_that_lets_everybody_in_lets_the_api_server_in_when_narrowed() -> None:
     policy = {"metadata": {}, "spec": {**PEERS, "ingress": [{}]}}
-    assert client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"] == [
+    assert client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"] == [
         {"from": [PEERS, *ASKS]}
     ]
     policy["spec"]["ingress"] = [{"from": [SCRAPER, PEERS]}]
-    assert client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"] == [
+    assert client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"] == [
         {"from": [PEERS, *ASKS]}
     ]
 
 
 def test_an_api_server_at_an_address_that_is_new_gets_in_too() -> None:
     policy = network.build_network_policy(cluster("contract"), [], [], ["10.0.0.1/32"])
-    narrow = client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32", "10.0.0.2/32"])["spec"][
+    narrow = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32", "10.0.0.2/32"])["spec"][
         "ingress"
     ]
     new = {"ipBlock": {"cidr": "10.0.0.2/32"}}
@@ -130,7 +130,7 @@ def test_another_way_of_the_api_server_that_was_named_stays_open_and_no_client_d
     """A tunnel's address is none of the endpoints."""
     servers = ["10.0.0.1/32", "10.9.0.0/16"]
     policy = network.build_network_policy(cluster("contract"), [BY_ADDRESS], [BY_ADDRESS], servers)
-    narrow = client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
+    narrow = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
     cidrs = {each["ipBlock"]["cidr"] for rule in narrow for each in rule["from"] if "ipBlock" in each}
     assert cidrs == set(servers)
 

@@ -26,9 +26,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.d
     RecreateStatefulSet,
     RequestResize,
     decide,
-    has_all_pvcs,
+    has_pvc_for_every_member,
     list_pvcs_in_resize_order,
-    update_history,
+    update_expansion_history,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.plan import (
     RESIZE_STATUS_DESCRIPTIONS as RESIZE_STEPS,
@@ -116,7 +116,7 @@ WARNED = claim(
     ],
 )
 def test_claims_that_are_not_there_have_not_grown(seen: StorageObservation, is_so: bool) -> None:
-    assert has_all_pvcs(seen) is is_so
+    assert has_pvc_for_every_member(seen) is is_so
 
 
 TABLE: list[tuple[str, ExpandState, type, str]] = [
@@ -329,7 +329,7 @@ def test_whatever_happens_one_claim_grows_at_a_time_and_the_template_last(
         seen = replace(_happens(what, ordinal, seen), observed_at=seen.observed_at + 2)
         verdict = {"sick": ill(Reason("no_leader", "none")), "well": WELL}.get(what, verdict)
         now = look(seen, memory, verdict)
-        memory = update_history(memory, now, GOAL, wrote)
+        memory = update_expansion_history(memory, now, GOAL, wrote)
         now = replace(now, history=memory)
         action = decide(now, GOAL)
         under_way = [
@@ -393,7 +393,7 @@ def test_a_growth_that_gains_nothing_ends_in_a_hold(how: str) -> None:
             )
         verdict = ill(Reason(UNREST[turn % 3], "now this")) if how == "restless" and turn % 2 else WELL
         now = look(seen, memory, verdict)
-        memory = update_history(memory, now, GOAL, wrote)
+        memory = update_expansion_history(memory, now, GOAL, wrote)
         action = decide(replace(now, history=memory), GOAL)
         if isinstance(action, Hold):
             break

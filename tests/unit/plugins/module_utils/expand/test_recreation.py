@@ -54,7 +54,7 @@ LIVE: dict[str, t.Any] = {
 
 def test_only_one_templates_size_differs() -> None:
     before = copy.deepcopy(LIVE)
-    made = plan.build_resized_statefulset(LIVE, "data", "2Gi")
+    made = plan.build_statefulset_with_new_pvc_size(LIVE, "data", "2Gi")
     assert (
         before == LIVE
         and "status" not in made
@@ -65,13 +65,13 @@ def test_only_one_templates_size_differs() -> None:
     assert other["spec"]["resources"]["requests"]["storage"] == "1Gi"
     assert made["spec"] == {"template": LIVE["spec"]["template"]}
     assert (
-        plan.build_dry_run_statefulset(made)["metadata"]["name"] == "pc-recreate"
+        plan.rename_statefulset_for_dry_run(made)["metadata"]["name"] == "pc-recreate"
         and made["metadata"]["name"] == "pc"
     )
 
 
 def test_the_note_gives_back_what_it_was_given() -> None:
-    made = plan.build_resized_statefulset(LIVE, "data", "2Gi")
+    made = plan.build_statefulset_with_new_pvc_size(LIVE, "data", "2Gi")
     uid, wanted, managers = plan.parse_recreation_configmap(plan.build_recreation_configmap(LIVE, made))
     assert (uid, wanted) == ("old", made)
     assert [m["manager"] for m in managers] == ["robustmq.placement_center", "kubectl-edit"], (
@@ -82,8 +82,8 @@ def test_the_note_gives_back_what_it_was_given() -> None:
 def test_fields_are_given_back_only_on_a_set_that_was_just_made() -> None:
     own = {"manager": "robustmq.placement_center", "operation": "Update"}
     status = {"manager": "kube-controller-manager", "operation": "Update", "subresource": "status"}
-    assert plan.is_newly_recreated({"metadata": {"managedFields": [own, status]}})
-    assert not plan.is_newly_recreated(LIVE)
+    assert plan.needs_managed_fields_restored({"metadata": {"managedFields": [own, status]}})
+    assert not plan.needs_managed_fields_restored(LIVE)
     assert plan.build_managed_fields_patch({"metadata": {"resourceVersion": "9"}}, [own])["metadata"] == {
         "resourceVersion": "9",
         "managedFields": [own],

@@ -129,7 +129,9 @@ def asleep(applied: int = 5000, **more: t.Any) -> dict[str, str]:
     note = state_annotations.HibernationRecord(
         1, 2, "", ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": applied}] * 3
     )
-    return {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(note._replace(**more))}
+    return {
+        names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(note._replace(**more))
+    }
 
 
 @pytest.mark.parametrize(
@@ -161,7 +163,7 @@ def test_only_the_cluster_that_has_stopped_wakes(seen: StepState, facts: str) ->
 
 def fenced(end: int, *others: Member, gone: str = "") -> StepState:
     noted = {
-        names.FENCED_ANNOTATION: state_annotations.serialize_record(
+        names.FENCED_ANNOTATION: state_annotations.serialize_record_for_annotation(
             state_annotations.StoppedMemberRecord(2, "", dict.fromkeys(PROFILE.raft_groups, end))
         )
     }

@@ -36,7 +36,7 @@ from ..membership.looks import PROFILE, describe, look, objects, silent, well
 
 def noted(**fields: t.Any) -> dict[str, str]:
     return {
-        names.SCALING_ANNOTATION: state_annotations.serialize_record(
+        names.SCALING_ANNOTATION: state_annotations.serialize_record_for_annotation(
             state_annotations.ScalingRecord(0, peers.hash_template_ignoring_config(look()), **fields)
         )
     }

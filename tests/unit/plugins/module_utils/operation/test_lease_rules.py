@@ -10,10 +10,10 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease_rules import (
-    build_acquired_lease_spec,
+    build_spec_to_acquire_lease,
     decide_lease_action,
-    describe_holder,
-    format_micro_time,
+    describe_lease_holder,
+    format_kubernetes_microtime,
 )
 
 from tests.messages import mentions
@@ -29,9 +29,11 @@ def lease(
         "holderIdentity": holder,
         "leaseDurationSeconds": duration,
         "leaseTransitions": 4,
-        "acquireTime": format_micro_time(NOW - 300),
+        "acquireTime": format_kubernetes_microtime(NOW - 300),
     }
-    return {"spec": {**spec, "renewTime": None if renewed is None else format_micro_time(NOW - renewed)}}
+    return {
+        "spec": {**spec, "renewTime": None if renewed is None else format_kubernetes_microtime(NOW - renewed)}
+    }
 
 
 CASES: list[tuple[str, dict[str, t.Any] | None, float, bool, str]] = [
@@ -70,14 +72,14 @@ def test_the_longest_wait_is_one_that_an_operation_has_time_for() -> None:
 
 
 def test_a_holder_is_told_with_operation_and_age() -> None:
-    assert mentions(describe_holder(lease(), NOW), "rollback", "there:7:cd", 300, 3)
-    unknown = describe_holder({"spec": {"holderIdentity": "kubectl"}}, NOW)
+    assert mentions(describe_lease_holder(lease(), NOW), "rollback", "there:7:cd", 300, 3)
+    unknown = describe_lease_holder({"spec": {"holderIdentity": "kubectl"}}, NOW)
     assert mentions(unknown, "kubectl") and "None" not in unknown and not any(map(str.isdigit, unknown))
 
 
 def test_a_change_of_hands_is_counted() -> None:
-    assert build_acquired_lease_spec(None, ME, NOW)["leaseTransitions"] == 0
-    assert build_acquired_lease_spec(lease(), ME, NOW) == {
+    assert build_spec_to_acquire_lease(None, ME, NOW)["leaseTransitions"] == 0
+    assert build_spec_to_acquire_lease(lease(), ME, NOW) == {
         "holderIdentity": ME,
         "leaseDurationSeconds": 15,
         "acquireTime": "2027-01-15T08:00:00.250000Z",

@@ -13,11 +13,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     receipt as operation_receipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import (
+    MemberRestartRecord,
     MemberStatus,
     RaftGroupStatus,
     RaftLeaderChange,
     Receipt,
-    StepReceipt,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -35,7 +35,7 @@ LEADERS = (
     RaftLeaderChange(BEGUN + 1, "metadata_0", None, 5),
     RaftLeaderChange(BEGUN + 2, "metadata_0", 0, 6),
 )
-STEP = StepReceipt(
+STEP = MemberRestartRecord(
     2, BEGUN, BEFORE, AFTER, write_gap_ms=740, led_groups=("metadata_0",), leader_changes=LEADERS
 )
 
@@ -47,7 +47,7 @@ def receipt(**more: object) -> Receipt:
 def test_a_phase_lasts_from_the_one_before_it_that_was_seen() -> None:
     step = STEP
     for phase, at in (("gate", 0.5), ("gone", 2.0), ("ready", 4.0), ("ready", 9.0), ("caught_up", 4.25)):
-        step = step.record_phase(phase, BEGUN + at)
+        step = step.record_phase_reached(phase, BEGUN + at)
     assert operation_receipt.compute_phase_durations(step) == {
         "gate": 0.5,
         "gone": 1.5,
@@ -57,7 +57,7 @@ def test_a_phase_lasts_from_the_one_before_it_that_was_seen() -> None:
 
 
 def test_phases_that_ended_at_once_took_no_time() -> None:
-    step = STEP.record_phase("joined", BEGUN + 3).record_phase("ready", BEGUN + 5)
+    step = STEP.record_phase_reached("joined", BEGUN + 3).record_phase_reached("ready", BEGUN + 5)
     assert operation_receipt.compute_phase_durations(step) == {"ready": 5.0, "joined": 0.0}
 
 
@@ -113,7 +113,7 @@ def test_the_same_hold_is_kept_once() -> None:
 def test_a_receipt_is_plain_data() -> None:
     built = json.loads(
         operation_receipt.serialize_receipt(
-            receipt(steps=(STEP.record_phase("gate", BEGUN + 1),), requests=7)
+            receipt(steps=(STEP.record_phase_reached("gate", BEGUN + 1),), requests=7)
         )
     )
     assert (built["started"], built["ended"], built["seconds"]) == (
@@ -128,17 +128,17 @@ def test_a_receipt_is_plain_data() -> None:
 
 
 def test_what_a_step_saw_over_time_counts_from_its_begin() -> None:
-    step = StepReceipt(
+    step = MemberRestartRecord(
         2, BEGUN, BEFORE, AFTER, lag_series=((BEGUN, 0), (BEGUN + 2.04, None), (BEGUN + 9, 120))
-    ).record_phase("joined", BEGUN + 6.5)
+    ).record_phase_reached("joined", BEGUN + 6.5)
     step = (
-        step.record_leaders([RaftLeaderChange(BEGUN, "g", 2, 4)])
-        .record_leaders([RaftLeaderChange(BEGUN + 1, "g", 2, 4)])
-        .record_leaders(
+        step.record_leader_changes([RaftLeaderChange(BEGUN, "g", 2, 4)])
+        .record_leader_changes([RaftLeaderChange(BEGUN + 1, "g", 2, 4)])
+        .record_leader_changes(
             [RaftLeaderChange(BEGUN + 3.25, "g", None, 5), RaftLeaderChange(BEGUN + 3.25, "h", 0, 1)]
         )
     )
-    built = operation_receipt.build_receipt_data(
+    built = operation_receipt.convert_receipt_to_dict(
         receipt(steps=(step,), writer={"longest_gap_ms": 740}, members=(0, 1, 2))
     )
     (told,) = built["steps"]
@@ -160,14 +160,16 @@ def test_what_a_step_saw_over_time_counts_from_its_begin() -> None:
 
 def test_totals_of_nothing_are_unknown() -> None:
     assert {
-        v for k, v in operation_receipt.compute_totals(receipt()).items() if k not in ("members", "holds")
+        v
+        for k, v in operation_receipt.compute_totals_over_steps(receipt()).items()
+        if k not in ("members", "holds")
     } == {None}
 
 
 def test_ten_receipts_with_all_they_may_hold_fit_beside_each_other() -> None:
     lag = tuple((BEGUN + n, 10**7 + n) for n in range(60))
     leaders = tuple(RaftLeaderChange(BEGUN + n, "metadata_0", n % 7, 10**6 + n) for n in range(60))
-    full = StepReceipt(6, BEGUN, BEFORE, AFTER, lag_series=lag, leader_changes=leaders)
+    full = MemberRestartRecord(6, BEGUN, BEFORE, AFTER, lag_series=lag, leader_changes=leaders)
     assert (
         len(operation_receipt.serialize_receipt(receipt(steps=(full,) * 7))) * 10
         < operation_receipt.MAX_CONFIGMAP_BYTES
@@ -187,7 +189,9 @@ SECRETS = [
 
 @pytest.mark.parametrize("words", SECRETS)
 def test_no_secret_gets_into_a_receipt(words: str) -> None:
-    step = StepReceipt(2, BEGUN, BEFORE, delay_reasons=(Reason("pod_image", f"could not pull: {words}"),))
+    step = MemberRestartRecord(
+        2, BEGUN, BEFORE, delay_reasons=(Reason("pod_image", f"could not pull: {words}"),)
+    )
     text = operation_receipt.serialize_receipt(
         receipt(reason=words, steps=(step,), writer={"trouble": words}, forecast={"why": [words]})
     )
@@ -195,13 +199,17 @@ def test_no_secret_gets_into_a_receipt(words: str) -> None:
 
 
 def test_a_hold_is_written_as_results_have_it() -> None:
-    step = StepReceipt(2, BEGUN, BEFORE, delay_reasons=(Reason("volume_full", "full", 1, pvc="data-pc-1"),))
-    (told,) = operation_receipt.build_receipt_data(receipt(steps=(step,)))["steps"]
+    step = MemberRestartRecord(
+        2, BEGUN, BEFORE, delay_reasons=(Reason("volume_full", "full", 1, pvc="data-pc-1"),)
+    )
+    (told,) = operation_receipt.convert_receipt_to_dict(receipt(steps=(step,)))["steps"]
     assert told["holds"] == [{"code": "volume_full", "message": "full", "member": 1, "group": None}]
 
 
 def test_a_secret_that_one_text_gives_away_is_hidden_in_the_others() -> None:
-    step = StepReceipt(2, BEGUN, BEFORE, delay_reasons=(Reason("pod_crashing", "could not open hunter2"),))
+    step = MemberRestartRecord(
+        2, BEGUN, BEFORE, delay_reasons=(Reason("pod_crashing", "could not open hunter2"),)
+    )
     assert "hunter2" not in operation_receipt.serialize_receipt(
         receipt(reason="https://user:hunter2@registry/x", steps=(step,))
     )
@@ -212,7 +220,7 @@ def test_a_secret_that_one_text_gives_away_is_hidden_in_the_others() -> None:
     ["pull i:1 at registry:5000/x", "secretly, the token ring: 3 members", "group metadata_0: 3 is behind"],
 )
 def test_plain_words_stay(words: str) -> None:
-    assert operation_receipt.build_receipt_data(receipt(reason=words))["reason"] == words
+    assert operation_receipt.convert_receipt_to_dict(receipt(reason=words))["reason"] == words
 
 
 @given(
@@ -222,7 +230,7 @@ def test_plain_words_stay(words: str) -> None:
 )
 def test_the_newest_are_kept_and_they_fit(old: dict[int, int], new: int, size: int) -> None:
     data = {f"{at:03}": "x" * length for at, length in old.items()}
-    change = operation_receipt.build_receipts_patch(data, f"{new:03}", "y" * size)
+    change = operation_receipt.build_patch_to_add_receipt(data, f"{new:03}", "y" * size)
     left = {name: text for name, text in {**data, **change}.items() if text is not None}
     assert (
         len(left) <= 10
@@ -240,10 +248,10 @@ def test_surplus_files_are_the_oldest_and_only_receipts() -> None:
         "notes.json",
         ".x",
     ]
-    assert operation_receipt.list_surplus_receipt_files(names, names[0]) == []
+    assert operation_receipt.list_receipt_files_to_delete(names, names[0]) == []
     new = "20260111T000000.000Z-update-c.json"
-    assert operation_receipt.list_surplus_receipt_files([*names, new], new) == [names[0]]
-    assert operation_receipt.list_surplus_receipt_files(
+    assert operation_receipt.list_receipt_files_to_delete([*names, new], new) == [names[0]]
+    assert operation_receipt.list_receipt_files_to_delete(
         [*names, "20250101T000000.000Z-update-d.json"], "20250101T000000.000Z-update-d.json"
     ) == [names[0]], "the new one stays"
 
@@ -255,4 +263,6 @@ def test_what_clients_feel_of_a_leaders_turn_is_noted_where_one_went(
     led: tuple[str, ...], feel: str, wanted: list[str]
 ) -> None:
     steps = (replace(STEP, led_groups=()), replace(STEP, led_groups=led))
-    assert operation_receipt.build_receipt_data(receipt(steps=steps, clients_feel=feel))["notes"] == wanted
+    assert (
+        operation_receipt.convert_receipt_to_dict(receipt(steps=steps, clients_feel=feel))["notes"] == wanted
+    )

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import (
     MAX_SERIES_POINTS,
     LagSeries,
-    append_lag_point,
+    append_replication_lag_point,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 def grow(values: list[int | None]) -> LagSeries:
     series: LagSeries = ()
     for at, value in enumerate(values):
-        series = append_lag_point(series, float(at), value)
+        series = append_replication_lag_point(series, float(at), value)
     return series
 
 

@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Hold,
     Wait,
-    extend_observed_duration,
+    update_condition_duration_seconds,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import (
     Iteration,
@@ -291,4 +291,4 @@ WATCHED: list[tuple[str, float, float, float]] = [
 
 @pytest.mark.parametrize("before, passed, wanted", [c[1:] for c in WATCHED], ids=[c[0] for c in WATCHED])
 def test_how_long_something_has_held(before: float, passed: float, wanted: float) -> None:
-    assert extend_observed_duration(before, passed) == wanted
+    assert update_condition_duration_seconds(before, passed) == wanted

@@ -8,11 +8,11 @@ import itertools
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.write_probe_log import (
-    KeyWrites,
+    KeyWriteHistory,
     TimeSpan,
     WriteLog,
-    merge_overlapping_spans,
-    sum_overlap_seconds,
+    count_seconds_covered_by_time_spans,
+    merge_overlapping_time_spans,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -46,25 +46,25 @@ def test_short_times_are_no_stops() -> None:
 def test_how_long_writes_took() -> None:
     journal = WriteLog()
     for n in range(1, 101):
-        journal.record_acknowledged(0, n, float(n), n / 1000)
+        journal.record_acknowledged_write(0, n, float(n), n / 1000)
     assert journal.compute_latency_percentiles(0, 200) == {"median": 50.0, "p99": 99.0, "max": 100.0}
     assert journal.compute_latency_percentiles(10, 10) == {"median": 10.0, "p99": 10.0, "max": 10.0}
     assert journal.compute_latency_percentiles(100.5, 200) is None
 
 
 FATES = [
-    ("the newest acknowledged", KeyWrites(7, set()), 7, False),
-    ("one that was under way", KeyWrites(7, {8}), 8, False),
-    ("an older one", KeyWrites(7, {8}), 6, True),
-    ("nothing", KeyWrites(7, {8}), 0, True),
-    ("nothing was acknowledged", KeyWrites(0, {8}), 0, False),
-    ("an old one whose fate was unknown came late", KeyWrites(7, {3}), 3, False),
-    ("acknowledged late, and not there", KeyWrites(8, {8}), 7, True),
+    ("the newest acknowledged", KeyWriteHistory(7, set()), 7, False),
+    ("one that was under way", KeyWriteHistory(7, {8}), 8, False),
+    ("an older one", KeyWriteHistory(7, {8}), 6, True),
+    ("nothing", KeyWriteHistory(7, {8}), 0, True),
+    ("nothing was acknowledged", KeyWriteHistory(0, {8}), 0, False),
+    ("an old one whose fate was unknown came late", KeyWriteHistory(7, {3}), 3, False),
+    ("acknowledged late, and not there", KeyWriteHistory(8, {8}), 7, True),
 ]
 
 
 @pytest.mark.parametrize("page, found, lost", [c[1:] for c in FATES], ids=[c[0] for c in FATES])
-def test_fates(page: KeyWrites, found: int, lost: bool) -> None:
+def test_fates(page: KeyWriteHistory, found: int, lost: bool) -> None:
     assert page.has_lost_write(found) is lost
 
 
@@ -73,10 +73,10 @@ def test_doubt_closes_a_page_that_holds_something() -> None:
     for fate in ("doubt", "doubt", "ack", "ack", "doubt", "doubt", "ack"):
         number, page = journal.allocate_write_number()
         if fate == "ack":
-            journal.record_acknowledged(page, number, float(number))
+            journal.record_acknowledged_write(page, number, float(number))
         else:
-            journal.record_unconfirmed(page, number)
-    assert journal.writes_by_key == [KeyWrites(4, {1, 2, 5}), KeyWrites(7, {6})]
+            journal.record_unconfirmed_write(page, number)
+    assert journal.writes_by_key == [KeyWriteHistory(4, {1, 2, 5}), KeyWriteHistory(7, {6})]
     assert journal.find_lost_writes({0: 4, 1: 6}) == {}
     assert journal.find_lost_writes({0: 3, 1: 7}) == {0: 4}
 
@@ -106,9 +106,9 @@ def test_a_store_that_keeps_its_word_is_never_accused(story: list[str], backward
         if fate == "late":
             store.late.append((page, number))
         if fate == "ack":
-            journal.record_acknowledged(page, number, float(at))
+            journal.record_acknowledged_write(page, number, float(at))
         else:
-            journal.record_unconfirmed(page, number)
+            journal.record_unconfirmed_write(page, number)
     assert (
         journal.find_lost_writes(
             {page: store.values.get(page, 0) for page in range(len(journal.writes_by_key))}
@@ -122,9 +122,9 @@ def test_an_acknowledged_write_that_goes_before_doubt_is_missed(count: int, data
     journal = WriteLog()
     for _each in range(count):
         number, page = journal.allocate_write_number()
-        journal.record_acknowledged(page, number, float(number))
+        journal.record_acknowledged_write(page, number, float(number))
     kept = data.draw(st.integers(0, count - 1))
-    journal.record_unconfirmed(*reversed(journal.allocate_write_number()))
+    journal.record_unconfirmed_write(*reversed(journal.allocate_write_number()))
     assert journal.find_lost_writes({0: kept}) == {0: count}
 
 
@@ -133,7 +133,7 @@ SPANS = st.lists(st.tuples(st.floats(0, 50), st.floats(0, 50)).map(lambda s: (mi
 
 @given(SPANS)
 def test_merged_spans_cover_the_same_and_never_overlap(spans: list[TimeSpan]) -> None:
-    found = merge_overlapping_spans(spans)
+    found = merge_overlapping_time_spans(spans)
     assert all(a[1] < b[0] for a, b in itertools.pairwise(found))
     assert all(any(a <= start and end <= b for a, b in found) for start, end in spans)
-    assert sum_overlap_seconds(found, 0, 50) <= sum(b - a for a, b in spans) + 1e-6
+    assert count_seconds_covered_by_time_spans(found, 0, 50) <= sum(b - a for a, b in spans) + 1e-6

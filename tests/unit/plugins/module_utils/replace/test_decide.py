@@ -43,7 +43,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    ignore_operation_reasons,
+    ignore_unfinished_operation_problems,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     build_plan,
@@ -159,7 +159,11 @@ def look(
     found = found or seen()
     memory = memory or RunHistory(model.Stability(observed_at=0.0, healthy_seconds=10.0))
     return ReplaceState(
-        found, ignore_operation_reasons(evaluation.evaluate_health(found, LIMITS)), volume, memory, **other
+        found,
+        ignore_unfinished_operation_problems(evaluation.evaluate_health(found, LIMITS)),
+        volume,
+        memory,
+        **other,
     )
 
 

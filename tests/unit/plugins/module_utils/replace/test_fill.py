@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    ignore_operation_reasons,
+    ignore_unfinished_operation_problems,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
@@ -68,7 +68,9 @@ def said(seen: Observation, ordinal: int | None = None, **facts: t.Any) -> Obser
 
 
 def judged(seen: Observation) -> ReplaceState:
-    return ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    return ReplaceState(
+        seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
+    )
 
 
 KEEPS = RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000)

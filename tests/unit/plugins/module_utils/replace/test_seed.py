@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import replace_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    ignore_operation_reasons,
+    ignore_unfinished_operation_problems,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
@@ -219,7 +219,9 @@ def test_where_two_sides_disagree_a_person_decides() -> None:
             2: RecordComparison(900, 0, 700),
         },
     )
-    state = ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = ReplaceState(
+        seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
+    )
     assert "content_surplus" in {reason.code for reason in seed.list_blockers(state, SEEDS)}
 
 
@@ -255,7 +257,9 @@ def test_a_source_is_refused_by_its_name(
 ) -> None:
     made = hollow()
     seen = replace(made.look(), content_comparisons={0: first, 1: RecordComparison(900, 5), 2: last})
-    state = ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = ReplaceState(
+        seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
+    )
     goal = replace(SEEDS, source_ordinal=source)
     assert [reason.code for reason in seed.list_blockers(state, goal)] == codes
     assert [reason.code for reason in seed.check_requested_source(state, goal)] == codes, (
@@ -281,7 +285,9 @@ def test_whoever_is_named_is_copied(source: int | None, copied: int) -> None:
     made = hollow()
     made.pod = None
     seen = made.look()
-    state = ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = ReplaceState(
+        seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
+    )
     held = replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,))
     note = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
     action = seed.decide_copy(state, replace(SEEDS, source_ordinal=source), held, note)
@@ -319,7 +325,9 @@ def test_who_holds_more_than_its_leader_may_be_the_right_one(carry: str, surplus
 def test_limits_are_those_of_every_look() -> None:
     made = hollow()
     seen = made.look()
-    state = ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = ReplaceState(
+        seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
+    )
     assert list(seed.list_blockers(state, ReplaceOptions(1, use_seed=True))) == []
 
 

@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    ignore_operation_reasons,
+    ignore_unfinished_operation_problems,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     check_preconditions,
@@ -324,7 +324,10 @@ class Run:
             else None
         )
         found = ReplaceState(
-            seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), volume, memory
+            seen,
+            ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)),
+            volume,
+            memory,
         )
         return replace(found, history=update_run_history(memory, found, self.goal, wrote))
 

@@ -11,10 +11,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     receipt as operation_receipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import (
+    MemberRestartRecord,
     MemberStatus,
     RaftLeaderChange,
     Receipt,
-    StepReceipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
     parse_backup,
@@ -147,11 +147,13 @@ def test_an_older_receipt_is_drawn_from_what_it_has() -> None:
 
 def test_the_receipts_of_these_tests_have_the_form_of_real_ones() -> None:
     step = (
-        StepReceipt(0, 1.0, MemberStatus("r", "i:1"), MemberStatus("r", "i:2"), lag_series=((1.0, 0),))
-        .record_leaders([RaftLeaderChange(1.0, "g", 0, 1)])
-        .record_phase("stable", 2.0)
+        MemberRestartRecord(
+            0, 1.0, MemberStatus("r", "i:1"), MemberStatus("r", "i:2"), lag_series=((1.0, 0),)
+        )
+        .record_leader_changes([RaftLeaderChange(1.0, "g", 0, 1)])
+        .record_phase_reached("stable", 2.0)
     )
-    real = operation_receipt.build_receipt_data(
+    real = operation_receipt.convert_receipt_to_dict(
         Receipt("update-1", "n", "s", 1.0, 2.0, "done", steps=(step,))
     )
     for name in ALL:

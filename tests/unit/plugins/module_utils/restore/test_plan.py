@@ -272,26 +272,26 @@ def test_the_confirmation_prompt_gives_the_playbook_variables_and_module_options
 
 
 def test_only_peers_and_addresses_get_in_meanwhile() -> None:
-    patch = client_access.build_block_clients_patch(POLICY, "b")
+    patch = client_access.build_patch_to_block_clients(POLICY, "b")
     assert patch["spec"]["ingress"] == [{"from": [PEERS, SERVER], "ports": [{"port": 1228}]}]
     everybody = {**POLICY, "spec": {**POLICY["spec"], "ingress": [{}]}}
-    assert client_access.build_block_clients_patch(everybody, "b")["spec"]["ingress"] == [
+    assert client_access.build_patch_to_block_clients(everybody, "b")["spec"]["ingress"] == [
         {"from": [{"podSelector": POLICY["spec"]["podSelector"]}]}
     ]
     made = manifest_objects.prepare_object_to_be_recreated(POLICY, WANTED)
     assert client_access.is_blocking_clients(made) and not client_access.is_blocking_clients(POLICY)
     assert (
-        client_access.build_unblock_clients_patch(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"]
+        client_access.build_patch_to_unblock_clients(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"]
         == POLICY["spec"]["ingress"]
     ), "whatever a journal says"
     made["metadata"]["annotations"].pop(client_access.ORIGINAL_INGRESS_ANNOTATION)
     assert (
-        client_access.build_unblock_clients_patch(made, POLICY)["spec"]["ingress"]
+        client_access.build_patch_to_unblock_clients(made, POLICY)["spec"]["ingress"]
         == POLICY["spec"]["ingress"]
     ), "narrowed before"
     made["metadata"]["annotations"][client_access.ORIGINAL_INGRESS_ANNOTATION] = "["
     assert (
-        client_access.build_unblock_clients_patch(made, POLICY)["spec"]["ingress"]
+        client_access.build_patch_to_unblock_clients(made, POLICY)["spec"]["ingress"]
         == POLICY["spec"]["ingress"]
     ), "written over"
 

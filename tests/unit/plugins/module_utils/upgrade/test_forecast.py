@@ -29,7 +29,7 @@ QUICK, REAL, OLDEST = (1000, 2000), (10000, 20000), (299, 300)
 
 
 def test_a_dead_leader_costs_what_was_measured_with_real_election_times() -> None:
-    assert 33000 <= RestartCosts(60000, REAL).estimate_first_vote_ms(2) <= 36100
+    assert 33000 <= RestartCosts(60000, REAL).estimate_ms_until_election_starts(2) <= 36100
 
 
 CASES = [

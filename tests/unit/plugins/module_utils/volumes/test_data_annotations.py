@@ -73,7 +73,7 @@ def test_who_may_start_on_claims_that_are_met_again(
     met: list[Object], version: str, members: int, named: bool, codes: list[str]
 ) -> None:
     wanted = DataAnnotation(f"r/pc:{version}", members)
-    found = list(data_annotations.check_existing_pvcs(PROFILES["contract"], met, wanted, named))
+    found = list(data_annotations.check_pvcs_can_be_reused(PROFILES["contract"], met, wanted, named))
     assert [each.reason for each in found] == codes
     for each in found:
         assert each.reason == "replicas_changed" or "pc_image=" in each.hint
@@ -81,7 +81,7 @@ def test_who_may_start_on_claims_that_are_met_again(
 
 def test_the_way_out_names_the_newest_image_that_has_written() -> None:
     met = [claim(0, wrote("0.9.0")), claim(1, wrote("0.10.0"))]
-    (refused,) = data_annotations.check_existing_pvcs(
+    (refused,) = data_annotations.check_pvcs_can_be_reused(
         PROFILES["contract"], met, DataAnnotation("r/pc:0.9.0", 3), True
     )
     assert "pc_image=r/pc:0.10.0" in refused.hint
@@ -140,7 +140,7 @@ class Claims:
 def test_the_claims_of_all_members_and_no_others_are_noted_once(conflicts: int) -> None:
     kube: t.Any = Claims(conflicts)
     names = ["data-pc-1", "data-pc-2", "data-pc-3"]
-    wrote = data_annotations.build_annotations_from_members(three())
+    wrote = data_annotations.build_pvc_annotations_from_members(three())
     assert pvc_writes.write_data_annotations(kube, "n", wrote) == names == sorted(kube.notes)
     assert pvc_writes.write_data_annotations(kube, "n", wrote) == []
 
@@ -165,7 +165,7 @@ def test_pods_that_go_have_written_where_their_server_ever_ran() -> None:
         pod(2, "0.5.0", waits),
         pod(3, "0.4.0", {"running": {}}),
     ]
-    found = data_annotations.build_annotations_from_pods(pods, there, PROFILES["contract"])
+    found = data_annotations.build_pvc_annotations_from_pods(pods, there, PROFILES["contract"])
     assert found == {
         "data-pc-0": DataAnnotation("r/pc:0.4.0", 3),
         "data-pc-1": DataAnnotation("r/pc:0.4.0", 5),
@@ -179,7 +179,7 @@ def test_an_image_is_noted_as_the_set_calls_it() -> None:
     of_set = replace(seen.sts, image="r/pc:0.4.0", update_revision="rev")
     assert {
         note.image
-        for note in data_annotations.build_annotations_from_members(replace(seen, sts=of_set)).values()
+        for note in data_annotations.build_pvc_annotations_from_members(replace(seen, sts=of_set)).values()
     } == {"r/pc:0.4.0"}
     older = replace(of_set, update_revision="next")
     unseen = replace(
@@ -188,7 +188,7 @@ def test_an_image_is_noted_as_the_set_calls_it() -> None:
     for each in (older, unseen):
         assert {
             note.image
-            for note in data_annotations.build_annotations_from_members(replace(seen, sts=each)).values()
+            for note in data_annotations.build_pvc_annotations_from_members(replace(seen, sts=each)).values()
         } == {"img:1"}
 
 
@@ -208,7 +208,7 @@ def test_a_cluster_has_as_many_members_as_its_set_wants_or_as_claims(
     claims_there = [claim(ordinal) for ordinal in range(there)]
     runs = pod(0, "0.4.0", {"running": {}})
     live = {"metadata": {"name": "pc", "uid": "u"}, "spec": {"replicas": replicas, "template": runs}}
-    found = data_annotations.build_annotations_from_pods(
+    found = data_annotations.build_pvc_annotations_from_pods(
         [runs], claims_there, PROFILES["contract"], live if replicas else None
     )
     assert found == {"data-pc-0": DataAnnotation("r/pc:0.4.0", members)}
@@ -239,7 +239,7 @@ def test_the_first_members_of_a_deployment_that_stopped_lack_nobody(
     runs = pod(0, "0.4.0", {"running": {}})
     meta = {"name": "pc", "uid": "u", "annotations": {PROFILE_ANNOTATION: "contract", **notes}}
     live = {"metadata": meta, "spec": {"replicas": replicas, "template": runs}}
-    found = data_annotations.build_annotations_from_pods([runs], there, PROFILES["contract"], live)
+    found = data_annotations.build_pvc_annotations_from_pods([runs], there, PROFILES["contract"], live)
     again = DataAnnotation("r/pc:0.4.0", members)
     assert found == {"data-pc-0": again}
 
@@ -255,14 +255,16 @@ def test_the_first_members_of_a_deployment_that_stopped_lack_nobody(
     )
     wanted = again._replace(members=replicas)
     assert not list(
-        data_annotations.check_existing_pvcs(PROFILES["contract"], there[:1], wanted, is_image_explicit=False)
+        data_annotations.check_pvcs_can_be_reused(
+            PROFILES["contract"], there[:1], wanted, is_image_explicit=False
+        )
     )
 
 
 def test_others_that_write_without_end_are_told() -> None:
     with pytest.raises(Conflict):
         pvc_writes.write_data_annotations(
-            t.cast(t.Any, Claims(9)), "n", data_annotations.build_annotations_from_members(three())
+            t.cast(t.Any, Claims(9)), "n", data_annotations.build_pvc_annotations_from_members(three())
         )
 
 

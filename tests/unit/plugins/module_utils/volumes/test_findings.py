@@ -356,7 +356,7 @@ def test_adding_faults_or_removing_knowledge_never_makes_it_good(
         seen = worse(seen, field, fault, ordinal)
         found = volumes_findings.evaluate_pvcs(seen, LEAST)
         assert found.reasons
-        told = report.build_check_result(seen, found, [])
+        told = report.build_pvc_check_result(seen, found, [])
         assert not told["ok"] and len(told["claims"]) == 3 and len(told["table"]) == 4
 
 
@@ -391,9 +391,9 @@ def test_growth_is_told_where_two_measurements_compare(
     before: dict[str, t.Any], rate: int | None, hours: float | None
 ) -> None:
     seen = facts()
-    now = report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [before, "garbage"])[
-        "claims"
-    ][1]
+    now = report.build_pvc_check_result(
+        seen, volumes_findings.evaluate_pvcs(seen, LEAST), [before, "garbage"]
+    )["claims"][1]
     assert (now["bytes_per_hour"], now["hours_until_full"]) == (rate, hours)
 
 
@@ -405,9 +405,9 @@ def test_a_row_tells_what_is_behind_the_claim_and_null_where_it_is_unknown() -> 
             "pv-data-pc-1": FORBIDDEN,
         },
     )
-    first, second, third = report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [])[
-        "claims"
-    ]
+    first, second, third = report.build_pvc_check_result(
+        seen, volumes_findings.evaluate_pvcs(seen, LEAST), []
+    )["claims"]
     assert (first["reclaim_policy"], first["driver"], first["snapshot_capable"], first["expandable"]) == (
         "Delete",
         "ebs",
@@ -422,7 +422,7 @@ def test_a_row_tells_what_is_behind_the_claim_and_null_where_it_is_unknown() -> 
 def test_every_row_has_the_fields_that_the_manual_names() -> None:
     documented = set(yaml.safe_load(pc_pvc_check.RETURN)["claims"]["contains"])
     for seen in (facts(), without("pvcs", "data-pc-1"), used(None)):
-        for told in report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [])[
+        for told in report.build_pvc_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [])[
             "claims"
         ]:
             assert set(told) == documented
@@ -430,7 +430,7 @@ def test_every_row_has_the_fields_that_the_manual_names() -> None:
 
 def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
     seen = facts(claim(3, mounts=()))
-    told = report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [row()])
+    told = report.build_pvc_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [row()])
     assert mentions(told["summary"], "ok", 3, "50.0 %", "orphan")
     assert "512.0Mi" in told["table"][2] and "1.0Gi/h" in told["table"][2] and "0.5 h" in told["table"][2]
     assert mentions(told["orphans"][0].pop("message"), "data-pc-3")
@@ -446,9 +446,9 @@ def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
     ]
     full = used(HALF._replace(free_bytes=0))
     now = row(used_bytes=GIB - 100)
-    table = report.build_check_result(full, volumes_findings.evaluate_pvcs(full, LEAST), [now])["table"]
+    table = report.build_pvc_check_result(full, volumes_findings.evaluate_pvcs(full, LEAST), [now])["table"]
     assert table[2].split()[-6:] == ["1.0Gi", "0.0", "%", "200/h", "0.0", "h"]
     seen = facts(sts=None)
     missing = volumes_findings.evaluate_pvcs(seen, LEAST)
-    summary = report.build_check_result(seen, missing, [])["summary"]
+    summary = report.build_pvc_check_result(seen, missing, [])["summary"]
     assert mentions(summary, "set_missing", missing.reasons[0].message) and not summary.startswith("ok")

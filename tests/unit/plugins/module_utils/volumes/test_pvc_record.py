@@ -90,7 +90,9 @@ AGAINST: list[tuple[str, Observation, set[str]]] = [
 @pytest.mark.parametrize("seen, wanted", [case[1:] for case in AGAINST], ids=[case[0] for case in AGAINST])
 def test_what_speaks_against_recording(seen: Observation, wanted: set[str]) -> None:
     verdict = evaluate_health(seen, HealthLimits(min_free_percent=0, require_verified_content=False))
-    assert {reason.code for reason in pvc_record.find_recording_blockers(seen, verdict, "ns")} == wanted
+    assert {
+        reason.code for reason in pvc_record.find_reasons_not_to_record_pvcs(seen, verdict, "ns")
+    } == wanted
 
 
 LEFT: list[tuple[str, dict[str, PvcBinding], dict[str, str], tuple[str, ...]]] = [
@@ -181,18 +183,18 @@ def _hasty(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pvc_record_act, "RETRY_INTERVAL_SECONDS", 0)
 
 
-def run(api: Api, check_mode: bool = False) -> pvc_record.PvcRecordResult:
-    return pvc_record_act.record_member_pvcs(t.cast(t.Any, api), check_mode)
+def run(api: Api, check_mode: bool = False) -> pvc_record.PvcRecordUpdateResult:
+    return pvc_record_act.record_pvcs_on_statefulset(t.cast(t.Any, api), check_mode)
 
 
 def test_it_is_written_once_and_a_second_run_asks_no_member() -> None:
     api = Api({"of": "somebody else"})
-    assert run(api) == pvc_record.PvcRecordResult(changed=True)
+    assert run(api) == pvc_record.PvcRecordUpdateResult(changed=True)
     assert (
         pvc_findings.parse_pvc_bindings_annotation(api.annotations) == NOW
         and api.annotations["of"] == "somebody else"
     )
-    assert run(api) == pvc_record.PvcRecordResult() and api.looks == 1
+    assert run(api) == pvc_record.PvcRecordUpdateResult() and api.looks == 1
 
 
 def test_a_plan_rehearses_the_write() -> None:
@@ -204,7 +206,7 @@ def test_a_plan_rehearses_the_write() -> None:
 def test_it_waits_for_claims_that_are_not_there() -> None:
     api = Api(claims=2)
     assert (
-        run(api) == pvc_record.PvcRecordResult(unrecorded_pvcs=tuple(NAMES))
+        run(api) == pvc_record.PvcRecordUpdateResult(unrecorded_pvcs=tuple(NAMES))
         and not api.looks
         and not api.annotations
     )
@@ -243,7 +245,7 @@ def test_members_that_may_not_be_asked_fail_no_deployment(monkeypatch: pytest.Mo
         raise Forbidden("pods may not be listed")
 
     monkeypatch.setattr(Api, "observe", forbidden)
-    (text,) = pvc_record.format_record_warnings(run(Api()))
+    (text,) = pvc_record.format_unrecorded_pvc_warnings(run(Api()))
     assert "forbidden: pods may not be listed" in text
 
 
@@ -252,6 +254,6 @@ def test_a_claim_that_is_not_accepted_is_told_with_the_reason() -> None:
     before = dict(api.annotations)
     refused = run(api)
     assert refused.unrecorded_pvcs == tuple(NAMES[1:]) and api.annotations == before and api.looks == 1
-    (text,) = pvc_record.format_record_warnings(refused)
+    (text,) = pvc_record.format_unrecorded_pvc_warnings(refused)
     assert mentions(text, "claim_unknown", 2, 3)
     assert f"kubectl annotate statefulset pc -n ns {names.PVC_RECORD_ANNOTATION}-" in text
