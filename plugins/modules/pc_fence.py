@@ -84,7 +84,9 @@ kept:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.fence_run import set_fence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.fence_run import (
+    fence_or_unfence_member,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
@@ -96,7 +98,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(set_fence, SPEC)
+    run(fence_or_unfence_member, SPEC)
 
 
 if __name__ == "__main__":

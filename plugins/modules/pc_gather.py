@@ -81,7 +81,7 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
-    gather_leaders,
+    move_leaders_to_one_member,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
@@ -90,7 +90,7 @@ SPEC: dict[str, t.Any] = {"confirm": GATHER_SPEC["confirm"], **SEED_SPEC}
 
 def main() -> None:
     """Entry point."""
-    run(gather_leaders, SPEC)
+    run(move_leaders_to_one_member, SPEC)
 
 
 if __name__ == "__main__":

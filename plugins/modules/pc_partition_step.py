@@ -169,7 +169,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import ROLLOUT_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.step_run import (
-    step_partition,
+    update_requested_members,
 )
 
 SPEC: dict[str, t.Any] = {
@@ -182,7 +182,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(step_partition, SPEC)
+    run(update_requested_members, SPEC)
 
 
 if __name__ == "__main__":

@@ -62,7 +62,7 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pause import (
-    set_paused,
+    pause_or_resume_updates,
 )
 
 SPEC: dict[str, t.Any] = {"paused": {"type": "bool", "default": True}}
@@ -70,7 +70,7 @@ SPEC: dict[str, t.Any] = {"paused": {"type": "bool", "default": True}}
 
 def main() -> None:
     """Entry point."""
-    run(set_paused, SPEC)
+    run(pause_or_resume_updates, SPEC)
 
 
 if __name__ == "__main__":

@@ -171,7 +171,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import MAX_LAG_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage_run import (
-    stage_template,
+    stage_pod_template,
 )
 
 SPEC: dict[str, t.Any] = {
@@ -202,7 +202,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(stage_template, SPEC)
+    run(stage_pod_template, SPEC)
 
 
 if __name__ == "__main__":

@@ -21,7 +21,7 @@ from ..operation import pod_specs, state_annotations, steps
 from ..operation.model import Hold
 from ..operation.state_annotations import StoppedMemberRecord
 from ..operation.steps import Action, Create, Done, StepState
-from .gather import build_blocked_member_record, list_groups_led_by
+from .gather import build_stopped_member_record, list_raft_groups_led_by_member
 
 # PID 1 in a container ignores SIGTERM unless it installs a handler, so the script needs the trap.
 IDLE_SCRIPT = "trap exit TERM; while :; do sleep 1; done"
@@ -30,14 +30,14 @@ IDLE_SCRIPT = "trap exit TERM; while :; do sleep 1; done"
 ELECTION_WAIT_SECONDS = 80.0
 
 
-def read_fence_record(state: StepState) -> StoppedMemberRecord | None:
+def read_fenced_member_annotation(state: StepState) -> StoppedMemberRecord | None:
     """Return the StatefulSet annotation's data about the fenced (deliberately stopped) member, or None."""
     return state_annotations.read_record_from_annotation(
         StoppedMemberRecord, state.sts.annotations, names.FENCED_ANNOTATION
     )
 
 
-def _get_fence_pod(state: StepState) -> Object | None:
+def _get_volume_inspection_pod(state: StepState) -> Object | None:
     return state.objects.get(("Pod", names.get_fencing_pod_name(state.sts.name)))
 
 
@@ -52,7 +52,7 @@ def check_preconditions(state: StepState, ordinal: int, should_fence: bool) -> t
 
     The member itself is allowed to be unhealthy, because that is the usual reason to fence it.
     """
-    record, member = read_fence_record(state), members.find_member(state.observation, ordinal)
+    record, member = read_fenced_member_annotation(state), members.find_member(state.observation, ordinal)
     if record and record.ordinal != ordinal:
         message = (
             f"Cannot fence or unfence member {ordinal} while member {record.ordinal} is fenced (stopped for"
@@ -101,11 +101,11 @@ def build_plan(state: StepState, ordinal: int, should_fence: bool) -> list[str]:
 
     The lines include the effect on the other members. The list is empty if there is nothing to do.
     """
-    record, pod_name = read_fence_record(state), state.get_pod_name(ordinal)
+    record, pod_name = read_fenced_member_annotation(state), state.get_pod_name(ordinal)
     if not should_fence:
         is_unhealthy = any(reason.member == ordinal for reason in state.health.reasons)
         return [f"{pod_name}  starts again on its existing volume"] if record or is_unhealthy else []
-    if record and _get_fence_pod(state) and not _get_scheduled_pod(state, ordinal):
+    if record and _get_volume_inspection_pod(state) and not _get_scheduled_pod(state, ordinal):
         return (
             ["the other members are started and must pass the health check"]
             if steps.list_health_problems(state, [ordinal])
@@ -113,31 +113,33 @@ def build_plan(state: StepState, ordinal: int, should_fence: bool) -> list[str]:
         )
 
     lines = [f"{pod_name}  stops and cannot start until it is unfenced; its volume is not changed"]
-    if groups := list_groups_led_by(state, t.cast(Member, members.find_member(state.observation, ordinal))):
+    if groups := list_raft_groups_led_by_member(
+        state, t.cast(Member, members.find_member(state.observation, ordinal))
+    ):
         lines.append(f"writes to {', '.join(groups)} stop until the other members elect a new raft leader")
     return lines
 
 
-def decide_fence(state: StepState, ordinal: int, mover: jobs.DataMoverConfig) -> Action:
+def choose_action_to_fence_member(state: StepState, ordinal: int, mover: jobs.DataMoverConfig) -> Action:
     """Return the next action to fence a member, which means to stop it for inspection.
 
     The steps are: annotate the StatefulSet, create the fence pod, delete the member's pod. The fence pod
     mounts the member's volume and blocks the member from starting.
     """
-    pod_name, fence_pod = state.get_pod_name(ordinal), _get_fence_pod(state)
+    pod_name, fence_pod = state.get_pod_name(ordinal), _get_volume_inspection_pod(state)
     if blockers := tuple(check_preconditions(state, ordinal, True)):
         return steps.decide_wait_or_stop(state, *blockers)
 
     member = t.cast(Member, members.find_member(state.observation, ordinal))
-    if start_action := _start_higher_ordinals(state, ordinal):
+    if start_action := _create_missing_higher_ordinal_pod(state, ordinal):
         return start_action
-    if read_fence_record(state) is None:
+    if read_fenced_member_annotation(state) is None:
         record_patch = steps.build_statefulset_patch(
             state,
             f"{pod_name}  recording on the StatefulSet that the member is fenced (stopped for inspection)",
             {
                 names.FENCED_ANNOTATION: state_annotations.serialize_record_for_annotation(
-                    build_blocked_member_record(member)
+                    build_stopped_member_record(member)
                 )
             },
         )
@@ -146,7 +148,7 @@ def decide_fence(state: StepState, ordinal: int, mover: jobs.DataMoverConfig) ->
         return Create(
             f"{pod_name}  creating the fence pod, which mounts the member's volume and keeps the member"
             " stopped",
-            _build_fence_pod(state, member, mover),
+            _build_volume_inspection_pod(state, member, mover),
         )
 
     pod_view = views.parse_pod(fence_pod, "rclone")
@@ -172,7 +174,7 @@ def decide_fence(state: StepState, ordinal: int, mover: jobs.DataMoverConfig) ->
     )
 
 
-def _start_higher_ordinals(state: StepState, ordinal: int) -> Action | None:
+def _create_missing_higher_ordinal_pod(state: StepState, ordinal: int) -> Action | None:
     """Return the action that creates a missing member pod above ``ordinal``, or None if none is missing.
 
     The StatefulSet controller does not create a pod while a pod with a lower ordinal is not Ready.
@@ -182,7 +184,7 @@ def _start_higher_ordinals(state: StepState, ordinal: int) -> Action | None:
     )
 
 
-def _build_fence_pod(state: StepState, member: Member, mover: jobs.DataMoverConfig) -> Object:
+def _build_volume_inspection_pod(state: StepState, member: Member, mover: jobs.DataMoverConfig) -> Object:
     task = jobs.DataMoverTask(
         names.get_fencing_pod_name(state.sts.name),
         "rclone",
@@ -197,7 +199,7 @@ def _build_fence_pod(state: StepState, member: Member, mover: jobs.DataMoverConf
     return build_helper_pod(state.statefulset, metadata, {**template["spec"], "restartPolicy": "Always"})
 
 
-def needs_seed(state: StepState, ordinal: int) -> bool:
+def needs_cloned_volume(state: StepState, ordinal: int) -> bool:
     """Return whether the fenced (stopped) member must restart on a clone of a healthy member's volume.
 
     It must if the raft log no longer has the entries that the member missed, and a raft snapshot would not
@@ -206,7 +208,7 @@ def needs_seed(state: StepState, ordinal: int) -> bool:
     Return False if the cluster has no quorum. No clone can be made then, and the member is needed to restore
     the quorum.
     """
-    record, groups = read_fence_record(state), state.health.groups
+    record, groups = read_fenced_member_annotation(state), state.health.groups
     if record is None or record.ordinal != ordinal or _get_scheduled_pod(state, ordinal):
         return False
     last_log_indexes = {group.name: record.marks.get(group.name, 0) for group in groups}
@@ -215,14 +217,14 @@ def needs_seed(state: StepState, ordinal: int) -> bool:
     )
 
 
-def decide_unfence(state: StepState, ordinal: int) -> Action:
+def choose_action_to_unfence_member(state: StepState, ordinal: int) -> Action:
     """Return the next action to start a fenced (deliberately stopped) member again.
 
     The steps are: delete the pod that blocks the member, remove the StatefulSet's annotation, start the
     member.
     """
-    pod_name, fence_pod = state.get_pod_name(ordinal), _get_fence_pod(state)
-    if read_fence_record(state) is None:
+    pod_name, fence_pod = state.get_pod_name(ordinal), _get_volume_inspection_pod(state)
+    if read_fenced_member_annotation(state) is None:
         ordinals_to_start = [
             member.ordinal for member in state.observation.members if member.ordinal == ordinal
         ]
@@ -232,7 +234,7 @@ def decide_unfence(state: StepState, ordinal: int) -> Action:
             or Done(f"{pod_name} is unfenced and is serving again.")
         )
 
-    if start_action := _start_higher_ordinals(state, ordinal):
+    if start_action := _create_missing_higher_ordinal_pod(state, ordinal):
         return start_action
     if fence_pod and not names.is_terminating(fence_pod):
         other_members = [
@@ -248,7 +250,7 @@ def decide_unfence(state: StepState, ordinal: int) -> Action:
             return steps.decide_wait_or_stop(
                 state, Reason("no_leader", "The other members have not elected a raft leader yet.")
             )
-        if needs_seed(state, ordinal):
+        if needs_cloned_volume(state, ordinal):
             message = (
                 f"Member {ordinal} has now missed more entries than the raft log keeps, so it needs a copy of"
                 " a healthy member's volume."

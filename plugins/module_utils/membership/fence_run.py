@@ -54,13 +54,17 @@ class FenceOperation(StepwiseOperation):
         ctx, ordinal = self.ctx, self.ordinal
         state = self.observe_initial_state()
         if self.should_fence:
-            if fence.read_fence_record(state) is None and (member := find_member(state.observation, ordinal)):
+            if fence.read_fenced_member_annotation(state) is None and (
+                member := find_member(state.observation, ordinal)
+            ):
                 self.message_loss = find_message_loss(self.observer, state.observation, member)
             self.mover = build_rclone_config(ctx, {}, state.statefulset["spec"]["template"]["spec"])
             return self.run(state, fence.format_inspection_hint(state, ordinal))
 
         replacement = names.read_unfinished_replacement(state.sts.annotations)
-        if not fence.needs_seed(state, ordinal) and not (replacement and replacement.ordinal == ordinal):
+        if not fence.needs_cloned_volume(state, ordinal) and not (
+            replacement and replacement.ordinal == ordinal
+        ):
             return self.run(state, f"{state.get_pod_name(ordinal)} is not fenced.")
 
         plan_line = (
@@ -96,12 +100,12 @@ class FenceOperation(StepwiseOperation):
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action to stop (fence) the member, or to start it again."""
         return (
-            fence.decide_fence(state, self.ordinal, self.mover)
+            fence.choose_action_to_fence_member(state, self.ordinal, self.mover)
             if self.should_fence
-            else fence.decide_unfence(state, self.ordinal)
+            else fence.choose_action_to_unfence_member(state, self.ordinal)
         )
 
 
-def set_fence(ctx: ModuleContext) -> Object:
+def fence_or_unfence_member(ctx: ModuleContext) -> Object:
     """Stop a member for inspection or let it start again, and return the result of ``pc_fence``."""
     return FenceOperation(ctx).execute()

@@ -32,7 +32,7 @@ MAX_ELECTION_ROUNDS = 24
 MAIN_LEADER_RESTART_INTERVAL = 3
 
 
-class GatherOptions(t.NamedTuple):
+class GatherLeadersOptions(t.NamedTuple):
     """The settings for moving all raft leaders to one member.
 
     They say which members must not become the leader, and how long an election takes.
@@ -56,17 +56,17 @@ class Reseed(Done):
     ordinal: int
 
 
-def format_blocker_pod_name(statefulset_name: str) -> str:
+def format_leader_blocking_pod_name(statefulset_name: str) -> str:
     """Return the name of the pod that blocks a stopped leader from starting."""
     return f"{statefulset_name}-gather-hold"
 
 
-def _find_blocker_pod(state: StepState) -> tuple[Object, StoppedMemberRecord] | None:
+def _find_pod_blocking_leader(state: StepState) -> tuple[Object, StoppedMemberRecord] | None:
     """Return the pod that blocks a stopped leader from starting, and that pod's data about the leader.
 
     Return None if no leader is blocked.
     """
-    pod = state.objects.get(("Pod", format_blocker_pod_name(state.sts.name)))
+    pod = state.objects.get(("Pod", format_leader_blocking_pod_name(state.sts.name)))
     record = (
         state_annotations.read_record_from_annotation(
             StoppedMemberRecord, pod["metadata"].get("annotations") or {}, BLOCKED_LEADER_ANNOTATION
@@ -82,7 +82,7 @@ def find_unhealthy_ordinals(state: StepState) -> frozenset[int]:
 
     Problems that exist only because this operation has stopped a leader are ignored.
     """
-    blocker = _find_blocker_pod(state)
+    blocker = _find_pod_blocking_leader(state)
     unhealthy_ordinals = {reason.member for reason in state.health.reasons if reason.member is not None}
     if blocker:  # a member that still answers may look unhealthy only because its leader is stopped
         unhealthy_ordinals = {member.ordinal for member in state.observation.members if not member.raft} - {
@@ -91,42 +91,44 @@ def find_unhealthy_ordinals(state: StepState) -> frozenset[int]:
     return frozenset(unhealthy_ordinals)
 
 
-def list_groups_led_by(state: StepState, member: Member) -> list[str]:
+def list_raft_groups_led_by_member(state: StepState, member: Member) -> list[str]:
     """Return the names of the raft groups that a member leads."""
     return [group.name for group in state.health.groups if group.leader == member.id]
 
 
-def _get_round_number(state: StepState, options: GatherOptions) -> int:
+def _get_election_round_number(state: StepState, options: GatherLeadersOptions) -> int:
     return options.completed_rounds + sum(isinstance(write, Create) for write in state.completed_writes) + 1
 
 
-def choose_leader_to_stop(state: StepState, options: GatherOptions) -> Member | None:
+def choose_leader_to_stop(state: StepState, options: GatherLeadersOptions) -> Member | None:
     """Return the raft leader to stop in order to force the next election.
 
     Return None if the goal is reached: one member leads every raft group, and that member is not excluded
     from leading.
     """
-    leaders = [member for member in state.observation.members if list_groups_led_by(state, member)]
-    leaders.sort(key=lambda member: (len(list_groups_led_by(state, member)), -member.ordinal))
+    leaders = [
+        member for member in state.observation.members if list_raft_groups_led_by_member(state, member)
+    ]
+    leaders.sort(key=lambda member: (len(list_raft_groups_led_by_member(state, member)), -member.ordinal))
     if disallowed_leaders := [member for member in leaders if member.ordinal in options.non_leader_ordinals]:
         return disallowed_leaders[0]
     if len(leaders) < 2:
         return None
-    return leaders[0 if _get_round_number(state, options) % MAIN_LEADER_RESTART_INTERVAL else -1]
+    return leaders[0 if _get_election_round_number(state, options) % MAIN_LEADER_RESTART_INTERVAL else -1]
 
 
-def _has_quorum_without(state: StepState, member: Member) -> bool:
+def _has_quorum_without_member(state: StepState, member: Member) -> bool:
     """Return whether every raft group keeps its quorum while the member is stopped."""
     return any(safety.is_safe for safety in state.health.restart_safety if safety.ordinal == member.ordinal)
 
 
-def estimate_write_outage_seconds(state: StepState, options: GatherOptions, member: Member) -> float:
+def estimate_write_outage_seconds(state: StepState, options: GatherLeadersOptions, member: Member) -> float:
     """Return how long the raft groups that a member leads accept no writes after the member stops.
 
     If the other members have no quorum, no leader can be elected until the member has restarted.
     """
     costs = options.costs
-    if _has_quorum_without(state, member):
+    if _has_quorum_without_member(state, member):
         return costs.estimate_election_downtime_ms(len(state.observation.members) - 1) / 1000
     return (
         costs.estimate_election_downtime_ms(1)
@@ -134,18 +136,18 @@ def estimate_write_outage_seconds(state: StepState, options: GatherOptions, memb
     ) / 1000
 
 
-def _needs_seed_after_stop(state: StepState, options: GatherOptions, member: Member) -> bool:
+def _needs_cloned_volume_if_stopped(state: StepState, options: GatherLeadersOptions, member: Member) -> bool:
     """Return whether the member would need a cloned volume after being stopped for one election.
 
     It would if it missed more entries than the raft log keeps. If the member leads every raft group, it
     misses nothing during the election, because no writes are accepted. If the member is needed for the
     quorum, it misses nothing at all.
     """
-    if not _has_quorum_without(state, member):
+    if not _has_quorum_without_member(state, member):
         return False
     election_seconds = (
         estimate_write_outage_seconds(state, options, member)
-        if len(list_groups_led_by(state, member)) < len(state.health.groups)
+        if len(list_raft_groups_led_by_member(state, member)) < len(state.health.groups)
         else 0.0
     )
     downtime_seconds = content.DOWNTIME_SAFETY_FACTOR * (election_seconds + content.MEMBER_START_SECONDS)
@@ -157,18 +159,18 @@ def _needs_seed_after_stop(state: StepState, options: GatherOptions, member: Mem
     )
 
 
-def find_member_to_reseed(state: StepState, options: GatherOptions) -> Member | None:
+def find_leader_needing_cloned_volume(state: StepState, options: GatherLeadersOptions) -> Member | None:
     """Return the next leader to stop if that member would then need a cloned volume; otherwise None."""
-    member = None if _find_blocker_pod(state) else choose_leader_to_stop(state, options)
-    return member if member and _needs_seed_after_stop(state, options, member) else None
+    member = None if _find_pod_blocking_leader(state) else choose_leader_to_stop(state, options)
+    return member if member and _needs_cloned_volume_if_stopped(state, options, member) else None
 
 
-def check_preconditions(state: StepState, options: GatherOptions) -> list[Reason]:
+def check_preconditions(state: StepState, options: GatherLeadersOptions) -> list[Reason]:
     """Return the reasons why no leader can be stopped to force an election.
 
     The list is empty if an election round has already started, because that round must be able to finish.
     """
-    if _find_blocker_pod(state):
+    if _find_pod_blocking_leader(state):
         return []
     leader = choose_leader_to_stop(state, options)
     return (
@@ -176,7 +178,9 @@ def check_preconditions(state: StepState, options: GatherOptions) -> list[Reason
     )
 
 
-def _check_leader_can_stop(state: StepState, options: GatherOptions, leader: Member) -> t.Iterator[Reason]:
+def _check_leader_can_stop(
+    state: StepState, options: GatherLeadersOptions, leader: Member
+) -> t.Iterator[Reason]:
     yield from steps.list_health_problems(state, options.unhealthy_ordinals - {leader.ordinal})
     # A member that is missing records could win the election.
     yield from content.find_record_differences(state.observation)
@@ -192,7 +196,7 @@ def _check_leader_can_stop(state: StepState, options: GatherOptions, leader: Mem
         )
     if obstacle := find_restart_obstacle(leader, state.observation):
         yield Reason("pause_impossible", obstacle, leader.ordinal)
-    elif not _has_quorum_without(state, leader) and not options.allow_write_outage:
+    elif not _has_quorum_without_member(state, leader) and not options.allow_write_outage:
         outage_seconds = estimate_write_outage_seconds(state, options, leader)
         message = (
             f"Cannot stop member {leader.ordinal} without losing the quorum: all writes would stop for about"
@@ -205,9 +209,9 @@ def _check_leader_can_stop(state: StepState, options: GatherOptions, leader: Mem
         )
 
 
-def build_plan(state: StepState, options: GatherOptions) -> list[str]:
+def build_election_plan(state: StepState, options: GatherLeadersOptions) -> list[str]:
     """Return lines that describe the first election round and its impact; empty if no round is needed."""
-    if blocker := _find_blocker_pod(state):
+    if blocker := _find_pod_blocking_leader(state):
         return [
             (
                 f"{state.get_pod_name(blocker[1].ordinal)}  was blocked from starting by an earlier run;"
@@ -219,7 +223,7 @@ def build_plan(state: StepState, options: GatherOptions) -> list[str]:
         return []
 
     lines = [_describe_write_outage(state, options, leader)]
-    if _needs_seed_after_stop(state, options, leader):
+    if _needs_cloned_volume_if_stopped(state, options, leader):
         lines.append(
             "the member would miss more entries than the raft log keeps, so it restarts on a copy of a"
             " healthy member's volume; its old volume is retained"
@@ -231,10 +235,10 @@ def build_plan(state: StepState, options: GatherOptions) -> list[str]:
     return [*lines, rounds_line]
 
 
-def _describe_write_outage(state: StepState, options: GatherOptions, leader: Member) -> str:
+def _describe_write_outage(state: StepState, options: GatherLeadersOptions, leader: Member) -> str:
     groups = (
-        ", ".join(list_groups_led_by(state, leader))
-        if _has_quorum_without(state, leader)
+        ", ".join(list_raft_groups_led_by_member(state, leader))
+        if _has_quorum_without_member(state, leader)
         else "all raft groups"
     )
     return (
@@ -243,10 +247,10 @@ def _describe_write_outage(state: StepState, options: GatherOptions, leader: Mem
     )
 
 
-def decide(state: StepState, options: GatherOptions) -> Action:
+def decide_next_election_action(state: StepState, options: GatherLeadersOptions) -> Action:
     """Return the next action: continue the current election round, start another one, or finish."""
-    if blocker := _find_blocker_pod(state):
-        return _decide_while_leader_blocked(state, options, *blocker)
+    if blocker := _find_pod_blocking_leader(state):
+        return _choose_action_during_election_round(state, options, *blocker)
 
     expected_ordinals = [
         member.ordinal
@@ -261,10 +265,10 @@ def decide(state: StepState, options: GatherOptions) -> Action:
     leader = choose_leader_to_stop(state, options)
     if leader is None:
         only_leader = next(
-            member for member in state.observation.members if list_groups_led_by(state, member)
+            member for member in state.observation.members if list_raft_groups_led_by_member(state, member)
         )
         return Done(f"{state.get_pod_name(only_leader.ordinal)} leads every raft group.")
-    if _get_round_number(state, options) > MAX_ELECTION_ROUNDS:
+    if _get_election_round_number(state, options) > MAX_ELECTION_ROUNDS:
         return Hold.from_reasons(
             Reason(
                 "not_gathered",
@@ -274,22 +278,22 @@ def decide(state: StepState, options: GatherOptions) -> Action:
         )
     if blockers := tuple(_check_leader_can_stop(state, options, leader)):
         return Hold(blockers)
-    if _needs_seed_after_stop(state, options, leader):
+    if _needs_cloned_volume_if_stopped(state, options, leader):
         return Reseed(
-            f"round {_get_round_number(state, options)}: {_describe_write_outage(state, options, leader)};"
+            f"round {_get_election_round_number(state, options)}: {_describe_write_outage(state, options, leader)};"
             " the member's volume is replaced with a copy",
             leader.ordinal,
         )
     return _start_election_round(state, options, leader)
 
 
-def build_blocked_member_record(member: Member) -> StoppedMemberRecord:
+def build_stopped_member_record(member: Member) -> StoppedMemberRecord:
     """Return the record to store before a member is stopped: its ordinal, pod UID and last log indexes."""
     last_log_indexes = {group_name: view.last_log or 0 for group_name, view in (member.raft or {}).items()}
     return StoppedMemberRecord(member.ordinal, member.pod.uid if member.pod else "", last_log_indexes)
 
 
-def _start_election_round(state: StepState, options: GatherOptions, leader: Member) -> Create:
+def _start_election_round(state: StepState, options: GatherLeadersOptions, leader: Member) -> Create:
     """Return the action that creates the pod that blocks the leader from restarting during an election.
 
     The pod's deadline covers the leader's termination grace period and two elections. The deadline is
@@ -299,12 +303,12 @@ def _start_election_round(state: StepState, options: GatherOptions, leader: Memb
     deadline_seconds = grace_seconds + math.ceil(2 * options.costs.estimate_election_downtime_ms(1) / 1000)
     if (
         content.has_incomplete_snapshots(state.observation.snapshot_behavior)
-        and _has_quorum_without(state, leader)
+        and _has_quorum_without_member(state, leader)
         and any(write_rates := state.stability.write_rate.entries_per_second)
     ):
         seconds_without_writes = (
             estimate_write_outage_seconds(state, options, leader)
-            if len(list_groups_led_by(state, leader)) == len(state.health.groups)
+            if len(list_raft_groups_led_by_member(state, leader)) == len(state.health.groups)
             else 0.0
         )
         max_blocked_seconds = (
@@ -318,21 +322,21 @@ def _start_election_round(state: StepState, options: GatherOptions, leader: Memb
         state.statefulset, state.profile, [leader.ordinal], t.cast(Pod, leader.pod), deadline_seconds
     )
     metadata = {
-        "name": format_blocker_pod_name(state.sts.name),
+        "name": format_leader_blocking_pod_name(state.sts.name),
         "annotations": {
             BLOCKED_LEADER_ANNOTATION: state_annotations.serialize_record_for_annotation(
-                build_blocked_member_record(leader)
+                build_stopped_member_record(leader)
             )
         },
     }
     return Create(
-        f"round {_get_round_number(state, options)}: {_describe_write_outage(state, options, leader)}",
+        f"round {_get_election_round_number(state, options)}: {_describe_write_outage(state, options, leader)}",
         build_helper_pod(state.statefulset, metadata, spec),
     )
 
 
-def _decide_while_leader_blocked(
-    state: StepState, options: GatherOptions, blocker_pod: Object, record: StoppedMemberRecord
+def _choose_action_during_election_round(
+    state: StepState, options: GatherLeadersOptions, blocker_pod: Object, record: StoppedMemberRecord
 ) -> Action:
     """Return the next action of an election round that has started.
 
@@ -361,7 +365,9 @@ def _decide_while_leader_blocked(
         return unblock_action
 
     if pod["metadata"]["uid"] == record.pod:
-        if not list_groups_led_by(state, member) or any(_check_leader_can_stop(state, options, member)):
+        if not list_raft_groups_led_by_member(state, member) or any(
+            _check_leader_can_stop(state, options, member)
+        ):
             return unblock_action
         # The blocker pod's container fails with this error on purpose. The error shows that the kubelet is
         # counting down the pod's deadline, and that the node still has the member's image.
@@ -382,7 +388,7 @@ def _decide_while_leader_blocked(
     )
 
 
-def _has_lost_leadership(state: StepState, options: GatherOptions, stopped_member: Member) -> bool:
+def _has_lost_leadership(state: StepState, options: GatherLeadersOptions, stopped_member: Member) -> bool:
     """Return whether the other members have elected new leaders.
 
     If the other members are too few for a quorum, they cannot elect a leader. The result is then True as soon

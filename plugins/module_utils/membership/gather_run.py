@@ -22,7 +22,7 @@ from ..replace.act import find_message_loss
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_SEED
 from . import gather
-from .gather import GatherOptions, Reseed
+from .gather import GatherLeadersOptions, Reseed
 
 GATHER_SPEC: dict[str, t.Any] = {
     "gather": {"type": "bool", "default": False},
@@ -31,7 +31,7 @@ GATHER_SPEC: dict[str, t.Any] = {
 CODES_FIXED_BY_GATHER = {"join_blocked", "member_leads"}
 
 
-class GatherOperation(StepwiseOperation):
+class GatherLeadersOperation(StepwiseOperation):
     """The operation that forces elections until one member leads every raft group.
 
     It ends early, with ``pending_reseed`` set, if the next leader to stop needs a new volume.
@@ -41,7 +41,7 @@ class GatherOperation(StepwiseOperation):
     # An unfinished scaling or replacement may itself be waiting for this operation.
     ignored_reason_codes = ("scale_unfinished", "replacement_unfinished", "membership_differs")
     required_permissions = (("create", "Pod"), ("delete", "Pod"))
-    gather_options: GatherOptions
+    gather_options: GatherLeadersOptions
     pending_reseed: Reseed | None = None
     message_loss = MessageLoss()
 
@@ -57,14 +57,14 @@ class GatherOperation(StepwiseOperation):
         costs = read_restart_costs(
             ctx.kube, ctx.namespace, state.observation, ctx.profile, state.sts.config_map
         )
-        self.gather_options = GatherOptions(
+        self.gather_options = GatherLeadersOptions(
             costs,
             frozenset(non_leader_ordinals),
             gather.find_unhealthy_ordinals(state),
             allow_write_outage,
             completed_rounds,
         )
-        if member := gather.find_member_to_reseed(state, self.gather_options):
+        if member := gather.find_leader_needing_cloned_volume(state, self.gather_options):
             self.message_loss = find_message_loss(self.observer, state.observation, member)
         return self.run(state, "One member already leads every raft group.")
 
@@ -92,7 +92,7 @@ class GatherOperation(StepwiseOperation):
     def describe_plan(self, state: StepState) -> list[str]:
         """Return lines that describe the first election round and any message loss."""
         return [
-            *gather.build_plan(state, self.gather_options),
+            *gather.build_election_plan(state, self.gather_options),
             *shard_loss.format_message_loss_lines(self.message_loss, self.ctx.name),
         ]
 
@@ -101,12 +101,12 @@ class GatherOperation(StepwiseOperation):
 
         An action that asks for a member's volume to be replaced is also stored in ``pending_reseed``.
         """
-        action = gather.decide(state, self.gather_options)
+        action = gather.decide_next_election_action(state, self.gather_options)
         self.pending_reseed = action if isinstance(action, Reseed) else None
         return action
 
 
-def gather_leaders(ctx: ModuleContext, non_leader_ordinals: t.Sequence[int] = ()) -> Object:
+def move_leaders_to_one_member(ctx: ModuleContext, non_leader_ordinals: t.Sequence[int] = ()) -> Object:
     """Move all raft leaders to one member, and return the result of ``pc_gather``.
 
     :param non_leader_ordinals: the members that must not end up as the leader.
@@ -131,7 +131,7 @@ def gather_leaders(ctx: ModuleContext, non_leader_ordinals: t.Sequence[int] = ()
                 )
                 concerns += replace_result["concerns"]
                 rounds += 1
-            operation = GatherOperation(ctx)
+            operation = GatherLeadersOperation(ctx)
             result = operation.execute(non_leader_ordinals, rounds)
 
         rounds += sum(isinstance(write, Create) for write in operation.completed_writes)
@@ -142,7 +142,7 @@ def gather_leaders(ctx: ModuleContext, non_leader_ordinals: t.Sequence[int] = ()
         reseed_ordinal = operation.pending_reseed.ordinal
 
 
-def run_with_gather_if_needed(
+def run_after_moving_leaders_if_needed(
     ctx: ModuleContext, leaving_ordinals: t.Sequence[int], run_operation: t.Callable[[], Object]
 ) -> Object:
     """Run an operation and return its result. If necessary, first move all raft leaders to one member.
@@ -155,7 +155,7 @@ def run_with_gather_if_needed(
     if not ctx.params["gather"]:
         return run_operation()
 
-    if not ctx.kube.exists("Pod", gather.format_blocker_pod_name(ctx.name), ctx.namespace):
+    if not ctx.kube.exists("Pod", gather.format_leader_blocking_pod_name(ctx.name), ctx.namespace):
         try:
             return run_operation()
         except Refused as error:
@@ -166,7 +166,7 @@ def run_with_gather_if_needed(
             if not reason_codes <= CODES_FIXED_BY_GATHER:
                 raise
 
-    gather_result = gather_leaders(ctx, leaving_ordinals)
+    gather_result = move_leaders_to_one_member(ctx, leaving_ordinals)
     if ctx.check_mode:
         return gather_result
     with report_changed_on_error(changed=gather_result["changed"]):

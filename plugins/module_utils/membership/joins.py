@@ -60,7 +60,7 @@ class HandOverSeed(WriteAction):
     record: ScalingRecord
 
 
-def build_scaling_record_patch(
+def build_scaling_annotation_patch(
     state: StepState,
     record: ScalingRecord,
     description: str,
@@ -98,7 +98,7 @@ def check_no_leftover_pvc(state: StepState, ordinal: int) -> t.Iterator[Reason]:
         yield Reason("volume_left", message, ordinal)
 
 
-def check_single_remaining_leader(
+def check_one_staying_member_leads_all_groups(
     state: StepState, leaving_ordinals: t.Container[int] = ()
 ) -> t.Iterator[Reason]:
     """Yield a reason unless one member leads all raft groups and that member stays in the cluster.
@@ -135,7 +135,7 @@ def _check_groups_have_leaders(state: StepState) -> list[Reason]:
 
 
 def _request_membership_change(state: StepState, description: str, call: protocol.GrpcCall) -> Action:
-    if blockers := list(check_single_remaining_leader(state)):
+    if blockers := list(check_one_staying_member_leads_all_groups(state)):
         return steps.decide_wait_or_stop(state, *blockers)
     return Ask(description, _find_metadata_leader(state), call)
 
@@ -163,16 +163,22 @@ def _get_voter_ids(state: StepState) -> set[int]:
 # Joining
 
 
-def decide_join(state: StepState, record: ScalingRecord, options: ScaleOptions) -> Action:
+def choose_action_for_joining_member(
+    state: StepState, record: ScalingRecord, options: ScaleOptions
+) -> Action:
     """Return the next action for the joining member. Cancel the join if the member is no longer needed."""
     ordinal = record.joining
     pvc = state.find_pvc(ordinal)
     if pvc is None and record.seed:
-        return _bind_seed_to_pvc(state, record)
+        return _bind_cloned_volume_to_pvc(state, record)
     if ordinal >= state.sts.first_ordinal + options.replicas:
         return _cancel_join(state, record, "the requested number of replicas no longer includes the member")
     if pvc is None:
-        return _decide_seed_copy(state, record) if options.use_seed else _create_member_pvc(state, ordinal)
+        return (
+            _choose_action_to_clone_volume(state, record)
+            if options.use_seed
+            else _create_member_pvc(state, ordinal)
+        )
 
     volume = state.find_bound_volume(ordinal)
     if volume and names.LEFT_RAFT_ANNOTATION in (volume["metadata"].get("annotations") or {}):
@@ -191,11 +197,11 @@ def decide_join(state: StepState, record: ScalingRecord, options: ScaleOptions) 
 
     membership = raft_membership.build_raft_membership(member, state.observation, state.health)
     if membership.voter_in_groups != membership.leader_statuses.keys():
-        return _add_to_raft_groups(state, record, membership)
+        return _add_member_to_raft_groups(state, record, membership)
     description = (
         f"{state.get_pod_name(ordinal)}  is a voter in every raft group and has passed the health check"
     )
-    return steps.check_health_before_next_step(state) or build_scaling_record_patch(
+    return steps.check_health_before_next_step(state) or build_scaling_annotation_patch(
         state, record._replace(joining=NO_ORDINAL, seed=""), description
     )
 
@@ -203,12 +209,12 @@ def decide_join(state: StepState, record: ScalingRecord, options: ScaleOptions) 
 def _cancel_join(state: StepState, record: ScalingRecord, cause: str) -> Patch:
     """Return the Patch that cancels a member's join by marking the member as leaving."""
     leaving_record = record._replace(joining=NO_ORDINAL, leaving=record.joining, seed="")
-    return build_scaling_record_patch(
+    return build_scaling_annotation_patch(
         state, leaving_record, f"{state.get_pod_name(record.joining)}  cancelling the join: {cause}"
     )
 
 
-def _decide_seed_copy(state: StepState, record: ScalingRecord) -> Action:
+def _choose_action_to_clone_volume(state: StepState, record: ScalingRecord) -> Action:
     """Return the action that clones a healthy member's volume for the joining member.
 
     Return a Wait while no member can be cloned. Return a Hold, which stops the run, after a timeout or too
@@ -235,11 +241,11 @@ def _decide_seed_copy(state: StepState, record: ScalingRecord) -> Action:
     return steps.check_health_before_next_step(state) or MakeSeed(description, source, record)
 
 
-def _bind_seed_to_pvc(state: StepState, record: ScalingRecord) -> Action:
+def _bind_cloned_volume_to_pvc(state: StepState, record: ScalingRecord) -> Action:
     """Return the next action that gives the joining member a PVC bound to the cloned volume."""
     pv = state.objects.get((steps.PV_KIND, record.seed))
     if pv is None:
-        return build_scaling_record_patch(
+        return build_scaling_annotation_patch(
             state, record._replace(seed=""), f"the copied volume {record.seed} no longer exists"
         )
 
@@ -279,7 +285,9 @@ def _start_new_member(state: StepState, record: ScalingRecord, pvc: Object) -> A
     Return a Wait instead until the cluster has a leader and the PVC is ready. A member that starts with an
     empty volume and finds no leader would bootstrap a separate cluster.
     """
-    if blockers := _check_groups_have_leaders(state) or list(check_single_remaining_leader(state)):
+    if blockers := _check_groups_have_leaders(state) or list(
+        check_one_staying_member_leads_all_groups(state)
+    ):
         return steps.decide_wait_or_stop(state, *blockers)
     if record.seed and pvc.get("status", {}).get("phase") != "Bound":
         message = f"PVC {state.sts.pvc_name(record.joining)} is not bound to the copied volume yet."
@@ -292,7 +300,7 @@ def _start_new_member(state: StepState, record: ScalingRecord, pvc: Object) -> A
     )
 
 
-def _add_to_raft_groups(state: StepState, record: ScalingRecord, membership: RaftMembership) -> Action:
+def _add_member_to_raft_groups(state: StepState, record: ScalingRecord, membership: RaftMembership) -> Action:
     """Return the next action that makes the new member a voter in every raft group.
 
     A member that starts with an empty volume may join by itself, so it is first given time to do that.
@@ -362,7 +370,9 @@ def _add_to_raft_groups(state: StepState, record: ScalingRecord, membership: Raf
 # Leaving
 
 
-def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardState) -> Action:
+def choose_action_for_leaving_member(
+    state: StepState, record: ScalingRecord, shard_state: ShardState
+) -> Action:
     """Return the next action that removes a member from the cluster.
 
     The steps are: move its message shards away, remove it from the raft groups, stop it, delete its PVC.
@@ -375,7 +385,7 @@ def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardStat
     member_id = state.profile.member_id(ordinal)
     if member_id in _get_voter_ids(state):
         if len(_get_voter_ids(state)) < raft_membership.MIN_VOTERS_FOR_REMOVAL:
-            return build_scaling_record_patch(
+            return build_scaling_annotation_patch(
                 state,
                 record._replace(leaving=NO_ORDINAL, joining=ordinal),
                 f"{pod_name}  keeping the member: it is already a voter, and the raft groups have too few"
@@ -391,7 +401,7 @@ def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardStat
             protocol.build_leave_call(state.profile, member_id, _get_voter_ids(state)),
         )
 
-    if volume_patch := _retire_volume(state, ordinal):
+    if volume_patch := _retain_leaving_member_volume(state, ordinal):
         return volume_patch
     if member:
         return steps.build_statefulset_patch(
@@ -406,7 +416,7 @@ def decide_leave(state: StepState, record: ScalingRecord, shard_state: ShardStat
         stop_action
         or shard_moves.unregister_stopped_member(state, shard_state, ordinal, _find_metadata_leader(state))
         or steps.plan_pvc_deletion(state, ordinal)
-        or build_scaling_record_patch(state, finished_record, f"{pod_name}  has left the cluster")
+        or build_scaling_annotation_patch(state, finished_record, f"{pod_name}  has left the cluster")
     )
 
 
@@ -418,10 +428,10 @@ def _check_member_can_leave(state: StepState, member: Member) -> list[Reason]:
     content_problems = raft_membership.find_missing_data_on_other_members(member.ordinal, state.observation)
     # A member with more records than the leader may be the only one that has all of them.
     content_problems += filter(None, [content.find_unexplained_extra_records(state.observation)])
-    return [*content_problems, *blockers, *check_single_remaining_leader(state, [member.ordinal])]
+    return [*content_problems, *blockers, *check_one_staying_member_leads_all_groups(state, [member.ordinal])]
 
 
-def _retire_volume(state: StepState, ordinal: int) -> Patch | None:
+def _retain_leaving_member_volume(state: StepState, ordinal: int) -> Patch | None:
     """Return the Patch that keeps a leaving member's PersistentVolume and marks it as no longer in use.
 
     The volume then outlives its PVC, and no later deployment or recovery mistakes it for a member's volume.

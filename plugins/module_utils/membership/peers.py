@@ -74,7 +74,7 @@ def build_partition_spec(state: StepState, partition: int) -> Object:
     return {"updateStrategy": {"rollingUpdate": {"partition": partition}}} if uses_rolling_update else {}
 
 
-def decide_peer_list_update(state: StepState, replicas: int) -> Action | None:
+def choose_action_to_update_peer_list(state: StepState, replicas: int) -> Action | None:
     """Return the next action that updates the list of members in the server configuration.
 
     Return None once every newly created pod would get the updated list.

@@ -10,7 +10,7 @@ from ..context import ModuleContext
 from ..errors import BadInput
 from ..replace import seed
 from ..replace.run import build_replace_options, replace_member, replace_member_on_dead_node
-from .gather_run import run_with_gather_if_needed
+from .gather_run import run_after_moving_leaders_if_needed
 
 
 def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -32,7 +32,7 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
             hint,
             "not_confirmed",
         )
-    fill_mode = _resolve_fill_mode(params)
+    fill_mode = _choose_how_to_populate_volume(params)
     if fill_mode == seed.FILL_SEED and ctx.profile.identity_files:
         problem = (
             f"the server version (profile {ctx.profile.name}) cannot start on a copy of another member's"
@@ -41,12 +41,12 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
         raise BadInput("fill", fill_mode, problem, "Set ``pc_fill=join``, or leave ``pc_fill`` unset.")
     options = build_replace_options(ctx, params["ordinal"], bool(params["discard"]), params["seed_from"])
     replace_function = replace_member_on_dead_node if params["node_off"] else replace_member
-    return run_with_gather_if_needed(
+    return run_after_moving_leaders_if_needed(
         ctx, [options.ordinal], lambda: replace_function(ctx, options, fill_mode)
     )
 
 
-def _resolve_fill_mode(params: t.Mapping[str, t.Any]) -> str:
+def _choose_how_to_populate_volume(params: t.Mapping[str, t.Any]) -> str:
     """Return how the new volume gets its data: ``seed`` (as a clone), ``join`` (through raft) or ``auto``.
 
     The result is the ``fill`` option, except that setting ``seed_from`` implies ``seed``.

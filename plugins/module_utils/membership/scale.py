@@ -16,11 +16,11 @@ from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
 from ..operation.steps import Action, Done, Patch, StepState
 from ..volumes import data_annotations
 from . import joins, peers
-from .joins import ScaleOptions, build_scaling_record_patch
+from .joins import ScaleOptions, build_scaling_annotation_patch
 from .shard_moves import NOTHING_TO_MOVE, ShardState
 
 
-def read_scaling_record(state: StepState) -> ScalingRecord | None:
+def read_scaling_progress(state: StepState) -> ScalingRecord | None:
     """Return the progress of an unfinished scaling operation from the StatefulSet, or None."""
     return state_annotations.read_record_from_annotation(
         ScalingRecord, state.sts.annotations, names.SCALING_ANNOTATION
@@ -44,7 +44,7 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
     Health is checked only before scaling starts. Afterwards a member may be joining or leaving, and the
     operation waits for that member instead.
     """
-    record = read_scaling_record(state)
+    record = read_scaling_progress(state)
     if record is None:
         yield from steps.list_health_problems(state, list_ordinals_to_remove(state, options))
         if state.sts.replicas == options.replicas:
@@ -80,7 +80,9 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
             ],
         )
     if state.sts.replicas != options.replicas:
-        yield from joins.check_single_remaining_leader(state, list_ordinals_to_remove(state, options))
+        yield from joins.check_one_staying_member_leads_all_groups(
+            state, list_ordinals_to_remove(state, options)
+        )
 
 
 def _check_statefulset_scalable(state: StepState, options: ScaleOptions) -> t.Iterator[Reason]:
@@ -105,7 +107,7 @@ def _check_statefulset_scalable(state: StepState, options: ScaleOptions) -> t.It
 
 def build_plan(state: StepState, options: ScaleOptions) -> list[str]:
     """Return lines that describe which members join and leave; empty if nothing is left to do."""
-    sts, record = state.sts, read_scaling_record(state)
+    sts, record = state.sts, read_scaling_progress(state)
     if record is None and sts.replicas == options.replicas:
         return []
 
@@ -129,9 +131,11 @@ def build_plan(state: StepState, options: ScaleOptions) -> list[str]:
     return lines
 
 
-def decide(state: StepState, options: ScaleOptions, shard_state: ShardState = NOTHING_TO_MOVE) -> Action:
+def decide_next_scaling_action(
+    state: StepState, options: ScaleOptions, shard_state: ShardState = NOTHING_TO_MOVE
+) -> Action:
     """Return the next action that brings the cluster closer to the desired number of members."""
-    sts, record = state.sts, read_scaling_record(state)
+    sts, record = state.sts, read_scaling_progress(state)
     if record is None:
         return _start_scaling(state, options)
 
@@ -157,17 +161,19 @@ def decide(state: StepState, options: ScaleOptions, shard_state: ShardState = NO
         return Hold.from_reasons(Reason("foreign_change", message))
 
     if record.leaving != NO_ORDINAL:
-        return joins.decide_leave(state, record, shard_state)
+        return joins.choose_action_for_leaving_member(state, record, shard_state)
     if record.joining != NO_ORDINAL:
-        return joins.decide_join(state, record, options)
+        return joins.choose_action_for_joining_member(state, record, options)
 
     if ordinals_to_remove := list_ordinals_to_remove(state, options):
         description = f"{state.get_pod_name(ordinals_to_remove[0])}  is the next member to leave"
-        return steps.check_health_before_next_step(state, ordinals_to_remove) or build_scaling_record_patch(
+        return steps.check_health_before_next_step(
+            state, ordinals_to_remove
+        ) or build_scaling_annotation_patch(
             state, record._replace(leaving=ordinals_to_remove[0]), description
         )
     return (
-        peers.decide_peer_list_update(state, options.replicas)
+        peers.choose_action_to_update_peer_list(state, options.replicas)
         or steps.check_health_before_next_step(state)
         or _add_next_member_or_finish(state, record, options)
     )
@@ -208,7 +214,7 @@ def _add_next_member_or_finish(state: StepState, record: ScalingRecord, options:
     recorded_pvcs = pvc_findings.parse_pvc_bindings_annotation(state.sts.annotations) or {}
     recorded_pvcs.pop(state.sts.pvc_name(ordinal), None)  # the entry of an earlier member with this ordinal
     description = f"{state.get_pod_name(ordinal)}  is the next member to join"
-    return build_scaling_record_patch(
+    return build_scaling_annotation_patch(
         state,
         record._replace(joining=ordinal),
         description,

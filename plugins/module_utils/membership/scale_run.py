@@ -30,7 +30,7 @@ from ..operation.steps import PV_KIND, PVC_KIND, Action, Patch, StepState, Write
 from ..operation.stepwise import StepwiseOperation
 from ..server.profiles import SNAPSHOT_EMPTY
 from . import joins, scale
-from .gather_run import run_with_gather_if_needed
+from .gather_run import run_after_moving_leaders_if_needed
 from .joins import HandOverSeed, MakeSeed, ScaleOptions
 from .peers import Configure
 from .shard_moves import ShardState
@@ -64,7 +64,7 @@ class ScaleOperation(StepwiseOperation):
     def execute(self) -> Object:
         """Run the operation and return the result of ``pc_scale``, which lists the retained volumes."""
         state = self.observe_initial_state()
-        self.scale_options = self.scale_options._replace(use_seed=self._should_use_seed(state))
+        self.scale_options = self.scale_options._replace(use_seed=self._should_clone_volume(state))
         self.message_loss = self._find_message_loss(state)
         result = self.run(state, f"{self.ctx.name} has {self.scale_options.replicas} members.")
 
@@ -80,7 +80,7 @@ class ScaleOperation(StepwiseOperation):
 
         Only members whose removal or join has not started yet are considered.
         """
-        get_member_id, record = state.profile.member_id, scale.read_scaling_record(state)
+        get_member_id, record = state.profile.member_id, scale.read_scaling_progress(state)
         leaving_ordinals_by_id = {
             get_member_id(ordinal): ordinal
             for ordinal in scale.list_ordinals_to_remove(state, self.scale_options)
@@ -109,7 +109,7 @@ class ScaleOperation(StepwiseOperation):
     def observe(self, previous: Iteration[StepState] | None) -> StepState:
         """Observe the cluster. While a member is leaving, also read where the shards are stored."""
         state = super().observe(previous)
-        record = scale.read_scaling_record(state)
+        record = scale.read_scaling_progress(state)
         if record and record.leaving != state_annotations.NO_ORDINAL:
             placement = read_shards_with_offsets(
                 self.observer, state.observation, [state.profile.member_id(record.leaving)]
@@ -117,7 +117,7 @@ class ScaleOperation(StepwiseOperation):
             self.shard_state = self.shard_state._replace(placement=placement)
         return state
 
-    def _should_use_seed(self, state: StepState) -> bool:
+    def _should_clone_volume(self, state: StepState) -> bool:
         """Return whether new members start on a clone of a healthy volume instead of an empty volume.
 
         A clone is used if raft replication might not deliver all records to an empty member.
@@ -128,7 +128,7 @@ class ScaleOperation(StepwiseOperation):
         has_empty_snapshots = state.observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY
         is_log_purged = content.has_purged_log(state.observation.members)
         # An unfinished run may have to clone again, if its clone has fallen too far behind the raft log.
-        may_add_members = new_ordinals or scale.read_scaling_record(state)
+        may_add_members = new_ordinals or scale.read_scaling_progress(state)
         if (
             not may_add_members
             or not content.has_incomplete_snapshots(state.observation.snapshot_behavior)
@@ -159,7 +159,7 @@ class ScaleOperation(StepwiseOperation):
         kube = self.ctx.kube
         if state.sts.config_map:
             yield kube.get("ConfigMap", state.sts.config_map, self.ctx.namespace)
-        if record := scale.read_scaling_record(state):
+        if record := scale.read_scaling_progress(state):
             pvc = state.find_pvc(max(record.joining, record.leaving)) or {"spec": {}}
             for volume_name in {record.seed, pvc["spec"].get("volumeName", "")} - {""}:
                 yield kube.get(PV_KIND, volume_name)
@@ -168,7 +168,7 @@ class ScaleOperation(StepwiseOperation):
         """Return the reasons why scaling cannot proceed, including admission, quotas and message loss."""
         reasons = list(scale.check_preconditions(state, self.scale_options))
         new_member_count = len(scale.list_ordinals_to_add(state, self.scale_options))
-        if new_member_count and state.sts.has_pvc_template and not scale.read_scaling_record(state):
+        if new_member_count and state.sts.has_pvc_template and not scale.read_scaling_progress(state):
             reasons += self._check_admission_and_quota(state.statefulset, new_member_count)
 
         action = f"scale to {self.scale_options.replicas} members"
@@ -214,7 +214,7 @@ class ScaleOperation(StepwiseOperation):
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next scaling action."""
-        return scale.decide(state, self.scale_options, self.shard_state)
+        return scale.decide_next_scaling_action(state, self.scale_options, self.shard_state)
 
     def apply_write(self, action: WriteAction, state: StepState) -> None:
         """Carry out a write, including the actions that clone or reserve a volume or apply ConfigMaps."""
@@ -222,7 +222,7 @@ class ScaleOperation(StepwiseOperation):
             clone = self._build_volume_copier(state).clone_running_member(
                 action.source, state, ReplacementRecord(action.record.joining)
             )
-            retry_on_conflict(lambda: self._record_seed_volume(action.record, clone.volume))
+            retry_on_conflict(lambda: self._save_cloned_volume_name(action.record, clone.volume))
         elif isinstance(action, HandOverSeed):
             self._build_volume_copier(state).reserve_volume_for_pvc(
                 action.record.seed, state.sts.pvc_name(action.record.joining)
@@ -232,7 +232,7 @@ class ScaleOperation(StepwiseOperation):
                 self.ctx.kube.apply(config_map)
         super().apply_write(action, state)
 
-    def _record_seed_volume(self, record: state_annotations.ScalingRecord, volume_name: str) -> None:
+    def _save_cloned_volume_name(self, record: state_annotations.ScalingRecord, volume_name: str) -> None:
         """Store the cloned volume's name in the StatefulSet annotation that tracks the progress of scaling.
 
         Cloning takes a while, so the StatefulSet is read again to get its current resourceVersion.
@@ -274,6 +274,6 @@ def scale_cluster(ctx: ModuleContext) -> Object:
 
     current_ordinals = get_desired_ordinals(require_statefulset(ctx.kube, ctx.namespace, ctx.name))
     replicas = requested_replicas or require_odd_replicas(len(current_ordinals))
-    return run_with_gather_if_needed(
+    return run_after_moving_leaders_if_needed(
         ctx, current_ordinals[replicas:], lambda: ScaleOperation(ctx, replicas).execute()
     )

@@ -46,7 +46,7 @@ class UnregisterStorageNode(Ask):
     stopped: bool  # whether the member has already stopped
 
 
-def _count_unregister_calls(state: StepState, ordinal: int, stopped: bool) -> int:
+def _count_unregister_node_requests(state: StepState, ordinal: int, stopped: bool) -> int:
     calls = [write for write in state.completed_writes if isinstance(write, UnregisterStorageNode)]
     return sum((call.ordinal, call.stopped) == (ordinal, stopped) for call in calls)
 
@@ -80,7 +80,7 @@ def move_shards(
         return _wait_or_stop_on_message_loss(state, shard_state, ordinal, loss)
 
     assigned_shards = [shard for shard in placement.shards if node_id in shard.replicas]
-    call_count = _count_unregister_calls(state, ordinal, stopped=False)
+    call_count = _count_unregister_node_requests(state, ordinal, stopped=False)
     if assigned_shards and not call_count:
         return _build_unregister_action(state, ordinal, leader_ordinal, stopped=False)
 
@@ -146,7 +146,9 @@ def unregister_stopped_member(
     which by default is never. The member must be stopped, because a running member registers again within
     seconds. The server ignores the request for an unknown node, so every run may send it once.
     """
-    if not shards.stores_messages(state.profile) or _count_unregister_calls(state, ordinal, stopped=True):
+    if not shards.stores_messages(state.profile) or _count_unregister_node_requests(
+        state, ordinal, stopped=True
+    ):
         return None
     loss = shard_loss.predict_message_loss_on_removal(
         shard_state.placement, {state.profile.member_id(ordinal): ordinal}

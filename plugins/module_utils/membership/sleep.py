@@ -22,7 +22,7 @@ from ..operation import client_access, state_annotations, steps
 from ..operation.model import Hold
 from ..operation.state_annotations import HibernationRecord
 from ..operation.steps import Action, Done, Patch, StepState
-from .gather import list_groups_led_by
+from .gather import list_raft_groups_led_by_member
 
 
 def read_hibernation_record(state: StepState) -> HibernationRecord | None:
@@ -52,7 +52,9 @@ def _get_remaining_pods(state: StepState, record: HibernationRecord) -> dict[int
 
 
 def _choose_last_ordinal_to_stop(state: StepState) -> int:
-    return max(state.observation.members, key=lambda member: len(list_groups_led_by(state, member))).ordinal
+    return max(
+        state.observation.members, key=lambda member: len(list_raft_groups_led_by_member(state, member))
+    ).ordinal
 
 
 def check_hibernate_preconditions(state: StepState) -> t.Iterator[Reason]:
@@ -82,7 +84,7 @@ def build_hibernate_plan(state: StepState) -> list[str]:
     ]
 
 
-def decide_hibernate(state: StepState) -> Action:
+def choose_action_to_hibernate_cluster(state: StepState) -> Action:
     """Return the next action to hibernate: record the members' state, stop the followers, stop the leader."""
     sts, record = state.sts, find_active_hibernation(state)
     if record is None and (gate_action := steps.check_health_before_next_step(state)):
@@ -218,7 +220,7 @@ def build_wake_plan(state: StepState) -> list[str]:
     ]
 
 
-def decide_wake(state: StepState, api_server_cidrs: t.Sequence[str]) -> Action:
+def choose_action_to_wake_cluster(state: StepState, api_server_cidrs: t.Sequence[str]) -> Action:
     """Return the next action to wake the cluster: block clients, start and verify members, allow clients.
 
     :param api_server_cidrs: the addresses of the Kubernetes API server, which must not be blocked.

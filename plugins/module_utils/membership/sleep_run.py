@@ -40,7 +40,7 @@ class HibernateOperation(StepwiseOperation):
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action to hibernate the cluster."""
-        return sleep.decide_hibernate(state)
+        return sleep.choose_action_to_hibernate_cluster(state)
 
 
 class WakeOperation(StepwiseOperation):
@@ -72,7 +72,7 @@ class WakeOperation(StepwiseOperation):
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action to wake the cluster."""
-        return sleep.decide_wake(state, self._api_server_addresses)
+        return sleep.choose_action_to_wake_cluster(state, self._api_server_addresses)
 
 
 def hibernate_or_wake(ctx: ModuleContext) -> Object:

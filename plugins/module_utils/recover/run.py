@@ -32,7 +32,7 @@ from ..k8s.volume_commands import format_unbind_pv_command
 from ..k8s.volume_specs import build_reserve_for_pvc_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..membership import peers
-from ..membership.gather_run import run_with_gather_if_needed
+from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
@@ -376,7 +376,7 @@ class Recovery(StepwiseOperation):
             key=lambda lost_ordinal: not (unfinished and unfinished.ordinal == lost_ordinal),
         ):
             options = replace(build_replace_options(ctx, ordinal, discard_volume=True), discard_messages=True)
-            result = run_with_gather_if_needed(
+            result = run_after_moving_leaders_if_needed(
                 ctx, [ordinal], functools.partial(replace_member, ctx, options, FILL_AUTO)
             )
             retained_volumes += result.get("kept", [])

@@ -67,7 +67,7 @@ POLL_SECONDS = 0.5
 
 
 @dataclass
-class Replacement(Operation[ReplaceState]):
+class VolumeReplacement(Operation[ReplaceState]):
     """The operation that replaces one member's volume. ``ReconcileLoop`` runs it."""
 
     kube: Kube
@@ -118,7 +118,9 @@ class Replacement(Operation[ReplaceState]):
             self.pod_blocker.find_blocker_pod() if record and record.source is not None else None,
         )
 
-        is_stopped = member is not None and member.pod is None and message_shards.can_stay_stopped(member)
+        is_stopped = (
+            member is not None and member.pod is None and message_shards.can_keep_member_stopped(member)
+        )
         if (
             member
             and is_stopped
@@ -129,7 +131,7 @@ class Replacement(Operation[ReplaceState]):
                 state, shard_placement=read_shards_with_offsets(self.observer, observation, [member.id])
             )
 
-        use_seed = self._should_use_seed(state)
+        use_seed = self._should_clone_volume(state)
         is_resuming_with_seed = (
             history.stability.observed_at is None
             and record is not None
@@ -137,32 +139,35 @@ class Replacement(Operation[ReplaceState]):
             and record.phase != PHASE_DONE
         )
         if (use_seed and not self.options.use_seed) or is_resuming_with_seed:
-            sizes = [estimate_bytes_to_copy(self.copier, source) for source in self._list_seed_sources(state)]
+            sizes = [
+                estimate_bytes_to_copy(self.copier, source)
+                for source in self._list_clone_source_members(state)
+            ]
             self.options = replace(self.options, file_copy_bytes=max(filter(None, sizes), default=None))
         self.options = replace(self.options, use_seed=use_seed)
         return replace(
             state, history=decide.update_run_history(history, state, self.options, did_write, call_error)
         )
 
-    def _should_use_seed(self, state: ReplaceState) -> bool:
+    def _should_clone_volume(self, state: ReplaceState) -> bool:
         """Return whether the member should get a clone of a healthy volume instead of an empty volume.
 
         The answer applies to a replacement that starts now.
         """
-        target = decide.find_target_member(state, self.options)
+        target = decide.find_member_to_replace(state, self.options)
         if target is None:
             return False
-        choice = seed.should_use_seed(self.fill_mode, target.membership, state.observation, state.health)
+        choice = seed.should_clone_volume(self.fill_mode, target.membership, state.observation, state.health)
         if choice is None and self.auto_chose_seed is None:
-            self.auto_chose_seed = self._is_seed_useful_and_possible(state, target.membership.member)
+            self.auto_chose_seed = self._is_cloning_useful_and_possible(state, target.membership.member)
         return bool(self.auto_chose_seed if choice is None else choice)
 
-    def _is_seed_useful_and_possible(self, state: ReplaceState, member: Member) -> bool:
+    def _is_cloning_useful_and_possible(self, state: ReplaceState, member: Member) -> bool:
         if self.observer.profile.identity_files:  # such a server cannot start with another member's data
             return False
-        if seed.is_choice_size_dependent(member, state.observation, state.health) and self._is_data_small(
-            state, member
-        ):
+        if seed.does_cloning_depend_on_data_size(
+            member, state.observation, state.health
+        ) and self._is_data_small(state, member):
             return False
 
         failure_codes = {refusal.reason for refusal in self.copier.dry_run(state, member)}
@@ -170,7 +175,7 @@ class Replacement(Operation[ReplaceState]):
             failure_codes == {"no_snapshot_class"} and self.options.max_write_pause_seconds > 0
         )
 
-    def _list_seed_sources(self, state: ReplaceState) -> list[Member]:
+    def _list_clone_source_members(self, state: ReplaceState) -> list[Member]:
         """Return the members whose volume could be cloned.
 
         These are all other members that have a PVC. If the user chose a source member, only that member
@@ -204,7 +209,7 @@ class Replacement(Operation[ReplaceState]):
 
     def decide(self, state: ReplaceState) -> Action:
         """Return the next action of the replacement."""
-        return decide.decide(state, self.options)
+        return decide.decide_next_replacement_action(state, self.options)
 
     def format_progress_lines(self, state: ReplaceState, action: Action) -> t.Iterable[str]:
         """Return progress lines for whatever has changed about the member since the last line."""
@@ -230,7 +235,7 @@ class Replacement(Operation[ReplaceState]):
             if isinstance(action, (LeaveRaftGroups, JoinRaftGroups)):
                 return self._send_membership_change(action, state)
             if isinstance(action, (CopyVolume, HandOver, DiscardCopy)):
-                self._run_seed_action(action, state)
+                self._apply_volume_clone_action(action, state)
                 return True
             self._write_to_kubernetes(action, state, dry_run=False)
         except Unreachable as error:
@@ -243,40 +248,42 @@ class Replacement(Operation[ReplaceState]):
 
         The same check ran during planning. It is repeated because messages may have arrived since then.
         """
-        member = self._get_target_member(state)
+        member = self._get_member_to_replace(state)
         loss = find_message_loss(self.observer, state.observation, member)
         refusals = message_shards.check_message_loss(loss, member, state.observation, self.options)
         raise_first([Refused(reason.code, reason.message) for reason in refusals])
 
-    def _run_seed_action(self, action: CopyVolume | HandOver | DiscardCopy, state: ReplaceState) -> None:
+    def _apply_volume_clone_action(
+        self, action: CopyVolume | HandOver | DiscardCopy, state: ReplaceState
+    ) -> None:
         if isinstance(action, CopyVolume):
-            self._create_seed(action, state)
+            self._clone_healthy_volume(action, state)
         elif isinstance(action, HandOver):
             self.copier.reserve_volume_for_pvc(action.volume_name, action.pvc)
         else:
             self.copier.delete_unused_clone(action.volume_name, action.pvc)
-            self._update_record(decide.read_replacement_record(state), action.record)
+            self._update_progress_annotation(decide.read_replacement_record(state), action.record)
 
-    def _create_seed(self, action: CopyVolume, state: ReplaceState) -> None:
+    def _clone_healthy_volume(self, action: CopyVolume, state: ReplaceState) -> None:
         record = decide.read_replacement_record(state)
         if action.max_stop_seconds:
-            new_seed = self._stop_and_copy_source(action, state, record)
+            new_seed = self._stop_member_and_copy_volume(action, state, record)
             record = record._replace(source=action.source.ordinal)
         else:
-            new_seed = self._copy_running_source(action.source, state, record)
+            new_seed = self._copy_running_member_volume(action.source, state, record)
 
         seeded_record = record._replace(
             phase=PHASE_SEEDED, seed=new_seed.volume, marks=new_seed.log_ends, seeds=record.seeds + 1
         )
-        self._update_record(record, seeded_record)
+        self._update_progress_annotation(record, seeded_record)
 
-    def _copy_running_source(
+    def _copy_running_member_volume(
         self, source: Member, state: ReplaceState, record: ReplacementRecord
     ) -> ClonedVolume:
         try:
             return self.copier.clone_running_member(source, state, record)
         except Refused as error:
-            pause_reason = write_pause.explain_recommended_pause(state, self.options)
+            pause_reason = write_pause.explain_why_pause_is_recommended(state, self.options)
             if (
                 error.reason in UNSYNCED_DISK_CODES
                 and pause_reason
@@ -285,7 +292,7 @@ class Replacement(Operation[ReplaceState]):
                 error.hint = pause_blocker.message
             raise
 
-    def _stop_and_copy_source(
+    def _stop_member_and_copy_volume(
         self, action: CopyVolume, state: ReplaceState, record: ReplacementRecord
     ) -> ClonedVolume:
         """Stop a healthy member and copy its volume. That member is still stopped when this returns."""
@@ -293,13 +300,13 @@ class Replacement(Operation[ReplaceState]):
         use_file_copy = self.options.file_copy_bytes is not None
         self.copier.prepare_source_member(source, state, record)
         if use_file_copy:
-            FileCopier(self.copier).dry_run(source, self._get_target_member(state), state)
+            FileCopier(self.copier).dry_run(source, self._get_member_to_replace(state), state)
             FileCopier(self.copier).pre_pull_image(source)
 
-        self._update_record(record, record._replace(source=source.ordinal))
+        self._update_progress_annotation(record, record._replace(source=source.ordinal))
         self.blocked_source_ordinal = source.ordinal
         blocker_pod = self.pod_blocker.block_pod_scheduling(source, action.max_stop_seconds)
-        source_pod = write_pause.require_stoppable_source_pod(
+        source_pod = write_pause.require_clone_source_can_stop(
             source, replace(state, observation=self.observer.observe())
         )
         self.copier.waiter.check()
@@ -326,14 +333,16 @@ class Replacement(Operation[ReplaceState]):
             with contextlib.suppress(PcError):
                 self.pod_blocker.unblock_pod_scheduling(self.blocked_source_ordinal)
 
-    def _get_target_member(self, state: ReplaceState) -> Member:
+    def _get_member_to_replace(self, state: ReplaceState) -> Member:
         """Return the member whose volume is replaced.
 
         Call this only while carrying out an action, when the member is known to exist.
         """
         return t.cast(Member, members.find_member(state.observation, self.options.ordinal))
 
-    def _update_record(self, expected_record: ReplacementRecord, new_record: ReplacementRecord) -> None:
+    def _update_progress_annotation(
+        self, expected_record: ReplacementRecord, new_record: ReplacementRecord
+    ) -> None:
         """Store the replacement's progress in the StatefulSet's annotation, after a step that took long.
 
         The StatefulSet is read again first, because every change of its status changes its resourceVersion.
@@ -359,10 +368,10 @@ class Replacement(Operation[ReplaceState]):
         sts = state.observation.sts
 
         if isinstance(action, WriteNote) and sts is not None:
-            patch = steps.build_record_patch(sts, action.record, state.observation.members)
+            patch = steps.build_progress_annotation_patch(sts, action.record, state.observation.members)
             kube.merge_patch("StatefulSet", namespace, sts.name, patch, dry_run)
         elif isinstance(action, RetainVolume):
-            pvc = t.cast(Pvc, self._get_target_member(state).pvc)
+            pvc = t.cast(Pvc, self._get_member_to_replace(state).pvc)
             is_member_pvc = make_claim_ref_matcher(ClaimRef(namespace, pvc.name, pvc.uid))
             patch = build_reclaim_policy_patch("Retain", action.volume.resource_version)
             patch_owned_pv(kube, action.name, patch, is_member_pvc, dry_run)
@@ -397,12 +406,12 @@ class Replacement(Operation[ReplaceState]):
             observer.namespace,
             leader_pod_name,
             observer.profile,
-            self._build_membership_call(action, state),
+            self._build_membership_change_request(action, state),
         )
         self.last_call_error = "" if response.acknowledged else response.message
         return response.acknowledged
 
-    def _build_membership_call(
+    def _build_membership_change_request(
         self, action: LeaveRaftGroups | JoinRaftGroups, state: ReplaceState
     ) -> protocol.GrpcCall:
         profile = self.observer.profile
@@ -422,13 +431,13 @@ class Replacement(Operation[ReplaceState]):
 
         :raises Unreachable: the API server is unreachable.
         """
-        target = decide.find_target_member(state, self.options)
+        target = decide.find_member_to_replace(state, self.options)
         if target is None or (target.record and target.record.source is not None):
             return []
         member = target.membership.member
         is_old_pvc_released = target.record is not None and target.record.phase == PHASE_RELEASED
 
-        initial_record = steps.build_initial_record(member, state, self.options)
+        initial_record = steps.build_initial_replacement_record(member, state, self.options)
         actions: list[Action] = [WriteNote(initial_record)]
         pvc = member.pvc
         volume = state.volume
@@ -446,11 +455,11 @@ class Replacement(Operation[ReplaceState]):
         ]
         record = names.read_unfinished_replacement(target.sts.annotations) or initial_record
         if record.by_copy and record.phase == PHASE_HELD:
-            refusals += self._dry_run_copy(state, member)
+            refusals += self._dry_run_volume_copy(state, member)
         return [refusal for refusal in refusals if refusal is not None]
 
-    def _dry_run_copy(self, state: ReplaceState, member: Member) -> t.Iterator[Refused | None]:
-        sources = [source for source in self._list_seed_sources(state) if source.pod]
+    def _dry_run_volume_copy(self, state: ReplaceState, member: Member) -> t.Iterator[Refused | None]:
+        sources = [source for source in self._list_clone_source_members(state) if source.pod]
         if self.options.file_copy_bytes is None:
             yield from self.copier.dry_run(state, member)
         else:
@@ -459,7 +468,7 @@ class Replacement(Operation[ReplaceState]):
                 for source in sources
             )
 
-        if sources and write_pause.explain_planned_pause(state, self.options):
+        if sources and write_pause.explain_why_writes_will_pause(state, self.options):
             yield _catch_dry_run_error(self.pod_blocker.dry_run, sources[0])
 
 
@@ -467,7 +476,7 @@ def find_message_loss(observer: Observer, observation: Observation, member: Memb
     """Return which messages are lost if this member gets a new volume."""
     placement = read_shards_with_offsets(observer, observation, [member.id])
     has_failover = has_shard_failover(observer.kube, observer.profile, observer.namespace, observer.name)
-    shards_can_fail_over = has_failover and message_shards.can_stay_stopped(member)
+    shards_can_fail_over = has_failover and message_shards.can_keep_member_stopped(member)
     return shard_loss.predict_message_loss_on_replacement(
         placement, {member.id: member.ordinal}, shards_can_fail_over
     )

@@ -24,7 +24,7 @@ from ..reasons import get_rule
 from ..volumes.model import PersistentVolumeView
 from . import decide, seed, write_pause
 from .model import ReplaceOptions, ReplaceState
-from .steps import build_initial_record
+from .steps import build_initial_replacement_record
 
 
 def check_preconditions(
@@ -34,15 +34,20 @@ def check_preconditions(
 
     :param statefulset: the raw API object; None if it does not exist.
     """
-    return [Refused(reason.code, reason.message) for reason in _list_blockers(state, options, statefulset)]
+    return [
+        Refused(reason.code, reason.message)
+        for reason in _list_failed_preconditions(state, options, statefulset)
+    ]
 
 
-def _list_blockers(state: ReplaceState, options: ReplaceOptions, statefulset: Object | None) -> list[Reason]:
+def _list_failed_preconditions(
+    state: ReplaceState, options: ReplaceOptions, statefulset: Object | None
+) -> list[Reason]:
     if state.observation.sts is None or statefulset is None:
         return [
             Reason("set_missing", f"Cannot replace member {options.ordinal}: the StatefulSet does not exist.")
         ]
-    target = decide.find_target_member(state, options)
+    target = decide.find_member_to_replace(state, options)
     if target is None:
         ordinals = ", ".join(str(member.ordinal) for member in state.observation.members) or "none"
         message = f"The cluster has no member with ordinal {options.ordinal} (existing ordinals: {ordinals})."
@@ -60,13 +65,13 @@ def _list_blockers(state: ReplaceState, options: ReplaceOptions, statefulset: Ob
 
     record = names.read_unfinished_replacement(target.sts.annotations)
     if record and record.ordinal != options.ordinal:
-        return [decide.build_unfinished_reason(record)]
+        return [decide.build_unfinished_replacement_reason(record)]
 
     if record and record.source is not None:  # no check may prevent a stopped source from being restarted
         return []
 
     if record is None:
-        blockers = list(decide.list_start_blockers(state, options, target.membership))
+        blockers = list(decide.list_reasons_replacement_cannot_start(state, options, target.membership))
     else:
         raft_blockers = raft_membership.find_replacement_blockers(
             target.membership,
@@ -78,17 +83,17 @@ def _list_blockers(state: ReplaceState, options: ReplaceOptions, statefulset: Ob
         # The loop waits for transient problems, such as an election.
         blockers = [reason for reason in raft_blockers if not get_rule(reason.code).is_transient]
         if record.by_copy:
-            blockers += seed.check_requested_source(state, options)
+            blockers += seed.check_requested_clone_source(state, options)
         if record.by_copy and record.phase == PHASE_HELD and options.file_copy_bytes is not None:
-            blockers += write_pause.list_blockers(state, options)
+            blockers += write_pause.check_required_pause_is_allowed(state, options)
     if isinstance(state.volume, Reason):
         blockers.append(state.volume)
     return sorted(blockers, key=lambda reason: reason.code != "nothing_to_replace")
 
 
-def is_finished(state: ReplaceState, options: ReplaceOptions) -> bool:
+def is_replacement_finished(state: ReplaceState, options: ReplaceOptions) -> bool:
     """Return whether an earlier run has already replaced the volume, and the member is serving."""
-    target = decide.find_target_member(state, options)
+    target = decide.find_member_to_replace(state, options)
     return (
         target is not None
         and not options.discard_volume
@@ -96,15 +101,15 @@ def is_finished(state: ReplaceState, options: ReplaceOptions) -> bool:
     )
 
 
-def build_plan(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
+def build_replacement_plan(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
     """Return the remaining steps of the replacement, in order."""
-    target = decide.find_target_member(state, options)
-    if target is None or is_finished(state, options):
+    target = decide.find_member_to_replace(state, options)
+    if target is None or is_replacement_finished(state, options):
         return []
 
     membership = target.membership
     member = membership.member
-    record = names.read_unfinished_replacement(target.sts.annotations) or build_initial_record(
+    record = names.read_unfinished_replacement(target.sts.annotations) or build_initial_replacement_record(
         member, state, options
     )
     pod_name = f"{target.sts.name}-{options.ordinal}"
@@ -114,7 +119,7 @@ def build_plan(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
 
     steps: list[Object] = []
     if record.phase == PHASE_HELD:
-        steps += _plan_pvc_retirement(member.pvc, state.volume)
+        steps += _plan_old_pvc_deletion(member.pvc, state.volume)
         if member.pod:
             steps.append({"step": "stop", "object": pod_name})
         if uses_seed:
@@ -147,7 +152,7 @@ def build_plan(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
 
 
 def _plan_write_pause(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
-    pause_reason = write_pause.explain_planned_pause(state, options)
+    pause_reason = write_pause.explain_why_writes_will_pause(state, options)
     if pause_reason is None:
         return []
     return [
@@ -155,13 +160,13 @@ def _plan_write_pause(state: ReplaceState, options: ReplaceOptions) -> list[Obje
             "step": "pause",
             "object": "writes",
             "why": pause_reason.message,
-            "seconds": round(write_pause.estimate_pause(state, options).expected_seconds, 1),
+            "seconds": round(write_pause.estimate_pause_duration(state, options).expected_seconds, 1),
             "bytes": options.file_copy_bytes,
         }
     ]
 
 
-def _plan_pvc_retirement(pvc: Pvc | None, volume: PersistentVolumeView | Reason | None) -> list[Object]:
+def _plan_old_pvc_deletion(pvc: Pvc | None, volume: PersistentVolumeView | Reason | None) -> list[Object]:
     if pvc is None:
         return []
 

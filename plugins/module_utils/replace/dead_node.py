@@ -203,7 +203,9 @@ def build_plan(state: DeadNodeState, options: DeadNodeOptions, pod_name: str) ->
     )
 
 
-def decide(state: DeadNodeState, options: DeadNodeOptions) -> TaintNode | EvictPod | Done | Wait | Hold:
+def decide_next_evacuation_action(
+    state: DeadNodeState, options: DeadNodeOptions
+) -> TaintNode | EvictPod | Done | Wait | Hold:
     """Return the next action that moves the member off the powered-off node."""
     if reason := _check_node_is_off(state, options):
         return Hold.from_reasons(reason)
@@ -222,7 +224,7 @@ def decide(state: DeadNodeState, options: DeadNodeOptions) -> TaintNode | EvictP
 
     member = t.cast(Member, members.find_member(state.observation, options.ordinal))
     if member.pod and member.pod.node == options.node:
-        return _decide_old_pod_removal(member.pod, state, options)
+        return _choose_action_to_remove_old_pod(member.pod, state, options)
 
     record = (
         names.read_unfinished_replacement(state.observation.sts.annotations)
@@ -232,13 +234,13 @@ def decide(state: DeadNodeState, options: DeadNodeOptions) -> TaintNode | EvictP
     if options.discard_volume or (record and record.ordinal == member.ordinal):
         return Done(kept_volume=False)
     return (
-        _decide_for_rescheduled_member(member, state, options)
+        _choose_action_for_rescheduled_member(member, state, options)
         if can_keep_volume(state, options)
-        else _decide_for_unreachable_volume(member, state, options)
+        else _choose_action_for_unreachable_volume(member, state, options)
     )
 
 
-def _decide_old_pod_removal(
+def _choose_action_to_remove_old_pod(
     pod: Pod, state: DeadNodeState, options: DeadNodeOptions
 ) -> EvictPod | Wait | Hold:
     if not pod.terminating:
@@ -247,7 +249,7 @@ def _decide_old_pod_removal(
     return model.decide_wait_or_timeout(state.stability.stall, options.step_timeout, (reason,))
 
 
-def _decide_for_unreachable_volume(
+def _choose_action_for_unreachable_volume(
     member: Member, state: DeadNodeState, options: DeadNodeOptions
 ) -> Done | Wait | Hold:
     """Return the next action when no other node can mount the member's volume.
@@ -270,7 +272,7 @@ def _decide_for_unreachable_volume(
     )
 
 
-def _decide_for_rescheduled_member(
+def _choose_action_for_rescheduled_member(
     member: Member, state: DeadNodeState, options: DeadNodeOptions
 ) -> Done | Wait | Hold:
     """Return the next action while the member starts on another node with its own volume.
@@ -301,7 +303,7 @@ def _decide_for_rescheduled_member(
     return Done(kept_volume=True)
 
 
-def list_progress_facts(state: DeadNodeState, options: DeadNodeOptions) -> t.Iterator[model.ProgressFact]:
+def list_reached_milestones(state: DeadNodeState, options: DeadNodeOptions) -> t.Iterator[model.ProgressFact]:
     """Yield the milestones reached so far in moving the member off the node.
 
     The caller counts a milestone that it has not seen before as progress.

@@ -59,7 +59,7 @@ class NodeEvacuation(Operation[DeadNodeState]):
         stability_with_progress = model.record_operation_progress(
             previous_stability,
             stability,
-            dead_node.list_progress_facts(state, self.options),
+            dead_node.list_reached_milestones(state, self.options),
             bool(previous and previous.did_write),
         )
         silent_seconds = (
@@ -73,7 +73,7 @@ class NodeEvacuation(Operation[DeadNodeState]):
 
     def decide(self, state: DeadNodeState) -> t.Any:
         """Return the next action of the evacuation."""
-        return dead_node.decide(state, self.options)
+        return dead_node.decide_next_evacuation_action(state, self.options)
 
     def format_progress_lines(self, state: DeadNodeState, action: t.Any) -> t.Iterator[str]:
         """Yield a line when the node is tainted, and when the reason for waiting changes."""

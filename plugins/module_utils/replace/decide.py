@@ -51,23 +51,29 @@ from .model import (
     RunHistory,
     WriteNote,
 )
-from .steps import build_initial_record, retire_pvc, retry_replacement, stop_pod, wait_or_time_out
+from .steps import (
+    build_initial_replacement_record,
+    retain_volume_and_delete_pvc,
+    retry_replacement,
+    stop_pod,
+    wait_or_time_out,
+)
 
 
-def decide(state: ReplaceState, options: ReplaceOptions) -> Action:
+def decide_next_replacement_action(state: ReplaceState, options: ReplaceOptions) -> Action:
     """Return the next action of the volume replacement.
 
     If earlier API writes made no progress, return a Hold, which stops the replacement, instead of another
     write.
     """
-    action = _choose_action(state, options)
+    action = _choose_action_ignoring_stall(state, options)
     if isinstance(action, (Done, Hold, Wait)):
         return action
     return model.check_for_stall(state.stall, options.step_timeout + options.stable_seconds) or action
 
 
-def _choose_action(state: ReplaceState, options: ReplaceOptions) -> Action:
-    target = find_target_member(state, options)
+def _choose_action_ignoring_stall(state: ReplaceState, options: ReplaceOptions) -> Action:
+    target = find_member_to_replace(state, options)
     if target is None:
         code = "set_missing" if state.observation.sts is None else "ordinal_unknown"
         return Hold.from_reasons(Reason(code, f"The cluster has no member with ordinal {options.ordinal}."))
@@ -75,13 +81,13 @@ def _choose_action(state: ReplaceState, options: ReplaceOptions) -> Action:
     membership = target.membership
     record = target.record
     if record is None or record.phase == PHASE_DONE:
-        return _decide_start_or_finish(state, options, membership, record)
+        return _start_or_finish_replacement(state, options, membership, record)
     if record.ordinal != options.ordinal:
-        return Hold.from_reasons(build_unfinished_reason(record))
+        return Hold.from_reasons(build_unfinished_replacement_reason(record))
     if record.source is not None:
-        return _decide_during_write_pause(state, options, membership, record)
+        return _choose_action_during_write_pause(state, options, membership, record)
     if record.phase == PHASE_RELEASED:
-        return _decide_member_rejoin(state, options, membership, record)
+        return _choose_action_for_rejoining_member(state, options, membership, record)
     is_data_checked = _is_data_completeness_known(membership.member, state.observation)
     if (
         record.phase == PHASE_HELD
@@ -97,13 +103,13 @@ def _choose_action(state: ReplaceState, options: ReplaceOptions) -> Action:
     if blockers:
         return wait_or_time_out(state, options, *blockers)
     if record.phase == PHASE_HELD:
-        return _decide_member_removal(state, options, membership, record)
+        return _choose_action_to_remove_member(state, options, membership, record)
     if record.phase == PHASE_SEEDED:
-        return seed.decide_seed_handover(state, options, membership.member, record)
-    return _decide_old_pvc_release(state, options, membership, record)
+        return seed.choose_action_to_switch_to_clone(state, options, membership.member, record)
+    return _choose_action_to_delete_old_pvc(state, options, membership, record)
 
 
-class TargetMember(t.NamedTuple):
+class MemberToReplace(t.NamedTuple):
     """The member whose volume is replaced, with its StatefulSet and the replacement's stored progress."""
 
     sts: StatefulSetView
@@ -111,14 +117,14 @@ class TargetMember(t.NamedTuple):
     record: ReplacementRecord | None
 
 
-def find_target_member(state: ReplaceState, options: ReplaceOptions) -> TargetMember | None:
+def find_member_to_replace(state: ReplaceState, options: ReplaceOptions) -> MemberToReplace | None:
     """Return the member to replace, or None if the StatefulSet or the member does not exist."""
     sts = state.observation.sts
     member = members.find_member(state.observation, options.ordinal)
     if sts is None or member is None:
         return None
     record = names.parse_replacement_annotation(sts.annotations)
-    return TargetMember(sts, build_raft_membership(member, state.observation, state.health), record)
+    return MemberToReplace(sts, build_raft_membership(member, state.observation, state.health), record)
 
 
 def read_replacement_record(state: ReplaceState) -> ReplacementRecord:
@@ -134,7 +140,7 @@ def read_replacement_record(state: ReplaceState) -> ReplacementRecord:
     return record or names.UNREADABLE_REPLACEMENT
 
 
-def build_unfinished_reason(record: ReplacementRecord) -> Reason:
+def build_unfinished_replacement_reason(record: ReplacementRecord) -> Reason:
     """Return the error that says that another member's replacement must finish first."""
     problem = f"the replacement of member {record.ordinal} has not finished"
     if record.ordinal < 0:
@@ -176,7 +182,7 @@ def is_already_replaced(membership: RaftMembership, record: ReplacementRecord | 
     return membership.is_serving
 
 
-def _decide_start_or_finish(
+def _start_or_finish_replacement(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord | None
 ) -> Action:
     if state.history.has_written and (record is not None or membership.is_serving):
@@ -184,15 +190,15 @@ def _decide_start_or_finish(
 
     if is_already_replaced(membership, record) and not options.discard_volume:
         return Done()
-    blockers = list_start_blockers(state, options, membership)
+    blockers = list_reasons_replacement_cannot_start(state, options, membership)
     if blockers:
         return Hold(blockers)
-    if options.use_seed and (wait := seed.wait_for_write_rate(state)):
+    if options.use_seed and (wait := seed.wait_for_write_rate_measurement(state)):
         return wait
-    return WriteNote(build_initial_record(membership.member, state, options))
+    return WriteNote(build_initial_replacement_record(membership.member, state, options))
 
 
-def list_start_blockers(
+def list_reasons_replacement_cannot_start(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership
 ) -> tuple[Reason, ...]:
     """Return every reason why the replacement cannot start; empty if it can."""
@@ -215,7 +221,7 @@ def list_start_blockers(
         blockers += check_replacement_needed(membership, state.health, options)
 
     if options.use_seed:
-        blockers += seed.list_blockers(state, options)
+        blockers += seed.list_reasons_cloning_is_impossible(state, options)
     return tuple(blockers)
 
 
@@ -247,7 +253,7 @@ def check_replacement_needed(
     return [Reason("nothing_to_replace", message, member.ordinal)]
 
 
-def _decide_member_removal(
+def _choose_action_to_remove_member(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
     """Return the next action that takes the member and its old volume out of service.
@@ -267,7 +273,7 @@ def _decide_member_removal(
                 record,
                 "unexpectedly got a different PVC while it was still a raft voter",
             )
-        if pvc_action := retire_pvc(pvc, state):
+        if pvc_action := retain_volume_and_delete_pvc(pvc, state):
             return pvc_action
         if pod is not None and names.has_guard_or_replacement_finalizer(pvc.finalizers):
             return stop_pod(pod, state, options)
@@ -276,16 +282,16 @@ def _decide_member_removal(
 
     if membership.voter_in_groups and not record.by_copy:
         # If no finalizer prevents a new pod, the member leaves the raft groups before its pod is deleted.
-        return _decide_raft_leave(state, options)
+        return _choose_action_to_leave_raft_groups(state, options)
     # The wait comes before the copy, which would otherwise grow too old for the raft log.
-    if wait := message_shards.wait_for_handover(state, options, membership.member):
+    if wait := message_shards.wait_for_shard_leader_failover(state, options, membership.member):
         return wait
     if membership.voter_in_groups:
-        return seed.decide_copy(state, options, pvc, record)
+        return seed.choose_action_to_clone_volume(state, options, pvc, record)
     return WriteNote(record._replace(phase=PHASE_LEFT))
 
 
-def _decide_during_write_pause(
+def _choose_action_during_write_pause(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
     """Return the next action while writes are paused because a healthy member was stopped for cloning.
@@ -306,13 +312,13 @@ def _decide_during_write_pause(
     if source.pod is None:
         return CreatePod(source.ordinal)
 
-    is_source_blocked = write_pause.is_source_blocked(state, source)
+    is_source_blocked = write_pause.is_clone_source_kept_stopped(state, source)
     # If the source stays down, starting the target member on the seed is what restores the majority.
     is_source_lost = source.raft is None and state.stall.stalled_seconds >= options.stuck_timeout
     # The record alone never justifies stopping a target member that is running.
     is_target_stopped = not members.is_pod_running_at_ordinal(state.observation, options.ordinal)
     if record.phase == PHASE_SEEDED and is_target_stopped and (is_source_blocked or is_source_lost):
-        return seed.decide_seed_handover(state, options, membership.member, record)
+        return seed.choose_action_to_switch_to_clone(state, options, membership.member, record)
     if record.phase == PHASE_RELEASED:
         start_action = _ensure_pvc_and_pod(state, options, membership.member)
         if start_action and (is_source_blocked or not isinstance(start_action, Wait)):
@@ -356,7 +362,7 @@ def _ensure_pvc_and_pod(state: ReplaceState, options: ReplaceOptions, member: Me
     return CreatePod(member.ordinal) if member.pod is None else None
 
 
-def _decide_raft_leave(state: ReplaceState, options: ReplaceOptions) -> Action:
+def _choose_action_to_leave_raft_groups(state: ReplaceState, options: ReplaceOptions) -> Action:
     leader_id = raft_membership.find_common_leader_id(state.health)
     if leader_id is not None and state.stall.stalled_seconds < options.step_timeout:
         return LeaveRaftGroups(leader_id)
@@ -367,7 +373,7 @@ def _decide_raft_leave(state: ReplaceState, options: ReplaceOptions) -> Action:
     )
 
 
-def _decide_old_pvc_release(
+def _choose_action_to_delete_old_pvc(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
     """Return the next action that removes the old pod and PVC of a member that has left the raft groups.
@@ -386,7 +392,7 @@ def _decide_old_pvc_release(
     if pvc is None:
         return WriteNote(record._replace(phase=PHASE_RELEASED))
 
-    if pvc_action := retire_pvc(pvc, state):
+    if pvc_action := retain_volume_and_delete_pvc(pvc, state):
         return pvc_action
     if names.has_guard_or_replacement_finalizer(pvc.finalizers):
         return RemoveFinalizer(pvc)
@@ -394,7 +400,7 @@ def _decide_old_pvc_release(
     return wait_or_time_out(state, options, Reason("claim_terminating", message, options.ordinal))
 
 
-def _decide_member_rejoin(
+def _choose_action_for_rejoining_member(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action:
     """Return the next action while the member joins with its new volume, catches up and stays healthy."""
@@ -409,7 +415,7 @@ def _decide_member_rejoin(
         problem = f"got PersistentVolume {pvc.volume} instead of the copied volume {record.seed}"
         return retry_replacement(member, state, options, record, problem)
     if content.has_all_records(member, state.observation) is False and not is_lagging:
-        return _decide_for_missing_records(member, state, options, record)
+        return _choose_action_for_missing_records(member, state, options, record)
     if (
         raft_membership.is_waiting_for_raft_snapshot(member, state.health)
         and state.stall.stalled_seconds >= options.stuck_timeout
@@ -421,7 +427,7 @@ def _decide_member_rejoin(
             record,
             "has started, but the leader's raft snapshot transfer does not finish",
         )
-    if join_action := _decide_for_stalled_join(state, options, membership, record):
+    if join_action := _choose_action_for_stalled_join(state, options, membership, record):
         return join_action
 
     # Problems of other members that can only be fixed after this replacement has ended.
@@ -453,7 +459,7 @@ def _decide_member_rejoin(
     return WriteNote(final_record)
 
 
-def _decide_for_missing_records(
+def _choose_action_for_missing_records(
     member: Member, state: ReplaceState, options: ReplaceOptions, record: ReplacementRecord
 ) -> Action:
     """Return the next action for a member that is missing records although it has a new volume.
@@ -462,7 +468,9 @@ def _decide_for_missing_records(
     needs a cloned volume and none can be created, the run stops and the member stays a voter.
     """
     problem = "has started with its new volume, but its records differ from those of the other members"
-    blocker = next(seed.list_blockers(state, options), None) if options.use_seed else None
+    blocker = (
+        next(seed.list_reasons_cloning_is_impossible(state, options), None) if options.use_seed else None
+    )
     if blocker:
         return Hold.from_reasons(
             Reason(blocker.code, f"Member {member.ordinal} {problem}. {blocker.message}", member.ordinal)
@@ -470,7 +478,7 @@ def _decide_for_missing_records(
     return retry_replacement(member, state, options, record, problem)
 
 
-def _decide_for_stalled_join(
+def _choose_action_for_stalled_join(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
 ) -> Action | None:
     """Return the action that resolves a stalled join, or None if there is nothing to do now.
@@ -514,7 +522,7 @@ def update_run_history(
     :param call_error: why the previous action's request failed; empty if it did not fail.
     """
     stability = model.update_stability(previous.stability, state.observation, state.health)
-    target = find_target_member(state, options)
+    target = find_member_to_replace(state, options)
     stall_kind = (
         raft_membership.classify_stalled_join(
             target.membership, options.health_limits, options.needs_explicit_join
@@ -538,7 +546,7 @@ def update_run_history(
         stability=model.record_operation_progress(
             previous.stability,
             stability,
-            _list_progress_facts(state, options, stability, stall_kind),
+            _list_reached_milestones(state, options, stability, stall_kind),
             did_write,
         ),
         has_written=previous.has_written or did_write,
@@ -549,7 +557,7 @@ def update_run_history(
     )
 
 
-def _list_progress_facts(
+def _list_reached_milestones(
     state: ReplaceState, options: ReplaceOptions, stability: model.Stability, stall_kind: str
 ) -> t.Iterator[model.ProgressFact]:
     """Yield the milestones that the replacement has reached.
@@ -557,7 +565,7 @@ def _list_progress_facts(
     The caller counts a milestone that it has not seen before as progress. Milestones count again in each
     attempt. A run still cannot go on forever, because the number of attempts is limited.
     """
-    target = find_target_member(state, options)
+    target = find_member_to_replace(state, options)
     if target is None:
         return
 

@@ -22,7 +22,7 @@ NO_REPAIR_MESSAGE = (
 )
 
 
-def can_stay_stopped(member: Member) -> bool:
+def can_keep_member_stopped(member: Member) -> bool:
     """Return whether the member can be kept stopped by keeping its PVC in Terminating.
 
     That needs a finalizer of this collection, which cannot be added once the PVC is terminating.
@@ -48,7 +48,7 @@ def check_message_loss(
     )
 
 
-def build_plan_steps(loss: MessageLoss, statefulset_name: str) -> list[Object]:
+def build_message_loss_plan_steps(loss: MessageLoss, statefulset_name: str) -> list[Object]:
     """Return the plan step that reports the lost messages; empty if no messages are lost."""
     if not loss:
         return []
@@ -57,7 +57,9 @@ def build_plan_steps(loss: MessageLoss, statefulset_name: str) -> list[Object]:
     return [{"step": "discard_messages", "object": pod_names, "why": description, "topics": loss.topics}]
 
 
-def wait_for_handover(state: ReplaceState, options: ReplaceOptions, member: Member) -> Wait | Hold | None:
+def wait_for_shard_leader_failover(
+    state: ReplaceState, options: ReplaceOptions, member: Member
+) -> Wait | Hold | None:
     """Return a Wait until other members have taken over as leaders of the stopped member's message shards.
 
     Return None if the replacement may continue. Return a Hold after a timeout, unless the user has accepted

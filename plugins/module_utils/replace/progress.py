@@ -63,7 +63,7 @@ def build_progress_lines(
     logged: LoggedProgress, state: ReplaceState, options: ReplaceOptions, action: Action
 ) -> tuple[LoggedProgress, list[str]]:
     """Return an updated copy of ``logged``, and the progress lines that have not been logged yet."""
-    target = decide.find_target_member(state, options)
+    target = decide.find_member_to_replace(state, options)
     if target is None:
         return logged, []
 
@@ -88,7 +88,7 @@ def build_progress_lines(
         )
         lines.append(f"{target.sts.name}-{options.ordinal}  {line}, {elapsed}")
 
-    wait_line = _format_wait_line(action, bool(phase))
+    wait_line = _format_waiting_or_stopped_line(action, bool(phase))
     if wait_line and wait_line != logged.last_line:
         lines.append(wait_line)
     return LoggedProgress(
@@ -101,7 +101,9 @@ def _describe_action(action: Action, state: ReplaceState, options: ReplaceOption
     if isinstance(action, WriteNote):
         return _describe_phase_change(action, state)
     if isinstance(action, LeaveRaftGroups):
-        return f"removing the member from the raft groups {_describe_leader_call(action.leader_id, state)}"
+        return (
+            f"removing the member from the raft groups {_describe_request_to_leader(action.leader_id, state)}"
+        )
     if isinstance(action, JoinRaftGroups):
         join_step = (
             "promoting the member to voter"
@@ -110,7 +112,7 @@ def _describe_action(action: Action, state: ReplaceState, options: ReplaceOption
         )
         if action.as_learner:
             join_step = "adding the member as a raft learner"
-        return f"{join_step} {_describe_leader_call(action.leader_id, state)}"
+        return f"{join_step} {_describe_request_to_leader(action.leader_id, state)}"
     if isinstance(action, CopyVolume):
         pause_notice = (
             "; that member is stopped for the copy, so writes pause" if action.max_stop_seconds else ""
@@ -129,7 +131,7 @@ def _describe_action(action: Action, state: ReplaceState, options: ReplaceOption
     return ACTION_DESCRIPTIONS.get(type(action), "")
 
 
-def _describe_leader_call(leader_id: int, state: ReplaceState) -> str:
+def _describe_request_to_leader(leader_id: int, state: ReplaceState) -> str:
     """Return the end of a progress line, such as "through the leader pc-0".
 
     If the previous request to the leader failed, its error is appended.
@@ -173,7 +175,7 @@ def _describe_phase_change(action: WriteNote, state: ReplaceState) -> str:
     return f"starting to replace the member's PVC{volume_suffix}"
 
 
-def _format_wait_line(action: Action, has_member_line: bool) -> str:
+def _format_waiting_or_stopped_line(action: Action, has_member_line: bool) -> str:
     """Return the line that says why the run waits or has stopped, or an empty string.
 
     A wait is not logged if the member's own progress line already explains it.
@@ -189,7 +191,7 @@ def _format_wait_line(action: Action, has_member_line: bool) -> str:
 
 def summarize_raft_groups(state: ReplaceState, options: ReplaceOptions) -> list[dict[str, t.Any]]:
     """Return each raft group's leader and voters, and the role of the replaced member in that group."""
-    target = decide.find_target_member(state, options)
+    target = decide.find_member_to_replace(state, options)
     if target is None:
         return []
     return [

@@ -26,7 +26,7 @@ from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..operation.stepwise import read_step_options
 from ..volumes import data_annotations_act
 from . import checks, dead_node, dead_node_run, decide, message_shards, seed
-from .act import Replacement, find_message_loss
+from .act import VolumeReplacement, find_message_loss
 from .model import ReplaceOptions, ReplaceState, RunHistory
 from .progress import summarize_raft_groups
 
@@ -80,7 +80,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         self._ctx = ctx
         self._member_name = f"{ctx.name}-{options.ordinal}"
         self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
-        self._replacement = Replacement(
+        self._replacement = VolumeReplacement(
             ctx.kube, run.observer, build_volume_copier(run, self._statefulset), options, fill_mode
         )
         self._message_loss_refusals: list[Refused] = []
@@ -88,7 +88,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
     @cached_property
     def _initial_state(self) -> ReplaceState:
-        return _observe_with_write_rate(self._replacement)
+        return _observe_cluster_and_measure_write_rate(self._replacement)
 
     @property
     def _options(self) -> ReplaceOptions:
@@ -101,13 +101,13 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
     def plan(self) -> Plan:
         """Return the remaining steps of the replacement, including any loss of messages."""
         state, statefulset_name = self._initial_state, self._ctx.name
-        steps = checks.build_plan(state, self._options)
+        steps = checks.build_replacement_plan(state, self._options)
         loss = MessageLoss()
         if steps:
             loss, self._message_loss_refusals = _assess_message_loss(
                 self.run.observer, state.observation, self._options
             )
-        steps = [*message_shards.build_plan_steps(loss, statefulset_name), *steps]
+        steps = [*message_shards.build_message_loss_plan_steps(loss, statefulset_name), *steps]
 
         volumes = self._earlier_retained_volumes = _find_earlier_retained_volumes(
             self._ctx, state, self._options
@@ -121,9 +121,9 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
             "member": self._member_name,
             "plan": steps,
             "concerns": shard_loss.format_message_loss_lines(loss, statefulset_name),
-            **_report_groups_and_volumes(state, self._options, volumes),
+            **_summarize_raft_groups_and_retained_volumes(state, self._options, volumes),
         }
-        is_finished = checks.is_finished(state, self._options)
+        is_finished = checks.is_replacement_finished(state, self._options)
         summary = (
             f"The volume of member {self._member_name}"
             f" {'has already been replaced' if is_finished else 'would be replaced'}."
@@ -142,7 +142,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         for line in self.result["concerns"]:
             self.run.log(line)
 
-    def start(self) -> Replacement:
+    def start(self) -> VolumeReplacement:
         """Return the operation that replaces the volume. The reconcile loop then runs it."""
         return self._replacement
 
@@ -153,7 +153,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
     def update_result(self, loop_result: LoopResult[ReplaceState]) -> None:
         """Report the member's raft groups and the volumes that were retained."""
-        self.result |= _report_groups_and_volumes(
+        self.result |= _summarize_raft_groups_and_retained_volumes(
             loop_result.state, self._options, self._earlier_retained_volumes
         )
 
@@ -181,7 +181,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
             raise Refused(reason.code, message, hint)
 
 
-def _observe_with_write_rate(replacement: Replacement) -> ReplaceState:
+def _observe_cluster_and_measure_write_rate(replacement: VolumeReplacement) -> ReplaceState:
     """Observe the cluster for planning, and return its state.
 
     If a volume will be cloned, also measure the write rate, which determines the copy method.
@@ -191,9 +191,9 @@ def _observe_with_write_rate(replacement: Replacement) -> ReplaceState:
     is_source_stopped = decide.read_replacement_record(state).source is not None
     if (
         options.use_seed
-        and seed.wait_for_write_rate(state)
+        and seed.wait_for_write_rate_measurement(state)
         and not is_source_stopped
-        and not checks.is_finished(state, options)
+        and not checks.is_replacement_finished(state, options)
     ):
         time.sleep(MIN_RATE_SAMPLE_SECONDS)
         state = replacement.observe_once(state.history)
@@ -246,7 +246,7 @@ def _find_earlier_retained_volumes(
     )
 
 
-def _report_groups_and_volumes(
+def _summarize_raft_groups_and_retained_volumes(
     state: ReplaceState, options: ReplaceOptions, earlier_volumes: list[str]
 ) -> Object:
     sts = state.observation.sts
@@ -279,7 +279,7 @@ def replace_member_on_dead_node(
     def check_messages(observation: Observation) -> list[Object]:
         loss, refusals = _assess_message_loss(observer, observation, options)
         raise_first(refusals)
-        return message_shards.build_plan_steps(loss, ctx.name)
+        return message_shards.build_message_loss_plan_steps(loss, ctx.name)
 
     evacuation_result, needs_new_volume = dead_node_run.evacuate_member(
         ctx, dead_node_options, check_messages

@@ -46,7 +46,7 @@ LARGE_DATA_BYTES = 2 << 20  # total size of the records; a 5 MB raft snapshot ha
 FILL_AUTO, FILL_SEED, FILL_JOIN = FILL_MODES = "auto", "seed", "join"
 
 
-def should_use_seed(
+def should_clone_volume(
     fill_mode: str, membership: RaftMembership, observation: Observation, health: Health
 ) -> bool | None:
     """Return whether the member must get a seed (a clone of a healthy volume) instead of an empty volume.
@@ -67,7 +67,7 @@ def should_use_seed(
     return True if would_miss_records else None
 
 
-def is_choice_size_dependent(member: Member, observation: Observation, health: Health) -> bool:
+def does_cloning_depend_on_data_size(member: Member, observation: Observation, health: Health) -> bool:
     """Return whether the amount of data decides between a cloned volume and an empty volume.
 
     Some server versions can transfer small raft snapshots but not large ones. With little data, an empty
@@ -108,17 +108,17 @@ EMPTY_VOLUME_RISKS = {
 }
 
 
-def list_blockers(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+def list_reasons_cloning_is_impossible(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
     """Yield the reasons why no healthy member's volume could be cloned after this member has stopped."""
     yield from (
-        check_requested_source(state, options)
+        check_requested_clone_source(state, options)
         if options.source_ordinal is not None
         else _check_healthy_source_exists(state, options)
     )
-    yield from write_pause.list_blockers(state, options)
+    yield from write_pause.check_required_pause_is_allowed(state, options)
 
 
-def wait_for_write_rate(state: ReplaceState) -> Wait | None:
+def wait_for_write_rate_measurement(state: ReplaceState) -> Wait | None:
     """Return a Wait if the copy method depends on the write rate and the rate is not measured yet."""
     if (
         content.has_incomplete_snapshots(state.observation.snapshot_behavior)
@@ -128,7 +128,7 @@ def wait_for_write_rate(state: ReplaceState) -> Wait | None:
     return None
 
 
-def check_requested_source(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+def check_requested_clone_source(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
     """Yield the reasons why the volume of the member that the user chose cannot be cloned.
 
     Raft lag is not a reason, because a lagging member catches up.
@@ -169,7 +169,7 @@ def _check_healthy_source_exists(state: ReplaceState, options: ReplaceOptions) -
         yield next(iter(incomplete_members.values()), no_source)
 
 
-def decide_copy(
+def choose_action_to_clone_volume(
     state: ReplaceState, options: ReplaceOptions, pvc: Pvc | None, record: ReplacementRecord
 ) -> Action:
     """Return the next action towards cloning a healthy member's volume.
@@ -184,20 +184,20 @@ def decide_copy(
         )
         return wait_or_time_out(state, options, Reason("claim_missing", message, options.ordinal))
 
-    source = _choose_source_member(state, options)
+    source = _choose_member_to_clone(state, options)
     if isinstance(source, Reason):
         return wait_or_time_out(state, options, source)
-    if options.max_write_pause_seconds and (wait := wait_for_write_rate(state)):
+    if options.max_write_pause_seconds and (wait := wait_for_write_rate_measurement(state)):
         return wait
 
-    pause_reason = _check_for_outdated_seeds(options, record) or write_pause.explain_recommended_pause(
-        state, options
-    )
+    pause_reason = _check_for_outdated_clones(
+        options, record
+    ) or write_pause.explain_why_pause_is_recommended(state, options)
     if pause_reason is None:
         return CopyVolume(source)
     pause_blocker = write_pause.check_pause_allowed(state, options, pause_reason)
     if pause_blocker is None:
-        return _decide_copy_with_write_pause(state, options, source)
+        return _choose_action_to_clone_stopped_member(state, options, source)
 
     seeds_in_this_run = record.seeds - (state.history.initial_seed_count or 0)
     if seeds_in_this_run >= MAX_SEEDS_PER_RUN or options.file_copy_bytes is not None:
@@ -205,7 +205,7 @@ def decide_copy(
     return CopyVolume(source)  # the member is already stopped, and the write rate may drop in the meantime
 
 
-def _check_for_outdated_seeds(options: ReplaceOptions, record: ReplacementRecord) -> Reason | None:
+def _check_for_outdated_clones(options: ReplaceOptions, record: ReplacementRecord) -> Reason | None:
     message = (
         f"Every volume copy so far ({record.seeds} in total) became too old before member {options.ordinal}"
         " could start on it: the raft log no longer had the entries needed to catch up."
@@ -213,7 +213,7 @@ def _check_for_outdated_seeds(options: ReplaceOptions, record: ReplacementRecord
     return Reason("log_window", message, options.ordinal) if record.seeds else None
 
 
-def _decide_copy_with_write_pause(
+def _choose_action_to_clone_stopped_member(
     state: ReplaceState, options: ReplaceOptions, preferred_source: Member
 ) -> Action:
     """Return the action that stops a healthy member and copies its volume, which pauses writes.
@@ -225,15 +225,15 @@ def _decide_copy_with_write_pause(
         [member.ordinal for member in state.observation.members] if options.source_ordinal is None else []
     )
     for ordinal in (preferred_source.ordinal, *fallback_ordinals):
-        source = _choose_source_member(state, replace(options, source_ordinal=ordinal))
+        source = _choose_member_to_clone(state, replace(options, source_ordinal=ordinal))
         if isinstance(source, Member) and not members.find_restart_obstacle(source, state.observation):
-            return CopyVolume(source, write_pause.compute_max_stop_seconds(state, options))
+            return CopyVolume(source, write_pause.compute_max_member_downtime_seconds(state, options))
     obstacle = members.find_restart_obstacle(preferred_source, state.observation)
     message = end_sentence(f"Cannot stop member {preferred_source.ordinal} to copy its volume: {obstacle}")
     return wait_or_time_out(state, options, Reason("pause_impossible", message, preferred_source.ordinal))
 
 
-def _choose_source_member(state: ReplaceState, options: ReplaceOptions) -> Member | Reason:
+def _choose_member_to_clone(state: ReplaceState, options: ReplaceOptions) -> Member | Reason:
     """Return the member whose volume to copy, or the Reason why no member is suitable."""
     for group in state.health.groups:
         if not group.writes_possible:
@@ -247,7 +247,7 @@ def _choose_source_member(state: ReplaceState, options: ReplaceOptions) -> Membe
     )
 
 
-def decide_seed_handover(
+def choose_action_to_switch_to_clone(
     state: ReplaceState, options: ReplaceOptions, member: Member, record: ReplacementRecord
 ) -> Action:
     """Return the next action that switches the member to the cloned volume.

@@ -30,7 +30,7 @@ from .model import (
 )
 
 
-def build_initial_record(
+def build_initial_replacement_record(
     member: Member, state: ReplaceState, options: ReplaceOptions, previous: ReplacementRecord | None = None
 ) -> ReplacementRecord:
     """Return the progress record with which a replacement of the member's current PVC starts.
@@ -53,7 +53,7 @@ def build_initial_record(
     )
 
 
-def build_record_patch(
+def build_progress_annotation_patch(
     sts: StatefulSetView, record: ReplacementRecord | None, members: t.Iterable[Member]
 ) -> Object:
     """Return the patch that stores the replacement's progress in an annotation on the StatefulSet.
@@ -81,7 +81,7 @@ def retry_replacement(
     :param problem: what went wrong, worded to follow "Member N".
     """
     if record.rounds < model.MAX_PLAN_ATTEMPTS:
-        new_record = build_initial_record(member, state, options, record)
+        new_record = build_initial_replacement_record(member, state, options, record)
         has_unused_seed = (
             isinstance(state.seed_volume, PersistentVolumeView) and not state.seed_volume.pvc_uid
         )
@@ -99,7 +99,7 @@ def retry_replacement(
     return Hold.from_reasons(Reason("begun_anew", message, member.ordinal))
 
 
-def retire_pvc(pvc: Pvc, state: ReplaceState) -> Action | None:
+def retain_volume_and_delete_pvc(pvc: Pvc, state: ReplaceState) -> Action | None:
     """Return the next action towards deleting the PVC while keeping its PersistentVolume.
 
     The steps are: set the reclaim policy to Retain, add a finalizer, delete the PVC. The finalizer keeps the

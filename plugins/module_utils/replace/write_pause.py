@@ -38,7 +38,7 @@ class PauseEstimate(t.NamedTuple):
     restart_seconds: float  # the last part of the pause, from unblocking until the members follow a leader
 
 
-def estimate_pause(state: ReplaceState, options: ReplaceOptions) -> PauseEstimate:
+def estimate_pause_duration(state: ReplaceState, options: ReplaceOptions) -> PauseEstimate:
     """Estimate how long writes are paused while a healthy member is stopped and its volume is copied."""
     restart_seconds = _estimate_restart_ms(state, options) / 1000
     copy_seconds = (options.file_copy_bytes or 0) / COPY_BYTES_PER_SECOND
@@ -56,7 +56,7 @@ def _estimate_restart_ms(state: ReplaceState, options: ReplaceOptions) -> int:
     return downtime_estimates.estimate_restart_downtime_ms(options.restart_downtime_ms, pods)
 
 
-def explain_required_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
+def explain_why_pause_is_required(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
     """Return why a member must be stopped while its volume is copied, or None if it can keep running."""
     if options.file_copy_bytes is not None:
         size_mib = math.ceil(options.file_copy_bytes / (1 << 20))
@@ -67,14 +67,14 @@ def explain_required_pause(state: ReplaceState, options: ReplaceOptions) -> Reas
     return _check_write_rate(state, options, SEED_AGE_SECONDS)
 
 
-def list_blockers(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+def check_required_pause_is_allowed(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
     """Yield a reason if the copy requires a write pause that is impossible or not allowed."""
-    pause_reason = explain_required_pause(state, options)
+    pause_reason = explain_why_pause_is_required(state, options)
     if pause_reason and (blocker := check_pause_allowed(state, options, pause_reason)):
         yield blocker
 
 
-def explain_recommended_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
+def explain_why_pause_is_recommended(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
     """Return why writes must or should be paused while the volume is copied, or None if there is no need.
 
     A pause is advisable if a copy of a running member's volume may fail verification.
@@ -85,14 +85,14 @@ def explain_recommended_pause(state: ReplaceState, options: ReplaceOptions) -> R
         " member's volume may be incomplete.",
         options.ordinal,
     )
-    return explain_required_pause(state, options) or (
+    return explain_why_pause_is_required(state, options) or (
         None if options.server_syncs_writes else unsynced_reason
     )
 
 
-def explain_planned_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
+def explain_why_writes_will_pause(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
     """Return why writes will be paused, or None if they will continue."""
-    pause_reason = explain_recommended_pause(state, options)
+    pause_reason = explain_why_pause_is_recommended(state, options)
     return pause_reason if pause_reason and not check_pause_allowed(state, options, pause_reason) else None
 
 
@@ -113,12 +113,12 @@ def check_pause_allowed(state: ReplaceState, options: ReplaceOptions, pause_reas
 
     :param pause_reason: why the pause is needed.
     """
-    obstacle = _explain_impossible_pause(state, options)
+    obstacle = _explain_why_pause_is_impossible(state, options)
     if obstacle:
         explanation = end_sentence(f"No other member can be stopped to copy its volume: {obstacle}")
         return replace(pause_reason, message=f"{pause_reason.message} {explanation}")
 
-    estimate = estimate_pause(state, options)
+    estimate = estimate_pause_duration(state, options)
     # The expected time is enough, because the blocker pod expires in time even if the copy does not finish.
     if options.max_write_pause_seconds >= estimate.expected_seconds:
         return None
@@ -130,7 +130,7 @@ def check_pause_allowed(state: ReplaceState, options: ReplaceOptions, pause_reas
     return replace(pause_reason, message=f"{pause_reason.message} {advice}")
 
 
-def _explain_impossible_pause(state: ReplaceState, options: ReplaceOptions) -> str:
+def _explain_why_pause_is_impossible(state: ReplaceState, options: ReplaceOptions) -> str:
     if len(state.observation.members) != REQUIRED_MEMBER_COUNT:
         return f"a write pause needs a cluster of exactly {REQUIRED_MEMBER_COUNT} members"
     if _check_write_rate(
@@ -152,7 +152,7 @@ def _explain_impossible_pause(state: ReplaceState, options: ReplaceOptions) -> s
     return "; ".join(obstacles) if all(obstacles) else ""
 
 
-def require_stoppable_source_pod(source: Member, current_state: ReplaceState) -> Pod:
+def require_clone_source_can_stop(source: Member, current_state: ReplaceState) -> Pod:
     """Check again that the member whose volume is to be copied can be stopped, and return its pod.
 
     :raises Refused: the member has changed since it was chosen, or can no longer be stopped safely.
@@ -177,15 +177,17 @@ def require_stoppable_source_pod(source: Member, current_state: ReplaceState) ->
     return member.pod
 
 
-def compute_max_stop_seconds(state: ReplaceState, options: ReplaceOptions) -> int:
+def compute_max_member_downtime_seconds(state: ReplaceState, options: ReplaceOptions) -> int:
     """Return how many seconds a member may stay stopped while its volume is copied.
 
     This is the write pause that the user allows, minus the time that the member needs to restart.
     """
-    return math.floor(options.max_write_pause_seconds - estimate_pause(state, options).restart_seconds)
+    return math.floor(
+        options.max_write_pause_seconds - estimate_pause_duration(state, options).restart_seconds
+    )
 
 
-def is_source_blocked(state: ReplaceState, source: Member) -> bool:
+def is_clone_source_kept_stopped(state: ReplaceState, source: Member) -> bool:
     """Return whether the member that was stopped for the copy is still blocked from being scheduled."""
     blocker_pod = state.blocker_pod
     if blocker_pod is None or blocker_pod.terminating or blocker_pod.phase in ("Failed", "Succeeded"):

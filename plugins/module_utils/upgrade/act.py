@@ -32,11 +32,11 @@ from .decide import (
     RestoreStrategy,
     UpgradeOptions,
     UpgradeState,
-    decide,
-    update_stability,
+    decide_next_upgrade_action,
+    update_stability_and_progress,
 )
 from .progress import LoggedProgress, build_progress_lines
-from .write_pause import CompanionPod
+from .write_pause import SecondPodToRestart
 
 POLL_SECONDS = 0.5  # raft status cannot be watched, so it is polled at this interval
 RESTART_POLL_SECONDS = 0.7  # the poll interval for a member that is restarting
@@ -49,7 +49,7 @@ NEW_POD_TIMEOUT_SECONDS = 30.0  # for a pod to terminate and its replacement to 
 ENDPOINT_DELAY_SECONDS = 0.07  # Service endpoints lag slightly behind a pod's readiness
 
 
-class Recorder(LoopListener[UpgradeState], t.Protocol):
+class RollingUpdateListener(LoopListener[UpgradeState], t.Protocol):
     """A listener that records the steps of a rolling update, and can ask the update to stop."""
 
     def list_stop_reasons(self) -> tuple[Reason, ...]:
@@ -68,7 +68,7 @@ class RollingUpdate(Operation[UpgradeState]):
     limits: HealthLimits
     options: UpgradeOptions
     lease: LeaseHolder
-    recorder: Recorder
+    recorder: RollingUpdateListener
     progress: ProgressLogger
     state_annotation: str = "rolling"  # the value of the StatefulSet's state annotation during the update
     restart_annotation: str = ""  # the value of the restarting annotation until a restart is done
@@ -88,7 +88,7 @@ class RollingUpdate(Operation[UpgradeState]):
         if previous:
             stability = previous.state.stability
             did_write = previous.did_write
-        stability = update_stability(stability, observation, health, self.options, did_write)
+        stability = update_stability_and_progress(stability, observation, health, self.options, did_write)
         return UpgradeState(observation, health, stability, self.recorder.list_stop_reasons())
 
     def handle_failed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
@@ -101,7 +101,7 @@ class RollingUpdate(Operation[UpgradeState]):
 
     def decide(self, state: UpgradeState) -> Action:
         """Return the next action of the rolling update."""
-        return decide(state, self.options)
+        return decide_next_upgrade_action(state, self.options)
 
     def format_progress_lines(self, state: UpgradeState, action: Action) -> t.Iterable[str]:
         """Return progress lines for what has changed since the last call."""
@@ -154,7 +154,7 @@ class RollingUpdate(Operation[UpgradeState]):
         started_at = time.monotonic()
         baseline: Observation | None = None
         query_raft = ordinal in stability.lagging_ordinals
-        seconds_until_decision = _seconds_until_next_decision(stability, self.options)
+        seconds_until_decision = _compute_seconds_until_next_observation(stability, self.options)
 
         while not self.progress.abandoned:
             watch_seconds = (
@@ -187,7 +187,7 @@ class RollingUpdate(Operation[UpgradeState]):
             self._report_progress(UpgradeState(observation, health, latest_stability))
 
             baseline = baseline or observation
-            if not candidates.is_restart_still_pending(baseline, observation, ordinal):
+            if not candidates.can_keep_waiting_for_restart(baseline, observation, ordinal):
                 break
             query_raft = ordinal in latest_stability.lagging_ordinals and members.is_pod_running_at_ordinal(
                 observation, ordinal
@@ -209,11 +209,13 @@ class RollingUpdate(Operation[UpgradeState]):
         if sts is None:
             return False
         if isinstance(action, ReplacePod) and action.companion:
-            self._replace_pod_with_companion(action, action.companion, state.observation, sts)
+            self._restart_two_members_to_pause_writes(action, action.companion, state.observation, sts)
             return True
         if isinstance(action, ReplacePod) and action.uid:
             # Patch first: the pod's UID precondition would not detect a concurrent change of the StatefulSet.
-            self._patch_statefulset(self._build_state_patch(sts.resource_version, self.state_annotation))
+            self._patch_statefulset(
+                self._build_state_annotation_patch(sts.resource_version, self.state_annotation)
+            )
             self._delete_pod(action.ordinal, action.uid)
             return True
 
@@ -221,7 +223,9 @@ class RollingUpdate(Operation[UpgradeState]):
         if isinstance(action, RestoreStrategy):
             new_state = "done"
             finished_digest = sts.template_hash
-        patch = self._build_state_patch(sts.resource_version, new_state, finished_digest=finished_digest)
+        patch = self._build_state_annotation_patch(
+            sts.resource_version, new_state, finished_digest=finished_digest
+        )
         self._patch_statefulset(
             {**patch, "spec": {"updateStrategy": _build_partition_strategy(action.partition)}}
         )
@@ -231,8 +235,12 @@ class RollingUpdate(Operation[UpgradeState]):
         meta = {"name": f"{self.observer.name}-{ordinal}", "namespace": self.observer.namespace, "uid": uid}
         self.kube.delete({"kind": "Pod", "metadata": meta})
 
-    def _replace_pod_with_companion(
-        self, action: ReplacePod, companion: CompanionPod, observation: Observation, sts: StatefulSetView
+    def _restart_two_members_to_pause_writes(
+        self,
+        action: ReplacePod,
+        companion: SecondPodToRestart,
+        observation: Observation,
+        sts: StatefulSetView,
     ) -> None:
         """Restart two members at the same time, which pauses writes because the quorum is lost.
 
@@ -240,20 +248,22 @@ class RollingUpdate(Operation[UpgradeState]):
         been recreated, because the StatefulSet controller creates no pod while a lower ordinal is not Ready.
         """
         if companion.ordinal < action.ordinal:
-            self._prepare_partition(action, sts, force_partition=companion.needs_partition)
+            self._set_partition_for_member_update(action, sts, force_partition=companion.needs_partition)
             self._delete_pod(action.ordinal, action.uid)
             if self._wait_for_new_pod(observation, action.ordinal, action.uid):
                 self._delete_pod(companion.ordinal, companion.uid)
             return
 
-        self._patch_statefulset(self._build_state_patch(sts.resource_version, self.state_annotation))
+        self._patch_statefulset(
+            self._build_state_annotation_patch(sts.resource_version, self.state_annotation)
+        )
         self._delete_pod(companion.ordinal, companion.uid)
         latest_sts = self._wait_for_new_pod(observation, companion.ordinal, companion.uid)
         if latest_sts:
-            self._prepare_partition(action, latest_sts)
+            self._set_partition_for_member_update(action, latest_sts)
             self._delete_pod(action.ordinal, action.uid)
 
-    def _prepare_partition(
+    def _set_partition_for_member_update(
         self, action: ReplacePod, sts: StatefulSetView, force_partition: bool = False
     ) -> None:
         """Patch the StatefulSet so that the member's next pod gets the update revision.
@@ -272,15 +282,18 @@ class RollingUpdate(Operation[UpgradeState]):
         for _attempt in range(MAX_PATCH_ATTEMPTS):
             try:
                 self._patch_statefulset(
-                    {**self._build_state_patch(sts.resource_version, self.state_annotation), **spec_patch}
+                    {
+                        **self._build_state_annotation_patch(sts.resource_version, self.state_annotation),
+                        **spec_patch,
+                    }
                 )
                 return
             except Conflict:
                 statefulset = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
                 latest = parse_statefulset(statefulset, self.observer.profile) if statefulset else None
-                if latest is None or candidates.get_desired_state(latest) != candidates.get_desired_state(
-                    sts
-                ):
+                if latest is None or candidates.get_editable_statefulset_fields(
+                    latest
+                ) != candidates.get_editable_statefulset_fields(sts):
                     raise
                 sts = latest
 
@@ -293,7 +306,7 @@ class RollingUpdate(Operation[UpgradeState]):
         """
         baseline = observation = self.observer.refresh_pods(observation, query_raft=False)
         deadline = time.monotonic() + NEW_POD_TIMEOUT_SECONDS
-        while time.monotonic() < deadline and candidates.is_restart_still_pending(
+        while time.monotonic() < deadline and candidates.can_keep_waiting_for_restart(
             baseline, observation, ordinal
         ):
             member = members.find_member(observation, ordinal)
@@ -310,7 +323,7 @@ class RollingUpdate(Operation[UpgradeState]):
 
         Return that state, even if the annotations could not be written.
         """
-        state, reason_code = _final_state_for_action(action)
+        state, reason_code = _get_final_state_and_reason(action)
         with contextlib.suppress(PcError):
             self._write_final_state(state, reason_code)
         return state
@@ -341,7 +354,7 @@ class RollingUpdate(Operation[UpgradeState]):
             finished_digest = annotations.get(STAGED_ANNOTATION, "") if state == "done" else ""
             try:
                 self._patch_statefulset(
-                    self._build_state_patch(
+                    self._build_state_annotation_patch(
                         statefulset["metadata"]["resourceVersion"], state, reason_code, finished_digest
                     )
                 )
@@ -349,11 +362,11 @@ class RollingUpdate(Operation[UpgradeState]):
             except Conflict:
                 continue
 
-    def _build_state_patch(
+    def _build_state_annotation_patch(
         self, resource_version: str, state: str, reason_code: str = "", finished_digest: str = ""
     ) -> Object:
         restart_annotation = "" if state == "done" else self.restart_annotation
-        return template.build_state_patch(
+        return template.build_state_annotation_patch(
             resource_version, state, reason_code, finished_digest, restart_annotation
         )
 
@@ -361,7 +374,7 @@ class RollingUpdate(Operation[UpgradeState]):
         self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
 
 
-def _seconds_until_next_decision(stability: Stability, options: UpgradeOptions) -> float:
+def _compute_seconds_until_next_observation(stability: Stability, options: UpgradeOptions) -> float:
     """Return how many seconds may pass before the next full observation of the cluster.
 
     The wait is shorter than usual if a timeout is about to expire.
@@ -379,7 +392,7 @@ def _build_partition_strategy(partition: int) -> Object:
     return {"type": "RollingUpdate", "rollingUpdate": {"partition": partition}}
 
 
-def _final_state_for_action(action: Action) -> tuple[str, str]:
+def _get_final_state_and_reason(action: Action) -> tuple[str, str]:
     """Return the values of the state and reason annotations for an update that ended with this action."""
     if isinstance(action, Hold):
         code = action.reasons[0].code

@@ -21,7 +21,7 @@ from ..operation.model import Stability
 from ..reasons import get_rule
 
 
-def is_restart_still_pending(earlier: Observation, current: Observation, ordinal: int) -> bool:
+def can_keep_waiting_for_restart(earlier: Observation, current: Observation, ordinal: int) -> bool:
     """Return whether the member is still restarting and nothing else has changed since ``earlier``.
 
     Return False if a new decision is needed: the member serves again, its pod has a new error, another
@@ -30,12 +30,12 @@ def is_restart_still_pending(earlier: Observation, current: Observation, ordinal
     if (
         earlier.sts is None
         or current.sts is None
-        or get_desired_state(earlier.sts) != get_desired_state(current.sts)
+        or get_editable_statefulset_fields(earlier.sts) != get_editable_statefulset_fields(current.sts)
     ):
         return False
     for earlier_member, member in zip(earlier.members, current.members, strict=True):
         if member.ordinal != ordinal:
-            if _get_pod_fingerprint(earlier_member) != _get_pod_fingerprint(member):
+            if _get_pod_state_for_comparison(earlier_member) != _get_pod_state_for_comparison(member):
                 return False
             continue
 
@@ -47,7 +47,7 @@ def is_restart_still_pending(earlier: Observation, current: Observation, ordinal
     return True
 
 
-def get_desired_state(sts: StatefulSetView) -> tuple[object, ...]:
+def get_editable_statefulset_fields(sts: StatefulSetView) -> tuple[object, ...]:
     """Return the StatefulSet's template hash, update strategy, partition, replicas and annotations.
 
     Callers compare two such results to detect that the StatefulSet was edited.
@@ -55,11 +55,11 @@ def get_desired_state(sts: StatefulSetView) -> tuple[object, ...]:
     return sts.template_hash, sts.strategy, sts.partition, sts.replicas, dict(sts.annotations)
 
 
-def _get_pod_fingerprint(member: Member) -> tuple[object, ...] | None:
+def _get_pod_state_for_comparison(member: Member) -> tuple[object, ...] | None:
     return (member.pod.uid, member.pod.restart_count, is_serving(member)) if member.pod else None
 
 
-def list_exposed_by_partition(observation: Observation, sts: StatefulSetView) -> list[Member]:
+def list_members_controller_may_replace(observation: Observation, sts: StatefulSetView) -> list[Member]:
     """Return the outdated members whose pods the StatefulSet controller may delete at any moment.
 
     These members are at or above the partition, and their pods are not terminating yet.
@@ -91,7 +91,7 @@ def _is_restarting(member: Member, sts: StatefulSetView, stability: Stability) -
     return not member.pod.ready or member.ordinal in stability.lagging_ordinals
 
 
-def choose_next_member(
+def choose_next_member_to_update(
     health: Health, sts: StatefulSetView, outdated: t.Sequence[Member], leader_last: bool, is_rollback: bool
 ) -> Member:
     """Return the outdated member whose pod is replaced next.
@@ -159,7 +159,7 @@ def find_replaceable_broken_member(
         if reason.member == member.ordinal
     ):
         return None
-    if member.pod.container_running and not _has_quorum_without(member, observation, health):
+    if member.pod.container_running and not _has_quorum_without_member(member, observation, health):
         return None
     return member
 
@@ -175,7 +175,7 @@ def _is_stopping_or_starting(member: Member, sts: StatefulSetView) -> bool:
     return member.pod.terminating or is_up_to_date(member, sts)
 
 
-def _has_quorum_without(member: Member, observation: Observation, health: Health) -> bool:
+def _has_quorum_without_member(member: Member, observation: Observation, health: Health) -> bool:
     """Return whether the other members form a quorum in every raft group.
 
     A voter counts if it follows the leader and has no health problem in that group. Its pod need not be

@@ -25,7 +25,11 @@ from ..operation.model import Hold, Stability, Wait
 from ..reasons import get_rule
 from ..timing import Timing
 from . import candidates
-from .write_pause import CompanionPod, check_raft_log_window, choose_next_rollback_member
+from .write_pause import (
+    SecondPodToRestart,
+    check_member_can_catch_up_after_restart,
+    choose_next_rollback_member,
+)
 
 
 @dataclass(frozen=True)
@@ -69,7 +73,7 @@ class ReplacePod:
     partition: int
     reason: str
     uid: str = ""
-    companion: CompanionPod | None = None
+    companion: SecondPodToRestart | None = None
 
 
 @dataclass(frozen=True)
@@ -118,13 +122,13 @@ NEXT_ACTION_NAMES: t.Mapping[type, str] = {
 }
 
 
-def decide(state: UpgradeState, options: UpgradeOptions) -> Action:
+def decide_next_upgrade_action(state: UpgradeState, options: UpgradeOptions) -> Action:
     """Return the next action of the rolling update.
 
     If the update has stopped making progress, return a Hold instead of another API write. Raising the
     partition is always allowed, because it restarts no member.
     """
-    action = _choose_action(state, options)
+    action = _choose_action_ignoring_stall(state, options)
     if isinstance(action, (ReplacePod, RestoreStrategy)):
         return (
             model.check_for_stall(state.stability.stall, options.step_timeout + options.stable_seconds)
@@ -133,7 +137,7 @@ def decide(state: UpgradeState, options: UpgradeOptions) -> Action:
     return action
 
 
-def _choose_action(state: UpgradeState, options: UpgradeOptions) -> Action:
+def _choose_action_ignoring_stall(state: UpgradeState, options: UpgradeOptions) -> Action:
     sts = state.observation.sts
     if sts is None:
         return Hold.from_reasons(Reason("set_missing", "The StatefulSet does not exist."))
@@ -143,22 +147,22 @@ def _choose_action(state: UpgradeState, options: UpgradeOptions) -> Action:
 
     restarting = candidates.list_restarting_members(state.observation, sts, state.stability)
     if reason := _find_reason_to_raise_partition(state, options, sts, restarting):
-        highest_exposed = candidates.list_exposed_by_partition(state.observation, sts)[-1]
+        highest_exposed = candidates.list_members_controller_may_replace(state.observation, sts)[-1]
         return RaisePartition(members.get_zero_based_ordinal(highest_exposed, sts) + 1, reason)
-    if _has_unstaged_template(sts, options):
+    if _has_unexpected_pod_template(sts, options):
         message = (
             f"The pod template of StatefulSet {sts.name} differs from the template that this operation rolls"
             " out. Another user or tool changed it."
         )
         return Hold.from_reasons(Reason("foreign_change", message))
     return (
-        _decide_during_restart(state, options, sts, restarting)
+        _choose_action_during_restart(state, options, sts, restarting)
         if restarting
-        else _decide_between_restarts(state, options, sts)
+        else _choose_action_between_restarts(state, options, sts)
     )
 
 
-def _has_unstaged_template(sts: StatefulSetView, options: UpgradeOptions) -> bool:
+def _has_unexpected_pod_template(sts: StatefulSetView, options: UpgradeOptions) -> bool:
     """Return whether the StatefulSet's pod template differs from the template that this run rolls out.
 
     The expected template's digest normally comes from an annotation on the StatefulSet. Replacing or
@@ -179,12 +183,12 @@ def _find_reason_to_raise_partition(
     The controller can replace an outdated pod at or above the partition at any moment. Raising the partition
     prevents that.
     """
-    exposed = candidates.list_exposed_by_partition(state.observation, sts)
+    exposed = candidates.list_members_controller_may_replace(state.observation, sts)
     if not exposed:
         return None
     member = exposed[-1]
 
-    if _has_unstaged_template(sts, options):
+    if _has_unexpected_pod_template(sts, options):
         message = (
             f"The StatefulSet controller would restart member {member.ordinal} with a pod template that was"
             " not written by this collection."
@@ -209,7 +213,7 @@ def _find_reason_to_raise_partition(
     return Reason("would_break_quorum", message, member.ordinal)
 
 
-def _decide_during_restart(
+def _choose_action_during_restart(
     state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, restarting: list[Member]
 ) -> Action:
     """Return the next action while a member is restarting, which is usually to wait for that member.
@@ -218,7 +222,7 @@ def _decide_during_restart(
     """
     member = restarting[0]
     is_stuck = len(restarting) == 1 and _is_stuck_on_old_revision(member, sts)
-    repair = _decide_repair(state, options, sts, member if is_stuck else None)
+    repair = _choose_pod_repair_action(state, options, sts, member if is_stuck else None)
     if repair:
         return repair
 
@@ -240,19 +244,21 @@ def _is_stuck_on_old_revision(member: Member, sts: StatefulSetView) -> bool:
     return not members.is_up_to_date(member, sts)
 
 
-def _decide_between_restarts(state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView) -> Action:
+def _choose_action_between_restarts(
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView
+) -> Action:
     health = state.health
     stability = state.stability
     outdated = members.list_outdated_members(state.observation, sts)
     updated_count = len(state.observation.members) - len(outdated)
     next_member = None
     if outdated and (options.max_updated_members is None or updated_count < options.max_updated_members):
-        next_member = candidates.choose_next_member(
+        next_member = candidates.choose_next_member_to_update(
             health, sts, outdated, options.leader_last, options.is_rollback
         )
 
     if health.reasons or stability.lagging_ordinals:
-        repair = _decide_repair(state, options, sts, next_member)
+        repair = _choose_pod_repair_action(state, options, sts, next_member)
         if repair:
             return _check_next_restart_allowed(state, sts) or repair
         lag_reasons = map(_build_not_caught_up_reason, sorted(stability.lagging_ordinals))
@@ -297,20 +303,20 @@ def _check_next_restart_allowed(state: UpgradeState, sts: StatefulSetView) -> Ho
     return Hold(state.write_gap_reasons) if state.write_gap_reasons else None
 
 
-def _decide_repair(
+def _choose_pod_repair_action(
     state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, broken_member: Member | None
 ) -> Action | None:
     """Return the next action that repairs a broken member by replacing its pod, or None if there is none.
 
     During a rollback, any member that is already down may be chosen, not only ``broken_member``.
     """
-    repair = _decide_for_broken_member(state, options, sts, broken_member) if broken_member else None
+    repair = _choose_action_for_broken_member(state, options, sts, broken_member) if broken_member else None
     if repair is None and options.is_rollback:
         return _replace_down_member_in_rollback(state, sts)
     return repair
 
 
-def _decide_for_broken_member(
+def _choose_action_for_broken_member(
     state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, member: Member
 ) -> Action | None:
     """Return the action that replaces a broken member's pod, or a Wait until the other members are stable.
@@ -371,7 +377,7 @@ def _replace_pod_if_safe(
     partition = members.get_zero_based_ordinal(member, sts)
     explanation = "all safety checks passed"
     if options.member_downtime.max_seconds and members.is_serving(member):
-        precaution = check_raft_log_window(
+        precaution = check_member_can_catch_up_after_restart(
             state.observation,
             state.stability,
             member,
@@ -379,7 +385,7 @@ def _replace_pod_if_safe(
             options.max_write_pause_seconds,
             options.is_rollback,
         )
-        if isinstance(precaution, CompanionPod) and member.pod:
+        if isinstance(precaution, SecondPodToRestart) and member.pod:
             explanation = (
                 f"{explanation}; member {precaution.ordinal} is restarted too, to pause writes so that"
                 " neither member falls behind"
@@ -440,7 +446,7 @@ def _wait_or_time_out(state: UpgradeState, options: UpgradeOptions, *reasons: Re
     return model.decide_wait_or_timeout(stability.stall, options.step_timeout, reasons)
 
 
-def update_stability(
+def update_stability_and_progress(
     previous: Stability,
     observation: Observation,
     health: Health,
@@ -455,11 +461,11 @@ def update_stability(
     """
     current = model.update_stability(previous, observation, health)
     return model.record_operation_progress(
-        previous, current, _list_progress_facts(observation, health, current, options), did_write
+        previous, current, _list_reached_milestones(observation, health, current, options), did_write
     )
 
 
-def _list_progress_facts(
+def _list_reached_milestones(
     observation: Observation, health: Health, stability: Stability, options: UpgradeOptions
 ) -> t.Iterator[model.ProgressFact]:
     """Yield the milestones that the update has reached, such as "the cluster is healthy".

@@ -25,7 +25,7 @@ from . import candidates
 AUTO_ORDER = "auto"  # selects the restart order with the shorter expected write gap
 
 
-class Forecast(t.NamedTuple):
+class DisruptionForecast(t.NamedTuple):
     """The raft elections and the write outage that a restart order is expected to cause.
 
     The values are averages, so ``elections`` can be a fraction.
@@ -35,12 +35,12 @@ class Forecast(t.NamedTuple):
     write_gap_ms: int
 
 
-def estimate_order_cost(
+def estimate_restart_order_disruption(
     order: t.Sequence[int],
     member_count: int,
     leader_by_group: t.Mapping[str, int | None],
     costs: RestartCosts,
-) -> Forecast:
+) -> DisruptionForecast:
     """Estimate the raft elections and the write outage caused by restarting the members in this order.
 
     The elections are summed over all raft groups. The write outage is the longest of any one group.
@@ -54,16 +54,16 @@ def estimate_order_cost(
     gaps_ms = []
     for leader in leader_by_group.values():
         if leader in order:
-            group_elections, gap_ms = _estimate_group_cost(
+            group_elections, gap_ms = _estimate_raft_group_disruption(
                 order.index(leader), len(order), member_count, costs
             )
             elections.append(group_elections + extra_elections)
             gaps_ms.append(gap_ms + extra_elections * costs.estimate_election_downtime_ms(member_count - 1))
 
-    return Forecast(round(sum(elections), 2), round(max(gaps_ms, default=0)))
+    return DisruptionForecast(round(sum(elections), 2), round(max(gaps_ms, default=0)))
 
 
-def _estimate_group_cost(
+def _estimate_raft_group_disruption(
     leader_position: int, restart_count: int, member_count: int, costs: RestartCosts
 ) -> tuple[float, float]:
     """Estimate one raft group's number of elections, and its write outage in milliseconds.
@@ -76,7 +76,7 @@ def _estimate_group_cost(
 
     # Each follower is equally likely to win. A new leader that is restarted later causes another election.
     successor_costs = [
-        _estimate_group_cost(position, restart_count, member_count, costs)
+        _estimate_raft_group_disruption(position, restart_count, member_count, costs)
         for position in range(leader_position + 1, restart_count)
     ]
     elections = sum(elections for elections, _gap_ms in successor_costs) / follower_count
@@ -110,7 +110,7 @@ def choose_least_disruptive_order(
     return "leader_last" if has_shorter_gap and not costs.reconnect_seconds else "ordinal"
 
 
-def build_plan(
+def build_rollout_plan(
     observation: Observation,
     health: Health,
     image: str,
@@ -135,7 +135,9 @@ def build_plan(
 
     forecasts = {}
     for name, ordinals in orders.items():
-        forecast = estimate_order_cost(ordinals, len(observation.members), leader_by_group, costs)
+        forecast = estimate_restart_order_disruption(
+            ordinals, len(observation.members), leader_by_group, costs
+        )
         forecasts[name] = {"order": list(ordinals), **forecast._asdict()}
 
     if order == AUTO_ORDER:
@@ -166,7 +168,7 @@ def build_plan(
     return {"order": order, "members": members, "forecast": forecasts, "notes": notes}
 
 
-def format_plan(plan: t.Mapping[str, t.Any]) -> list[str]:
+def format_rollout_plan(plan: t.Mapping[str, t.Any]) -> list[str]:
     """Return the plan as progress lines: one per member, then the forecast and the notes."""
     lines = []
     for member in plan["members"]:
@@ -197,7 +199,7 @@ def _format_forecast(forecast: t.Mapping[str, t.Any]) -> str:
     )
 
 
-def estimate_remaining_cost(
+def estimate_remaining_restart_disruption(
     observation: Observation,
     health: Health,
     group: str,
@@ -210,7 +212,7 @@ def estimate_remaining_cost(
     if observation.sts:
         outdated = cluster_members.list_outdated_members(observation, observation.sts)
         while outdated:
-            member = candidates.choose_next_member(
+            member = candidates.choose_next_member_to_update(
                 health, observation.sts, outdated, leader_last, is_rollback
             )
             order.append(member.ordinal)
@@ -219,7 +221,7 @@ def estimate_remaining_cost(
     leader_by_group = {
         name: leader for name, leader in _get_leader_ordinals(observation, health).items() if name == group
     }
-    forecast = estimate_order_cost(order, len(observation.members), leader_by_group, costs)
+    forecast = estimate_restart_order_disruption(order, len(observation.members), leader_by_group, costs)
     return {"group": group, **forecast._asdict()}
 
 

@@ -29,7 +29,7 @@ IMAGE_PRESENT_REASONS = {
 PULL_CONTAINER = "pull"  # the container's name; an admission webhook may add other containers to the pod
 
 
-class PullStatus(t.NamedTuple):
+class ImagePullStatus(t.NamedTuple):
     """The status of an image pull on one node, with the message that Kubernetes reports.
 
     ``phase`` is ``here`` (pulled), ``coming`` (in progress), ``unavailable`` (the pull failed) or ``failed``
@@ -68,7 +68,7 @@ def qualify_image_name(image: str) -> str:
     return f"docker.io/{image}" if slash else f"docker.io/library/{image}"
 
 
-def build_pull_pod(
+def build_image_puller_pod(
     statefulset: Object, profile: Profile, image: str, node: str, deadline_seconds: int
 ) -> Object:
     """Return a pod that makes the node pull the image, then prints the server version and exits.
@@ -92,13 +92,13 @@ def build_pull_pod(
     }
 
 
-def read_pull_status(pod: Object | None) -> PullStatus:
+def read_image_pull_status(pod: Object | None) -> ImagePullStatus:
     """Return the state of the image pull, based on the status of the pod that pulls the image.
 
     :param pod: the pod, or None if it has been deleted. A deleted pod counts as a failure.
     """
     if pod is None:
-        return PullStatus("failed", "another user or controller deleted the pod")
+        return ImagePullStatus("failed", "another user or controller deleted the pod")
 
     status = pod.get("status", {})
     container_state: Object = get_container_status(pod, PULL_CONTAINER).get("state", {})
@@ -106,18 +106,18 @@ def read_pull_status(pod: Object | None) -> PullStatus:
     reason = waiting.get("reason", "")
     message = waiting.get("message", "")
     if reason in IMAGE_UNAVAILABLE_REASONS:
-        return PullStatus("unavailable", f"{reason}: {message}")
+        return ImagePullStatus("unavailable", f"{reason}: {message}")
 
     if (
         "running" in container_state
         or get_exit_code(pod, PULL_CONTAINER) is not None
         or reason in IMAGE_PRESENT_REASONS
     ):
-        return PullStatus("here")
+        return ImagePullStatus("here")
     if status.get("phase") in ("Failed", "Succeeded"):
-        return PullStatus(
+        return ImagePullStatus(
             "failed", f"{status.get('reason', 'Failed')}: {status.get('message', 'no details were reported')}"
         )
-    return PullStatus(
+    return ImagePullStatus(
         "coming", ": ".join(filter(None, (reason, message))) or "the kubelet has not started the pod yet"
     )

@@ -13,7 +13,7 @@ from ..k8s.client import require_statefulset
 from ..k8s.statefulset_patch import patch_without_restart
 
 
-def set_paused(ctx: ModuleContext) -> dict[str, t.Any]:
+def pause_or_resume_updates(ctx: ModuleContext) -> dict[str, t.Any]:
     """Pause or resume updates by annotating the StatefulSet, and return the module's result.
 
     Conflicts are retried, because every change of the StatefulSet's status creates a new resourceVersion.

@@ -69,13 +69,13 @@ def build_progress_lines(
             started_at.pop(member.ordinal, None)
         phases[member.ordinal] = phase
 
-    wait_line = "" if started_at and not isinstance(action, Hold) else _format_wait_line(action)
+    wait_line = "" if started_at and not isinstance(action, Hold) else _format_waiting_or_stopped_line(action)
     if wait_line and wait_line != logged.last_wait_line:
         lines.append(wait_line)
     return LoggedProgress(phases, started_at, initial_versions, wait_line), lines
 
 
-def _format_wait_line(action: Action) -> str:
+def _format_waiting_or_stopped_line(action: Action) -> str:
     """Return a line that says why the update is waiting or has stopped.
 
     Return an empty string for any other action, and for a wait that another progress line already explains.
@@ -94,7 +94,7 @@ def _format_wait_line(action: Action) -> str:
 StepReceipts = tuple[MemberRestartRecord, ...]
 
 
-def update_step_receipts(
+def update_member_restart_records(
     steps: StepReceipts, observation: Observation, health: Health, stability: Stability, action: Action
 ) -> StepReceipts:
     """Return the steps of the receipt (operation record), updated with the latest observation and action.
@@ -102,16 +102,18 @@ def update_step_receipts(
     Each step records the restart of one member.
     """
     if steps:
-        steps = (*steps[:-1], _record_milestones(steps[-1], observation, health, stability, action))
+        steps = (*steps[:-1], _record_restart_milestones(steps[-1], observation, health, stability, action))
 
     if not isinstance(action, ReplacePod):
         return steps
     if steps and steps[-1].ordinal == action.ordinal and "stable" not in steps[-1].phase_reached_at:
         return steps  # the same member is restarted again within its step
-    return (*steps, _start_step_receipt(action.ordinal, observation, health))
+    return (*steps, _build_member_restart_record(action.ordinal, observation, health))
 
 
-def _start_step_receipt(ordinal: int, observation: Observation, health: Health) -> MemberRestartRecord:
+def _build_member_restart_record(
+    ordinal: int, observation: Observation, health: Health
+) -> MemberRestartRecord:
     member = find_member(observation, ordinal)
     step = MemberRestartRecord(
         ordinal=ordinal,
@@ -146,7 +148,7 @@ def _capture_member_state(member: Member | None, observation: Observation, healt
     return MemberStatus(member.pod.revision, member.pod.image, group_statuses)
 
 
-def _record_milestones(
+def _record_restart_milestones(
     step: MemberRestartRecord, observation: Observation, health: Health, stability: Stability, action: Action
 ) -> MemberRestartRecord:
     if "stable" in step.phase_reached_at:

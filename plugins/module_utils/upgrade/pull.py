@@ -18,7 +18,7 @@ from ..k8s.client import Kube
 from ..server.profiles import Profile, find_server_container
 from ..wait import Clock
 from . import images
-from .images import PULL_POD_LABEL, PullStatus
+from .images import PULL_POD_LABEL, ImagePullStatus
 
 ROLLBACK_PULL_TIMEOUT_SECONDS = 60.0  # for nodes to pull the previous image if they no longer have it
 # A pre-pull pod terminates by itself this long after the timeout, in case no run is left to delete it.
@@ -43,10 +43,10 @@ def pre_pull_image(
     :raises Refused: ``image_unavailable`` or ``image_not_brought``, with the node and Kubernetes' message.
     """
     meta = statefulset["metadata"]
-    _delete_pull_pods(kube, _list_leftover_pull_pods(kube, meta["namespace"], meta["name"]))
+    _delete_image_puller_pods(kube, _list_leftover_image_puller_pods(kube, meta["namespace"], meta["name"]))
     deadline_seconds = max(1, round(timeout)) + POD_DEADLINE_MARGIN_SECONDS
     desired_pods = {
-        node: images.build_pull_pod(statefulset, profile, image, node, deadline_seconds)
+        node: images.build_image_puller_pod(statefulset, profile, image, node, deadline_seconds)
         for node in sorted(set(nodes))
     }
     if not _is_pull_policy_always(kube, desired_pods.values()):
@@ -62,10 +62,10 @@ def pre_pull_image(
     pod_by_node: dict[str, Object] = {}
     try:
         for node, pod in desired_pods.items():
-            pod_by_node[node] = _create_pull_pod(kube, pod, node)
-        return _wait_for_pulls(kube, meta["namespace"], meta["name"], image, pod_by_node, timeout, log)
+            pod_by_node[node] = _create_image_puller_pod(kube, pod, node)
+        return _wait_for_image_pulls(kube, meta["namespace"], meta["name"], image, pod_by_node, timeout, log)
     finally:
-        _delete_pull_pods(kube, pod_by_node.values())
+        _delete_image_puller_pods(kube, pod_by_node.values())
 
 
 def pre_pull_rollback_image(
@@ -89,7 +89,7 @@ def pre_pull_rollback_image(
         log(f"warning: {exc.reason}: {exc}")
 
 
-def _wait_for_pulls(
+def _wait_for_image_pulls(
     kube: Kube,
     namespace: str,
     name: str,
@@ -112,7 +112,7 @@ def _wait_for_pulls(
         for node, pod in pod_by_node.items():
             if node in seconds_by_node:
                 continue
-            status = images.read_pull_status(pod_by_uid.get(pod["metadata"]["uid"]))
+            status = images.read_image_pull_status(pod_by_uid.get(pod["metadata"]["uid"]))
             _raise_if_pull_failed(node, image, status)
             if status.phase == "here":
                 seconds_by_node[node] = round(elapsed, 3)
@@ -135,7 +135,7 @@ def _wait_for_pulls(
         clock.pause(max(0.05, min(1.0, timeout - elapsed)))
 
 
-def _raise_if_pull_failed(node: str, image: str, status: PullStatus) -> None:
+def _raise_if_pull_failed(node: str, image: str, status: ImagePullStatus) -> None:
     if status.phase == "unavailable":
         hint = "Check the image name, the registry and the image pull secret. Nothing was changed."
         raise Refused(
@@ -173,7 +173,7 @@ def _is_pull_policy_always(kube: Kube, pods: t.Iterable[Object]) -> bool:
     return False
 
 
-def _create_pull_pod(kube: Kube, pod: Object, node: str) -> Object:
+def _create_image_puller_pod(kube: Kube, pod: Object, node: str) -> Object:
     try:
         return kube.create(pod)
     except InvalidObject as exc:
@@ -194,12 +194,12 @@ def _is_image_cached_on_node(kube: Kube, node: str, image: str) -> bool:
         return False  # the pre-pull pod will find out
 
 
-def _list_leftover_pull_pods(kube: Kube, namespace: str, name: str) -> list[Object]:
+def _list_leftover_image_puller_pods(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Return the pre-pull pods that an interrupted run left behind."""
     return kube.list_objects("Pod", namespace, f"{PULL_POD_LABEL}={name}").items
 
 
-def _delete_pull_pods(kube: Kube, pods: t.Iterable[Object]) -> None:
+def _delete_image_puller_pods(kube: Kube, pods: t.Iterable[Object]) -> None:
     for pod in pods:
         # A leftover pod terminates by itself. The next run deletes it, and so does deleting the StatefulSet.
         with contextlib.suppress(PcError):

@@ -19,8 +19,8 @@ from ..operation.write_probe import WriteProbe
 from ..volumes.data_annotations import build_pvc_annotations_from_members
 from ..volumes.pvc_writes import write_data_annotations
 from .decide import Action, ReplacePod, UpgradeOptions, UpgradeState
-from .forecast import estimate_remaining_cost
-from .progress import update_step_receipts
+from .forecast import estimate_remaining_restart_disruption
+from .progress import update_member_restart_records
 
 
 class UpgradeRecorder:
@@ -46,7 +46,7 @@ class UpgradeRecorder:
             clients_feel=ctx.profile.client_impact_warning,
         )
 
-    def prepare(self, first_observation: Observation, options: UpgradeOptions) -> None:
+    def record_update_start(self, first_observation: Observation, options: UpgradeOptions) -> None:
         """Record the update's options, start time and members."""
         self._options = options
         ordinals = tuple(member.ordinal for member in first_observation.members)
@@ -68,7 +68,7 @@ class UpgradeRecorder:
         return self._receipt.operation
 
     @property
-    def has_steps(self) -> bool:
+    def has_recorded_restart(self) -> bool:
         """Whether the restart of any member was recorded."""
         return bool(self._receipt.steps)
 
@@ -77,7 +77,7 @@ class UpgradeRecorder:
         if isinstance(action, ReplacePod):
             self._record_member_restart(state, action)
 
-        steps = update_step_receipts(
+        steps = update_member_restart_records(
             self._receipt.steps, state.observation, state.health, state.stability, action
         )
         if steps and self._write_probe:
@@ -91,7 +91,7 @@ class UpgradeRecorder:
         """Emit a Kubernetes Event for a member's restart, and start measuring how long it blocks writes."""
         steps = self._receipt.steps
         if not steps:
-            self._start_forecast_and_probe(state.observation, state.health)
+            self._record_forecast_and_start_test_writes(state.observation, state.health)
 
         is_same_member = bool(steps) and steps[-1].ordinal == action.ordinal
         if self._write_probe and not (is_same_member and action.uid):
@@ -113,9 +113,9 @@ class UpgradeRecorder:
             )
         return ()
 
-    def verify_writes(self) -> tuple[Reason, ...]:
+    def check_for_lost_test_writes(self) -> tuple[Reason, ...]:
         """Stop sending test writes, and return a reason for each acknowledged test write that was lost."""
-        if not self._write_probe or not self.has_steps:
+        if not self._write_probe or not self.has_recorded_restart:
             return ()
         findings = self._write_probe.verify_acknowledged_writes()
         self._receipt = replace(
@@ -136,23 +136,23 @@ class UpgradeRecorder:
             )
             self._warnings += [outcome] if isinstance(outcome, Reason) else []
 
-    def finish_receipt(self, state: str, code: str, ended_at: float) -> Receipt:
+    def record_update_end(self, state: str, code: str, ended_at: float) -> Receipt:
         """Record how the operation ended, and return the final receipt (operation record)."""
         self._receipt = replace(self._receipt, ended=ended_at, state=state, reason=code)
         return self._receipt
 
-    def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
+    def add_warnings(self, concerns: t.Iterable[Reason]) -> None:
         """Add warnings to the receipt (operation record), at most one for each reason code."""
         for concern in concerns:
             if concern.code not in {warning.code for warning in self._warnings}:
                 self._warnings.append(concern)
 
-    def _start_forecast_and_probe(self, observation: Observation, health: Health) -> None:
+    def _record_forecast_and_start_test_writes(self, observation: Observation, health: Health) -> None:
         ctx = self._ctx
         options = self._options
         config_map = observation.sts.config_map if observation.sts else ""
         costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
-        forecast = estimate_remaining_cost(
+        forecast = estimate_remaining_restart_disruption(
             observation, health, ctx.profile.kv_raft_group, options.leader_last, options.is_rollback, costs
         )
         self._receipt = replace(self._receipt, forecast=forecast)
@@ -180,7 +180,7 @@ class UpgradeRecorder:
         warning = receipts_and_events.emit_event(
             self._ctx.kube, {"metadata": meta}, event_type, code, message
         )
-        self.add_concerns([warning] if warning else [])
+        self.add_warnings([warning] if warning else [])
 
 
 def _count_lost_writes(findings: t.Sequence[Reason]) -> int | None:

@@ -48,7 +48,7 @@ def get_member_resources(template: Object) -> Object:
     return find_server_container(template["spec"], names.MEMBER_CONTAINER).get("resources") or {}
 
 
-def copy_with_resources(template: Object, resources: Object) -> Object:
+def copy_pod_with_new_resources(template: Object, resources: Object) -> Object:
     """Return a copy of a pod or pod template in which the server container has these resources."""
     updated = copy.deepcopy(template)
     find_server_container(updated["spec"], names.MEMBER_CONTAINER)["resources"] = resources
@@ -57,9 +57,9 @@ def copy_with_resources(template: Object, resources: Object) -> Object:
 
 def is_resource_only_change(old: Object, new: Object) -> bool:
     """Return whether two pod templates differ in the server container's resources and in nothing else."""
-    is_otherwise_equal = drop_empty_fields(copy_with_resources(old, {}), EMPTY_VALUES) == drop_empty_fields(
-        copy_with_resources(new, {}), EMPTY_VALUES
-    )
+    is_otherwise_equal = drop_empty_fields(
+        copy_pod_with_new_resources(old, {}), EMPTY_VALUES
+    ) == drop_empty_fields(copy_pod_with_new_resources(new, {}), EMPTY_VALUES)
     return is_otherwise_equal and get_member_resources(old) != get_member_resources(new)
 
 
@@ -71,7 +71,7 @@ def _parse_quantities(resources: Object) -> dict[tuple[str, str], t.Any]:
     }
 
 
-def explain_required_restart(old: Object, new: Object) -> str:
+def explain_why_resize_needs_restart(old: Object, new: Object) -> str:
     """Return why this change of resources needs a restart, or an empty string if it does not.
 
     Resizes that the API server rejects are not covered here. A server-side dry run finds those.
@@ -93,7 +93,7 @@ def explain_required_restart(old: Object, new: Object) -> str:
     )
 
 
-def decide(state: StepState, template_digest: str, pod_uids: t.Container[str]) -> Action:
+def decide_next_resize_action(state: StepState, template_digest: str, pod_uids: t.Container[str]) -> Action:
     """Return the next action of an in-place resize of the members' pods.
 
     :param template_digest: the digest of the new pod template, which contains the desired resources.
@@ -126,7 +126,7 @@ def decide(state: StepState, template_digest: str, pod_uids: t.Container[str]) -
 
     desired = get_member_resources(state.statefulset["spec"]["template"])
     if _parse_quantities(desired).items() <= _parse_quantities(get_member_resources(pod)).items():
-        return _decide_after_resize_request(state, pod, desired)
+        return _choose_action_after_resize_request(state, pod, desired)
     if sts.annotations.get(names.PAUSED_ANNOTATION) == "true":
         return Done("No more pods are resized, because updates are paused.")
     return steps.check_health_before_next_step(state) or ResizePod(
@@ -134,7 +134,7 @@ def decide(state: StepState, template_digest: str, pod_uids: t.Container[str]) -
     )
 
 
-def _decide_after_resize_request(state: StepState, pod: Object, desired: Object) -> Action:
+def _choose_action_after_resize_request(state: StepState, pod: Object, desired: Object) -> Action:
     name = pod["metadata"]["name"]
     actual = (
         get_container_status(pod, find_server_container(pod["spec"], names.MEMBER_CONTAINER)["name"]).get(

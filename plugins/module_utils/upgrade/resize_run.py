@@ -32,9 +32,9 @@ def describe_resize_plan(ctx: ModuleContext, statefulset: Object, template: Obje
     old_template = statefulset["spec"]["template"]
     if not resize.is_resource_only_change(old_template, template):
         return []
-    blocker = resize.explain_required_restart(old_template, template) or _find_resize_blocker(
-        ctx, _list_member_pods(ctx, statefulset), template
-    )
+    blocker = resize.explain_why_resize_needs_restart(
+        old_template, template
+    ) or _explain_why_pods_cannot_resize(ctx, _list_member_pods(ctx, statefulset), template)
     if blocker:
         return [f"The members must be restarted to get their new resources: {end_sentence(blocker)}"]
     return [
@@ -67,14 +67,14 @@ def resize_pods_in_place(ctx: ModuleContext, statefulset: Object) -> Object:
         name
         for name, old_template in template_by_revision.items()
         if resize.is_resource_only_change(old_template, template)
-        and not resize.explain_required_restart(old_template, template)
+        and not resize.explain_why_resize_needs_restart(old_template, template)
     }
     pods = [
         pod
         for pod in (_list_member_pods(ctx, statefulset) if resizable_revisions else ())
         if pod["metadata"]["labels"].get(REVISION_LABEL) in resizable_revisions
     ]
-    if not pods or _find_resize_blocker(ctx, pods, template):
+    if not pods or _explain_why_pods_cannot_resize(ctx, pods, template):
         return {}
 
     operation = InPlaceResize(
@@ -89,7 +89,7 @@ def _list_member_pods(ctx: ModuleContext, statefulset: Object) -> list[Object]:
     )
 
 
-def _find_resize_blocker(ctx: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
+def _explain_why_pods_cannot_resize(ctx: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
     """Return why one of the pods cannot be resized in place, or an empty string if all of them can.
 
     A server-side dry run detects an API server that is too old, a change of the QoS class, an exceeded quota
@@ -112,7 +112,7 @@ def _request_resize(ctx: ModuleContext, pod: Object, resources: Object, dry_run:
     meta = {} if dry_run else {"resourceVersion": pod["metadata"]["resourceVersion"]}
     patch = {
         "metadata": meta,
-        "spec": {"containers": resize.copy_with_resources(pod, resources)["spec"]["containers"]},
+        "spec": {"containers": resize.copy_pod_with_new_resources(pod, resources)["spec"]["containers"]},
     }
     ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], patch, dry_run, subresource="resize")
 
@@ -137,7 +137,7 @@ class InPlaceResize(StepwiseOperation):
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action of the in-place resize."""
-        return resize.decide(state, self._template_digest, self._pod_uids)
+        return resize.decide_next_resize_action(state, self._template_digest, self._pod_uids)
 
     def apply_write(self, action: WriteAction, state: StepState) -> None:
         """Send the resize request for a ResizePod action. The base class handles all other writes."""

@@ -42,17 +42,17 @@ def plan_restart(observation: Observation, scope: str, ordinals: t.Container[int
     return RestartPlan(
         frozenset(pod_uids),
         " ".join([scope, *pod_uids]),
-        _read_unfinished_restart_uids(observation, scope) is not None,
+        _read_pod_uids_of_interrupted_restart(observation, scope) is not None,
     )
 
 
-def list_already_restarted(observation: Observation, scope: str) -> list[int]:
+def list_already_restarted_ordinals(observation: Observation, scope: str) -> list[int]:
     """Return the ordinals of the members that an interrupted run has restarted within the last hour.
 
     Only a run with the same ``scope`` (for example ``all``) counts. Older restarts are ignored, because the
     user may now be restarting to apply a newer change.
     """
-    planned_uids = _read_unfinished_restart_uids(observation, scope)
+    planned_uids = _read_pod_uids_of_interrupted_restart(observation, scope)
     if planned_uids is None:
         return []
     return [
@@ -70,7 +70,7 @@ def _is_recently_restarted(pod: Pod, now: float) -> bool:
     return created_at is not None and now - created_at < RESUME_WINDOW_SECONDS and not pod.problem_code
 
 
-def _read_unfinished_restart_uids(observation: Observation, scope: str) -> t.Container[str] | None:
+def _read_pod_uids_of_interrupted_restart(observation: Observation, scope: str) -> t.Container[str] | None:
     """Return the UIDs of the pods that an interrupted run planned to restart.
 
     Return None if no restart with this ``scope`` (for example ``all``) is unfinished.
@@ -79,7 +79,7 @@ def _read_unfinished_restart_uids(observation: Observation, scope: str) -> t.Con
     return fields[1:] if fields[:1] == [scope] else None
 
 
-def select_ordinals(observation: Observation, ordinal: int | None) -> list[int]:
+def select_ordinals_to_restart(observation: Observation, ordinal: int | None) -> list[int]:
     """Return the ordinals to restart: the given ordinal, or all ordinals if it is None.
 
     :raises Refused: the cluster has no members, or no member with this ordinal.

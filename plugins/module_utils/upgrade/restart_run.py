@@ -50,13 +50,15 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
         with run_with_lease(ctx, operation):
             pass
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    observation, health = stage.observe_settled_health(ctx, records_installs=not ctx.check_mode)
+    observation, health = stage.observe_health_after_transient_problems(
+        ctx, records_installs=not ctx.check_mode
+    )
     return (_run_drain if params["nodes"] else _run_restart)(
-        ctx, InitialState(statefulset, observation, health), progress
+        ctx, ClusterStateBeforeRestart(statefulset, observation, health), progress
     )
 
 
-class InitialState(t.NamedTuple):
+class ClusterStateBeforeRestart(t.NamedTuple):
     """The state of the cluster before the restart or drain changes anything."""
 
     statefulset: Object  # the raw API object
@@ -64,11 +66,13 @@ class InitialState(t.NamedTuple):
     health: Health
 
 
-def _run_restart(ctx: ModuleContext, initial: InitialState, progress: Progress) -> dict[str, t.Any]:
+def _run_restart(
+    ctx: ModuleContext, initial: ClusterStateBeforeRestart, progress: Progress
+) -> dict[str, t.Any]:
     observation, ordinal = initial.observation, ctx.params["ordinal"]
-    requested = restart.select_ordinals(observation, ordinal)
+    requested = restart.select_ordinals_to_restart(observation, ordinal)
     scope = "all" if ordinal is None else str(ordinal)
-    already_restarted = restart.list_already_restarted(observation, scope)
+    already_restarted = restart.list_already_restarted_ordinals(observation, scope)
     restart_plan = restart.plan_restart(
         observation, scope, [candidate for candidate in requested if candidate not in already_restarted]
     )
@@ -86,7 +90,9 @@ def _run_restart(ctx: ModuleContext, initial: InitialState, progress: Progress) 
     return _plan_and_restart_pods(ctx, initial, restart_plan, "restart", progress)
 
 
-def _run_drain(ctx: ModuleContext, initial: InitialState, progress: Progress) -> dict[str, t.Any]:
+def _run_drain(
+    ctx: ModuleContext, initial: ClusterStateBeforeRestart, progress: Progress
+) -> dict[str, t.Any]:
     """Restart the members on the given nodes. The nodes are cordoned, so the new pods start elsewhere."""
     observation, cordon = initial.observation, ctx.params["cordon"]
     node_names = sorted(set(ctx.params["nodes"]))
@@ -124,7 +130,7 @@ def _run_drain(ctx: ModuleContext, initial: InitialState, progress: Progress) ->
 
 
 def _check_preconditions(
-    ctx: ModuleContext, initial: InitialState, restart_plan: restart.RestartPlan
+    ctx: ModuleContext, initial: ClusterStateBeforeRestart, restart_plan: restart.RestartPlan
 ) -> list[Refused]:
     """Return the failed preconditions of a restart.
 
@@ -152,7 +158,7 @@ def _check_preconditions(
 
 def _plan_and_restart_pods(
     ctx: ModuleContext,
-    initial: InitialState,
+    initial: ClusterStateBeforeRestart,
     restart_plan: restart.RestartPlan,
     operation: str,
     progress: Progress,
@@ -162,10 +168,10 @@ def _plan_and_restart_pods(
     image, config_map, digest = (sts.image, sts.config_map, sts.template_hash) if sts else ("", "", "")
     costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
     ordinals = restart_plan.list_pending_ordinals(observation)
-    plan = forecast.build_plan(
+    plan = forecast.build_rollout_plan(
         observation, initial.health, image, "leader_last", costs, ctx.profile.client_impact_warning, ordinals
     )
-    for line in forecast.format_plan(plan):
+    for line in forecast.format_rollout_plan(plan):
         progress.log(line)
 
     # A restart changes the update strategy only if the user set a partition, or to finish an earlier update.
@@ -197,7 +203,7 @@ def _cordon_nodes(ctx: ModuleContext, layout: drain.NodeLayout, node_names: t.It
 
 
 def _build_nothing_to_drain_result(
-    initial: InitialState, node_names: list[str], did_cordon: bool
+    initial: ClusterStateBeforeRestart, node_names: list[str], did_cordon: bool
 ) -> dict[str, t.Any]:
     reason = Reason(
         "node_without_member", f"There is nothing to drain: no member runs on {', '.join(node_names)}."

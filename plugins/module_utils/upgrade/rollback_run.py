@@ -17,7 +17,7 @@ from ..operation.run_context import run_with_lease
 from ..server import versions
 from . import stage
 from .pull import pre_pull_rollback_image
-from .run import build_no_rollback_result, build_upgrade_options, run_rollout
+from .run import build_nothing_to_roll_back_result, build_upgrade_options, run_rollout
 
 
 def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -25,13 +25,13 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     kube = ctx.kube
     statefulset = require_statefulset(kube, ctx.namespace, ctx.name)
     if ctx.params["unfinished_only"] and not history.has_unfinished_rollout(statefulset):
-        return build_no_rollback_result(ctx)
+        return build_nothing_to_roll_back_result(ctx)
     revisions = history.list_owned_revisions(
         kube.list_objects("ControllerRevision", ctx.namespace).items, statefulset
     )
     target = history.choose_rollback_revision(revisions, statefulset, ctx.params["revision"])
     template = history.get_revision_template(target)
-    staged = stage.dry_run_template(
+    staged = stage.dry_run_pod_template_patch(
         kube,
         statefulset,
         template,
@@ -58,7 +58,7 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
         [
             *storage_format_errors,
             *stage.check_pods_can_start(kube, staged, rebuilt_config_maps, template_description),
-            *stage.check_peer_count(kube, ctx.profile, staged),
+            *stage.check_rollback_config_member_count(kube, ctx.profile, staged),
         ]
     )
     change = active_config.TemplateChange(kube, ctx.profile, statefulset, template, rebuilt_config_maps)
@@ -92,7 +92,7 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
                 rebuilt_config_maps or stage.build_rollback_config_map(kube, spec, template),
                 force=False,
             )
-            stage.write_template(kube, staged)
+            stage.write_pod_template(kube, staged)
 
     def build_options(observation: Observation) -> t.Any:
         return build_upgrade_options(ctx, False, None, is_rollback=True)

@@ -31,8 +31,8 @@ from .decide import (
     RestoreStrategy,
     UpgradeOptions,
     UpgradeState,
-    decide,
-    update_stability,
+    decide_next_upgrade_action,
+    update_stability_and_progress,
 )
 from .recorder import UpgradeRecorder
 from .restart import RestartPlan, plan_restart
@@ -104,7 +104,7 @@ def _adapt_options_to_cluster(
     return replace(options, member_downtime=downtime_estimates.compute_downtime_limits(downtime_ms, receipts))
 
 
-def build_no_rollback_result(ctx: ModuleContext) -> dict[str, t.Any]:
+def build_nothing_to_roll_back_result(ctx: ModuleContext) -> dict[str, t.Any]:
     """Return the module result for the case that there is nothing to roll back.
 
     The result still reports the cluster's health.
@@ -113,7 +113,7 @@ def build_no_rollback_result(ctx: ModuleContext) -> dict[str, t.Any]:
         "nothing_unfinished",
         "There is no unfinished update to roll back: the last update finished, or none was started.",
     )
-    observation, health = stage.observe_settled_health(ctx, records_installs=False)
+    observation, health = stage.observe_health_after_transient_problems(ctx, records_installs=False)
     return {
         "changed": False,
         "state": "done",
@@ -145,17 +145,17 @@ def run_rollout(
     :raises Refused: the operation stopped for any reason other than a pause by the user.
     """
     if ctx.check_mode:
-        return run_procedure(_Rollout(ctx, build_options, state, operation, restart_plan))
+        return run_procedure(_RolloutProcedure(ctx, build_options, state, operation, restart_plan))
 
     validate_timing_options(ctx)
-    rollout = _Rollout(ctx, build_options, state, operation, restart_plan)
+    rollout = _RolloutProcedure(ctx, build_options, state, operation, restart_plan)
     rollout.changed = changed
     result = run_procedure(rollout)
     did_close_ports = close_unused_engine_ports(ctx.kube, ctx.profile, ctx.namespace, ctx.name)
     return {**result, "changed": result["changed"] or did_close_ports}
 
 
-class _Rollout(Procedure[UpgradeState]):
+class _RolloutProcedure(Procedure[UpgradeState]):
     """One run of a rolling update. Upgrades, rollbacks, restarts and drains all use this class."""
 
     always_loops = True
@@ -190,8 +190,10 @@ class _Rollout(Procedure[UpgradeState]):
 
         health = evaluation.evaluate_health(observation, ctx.health_limits())
         options = _adapt_options_to_cluster(ctx, observation, self._build_options(observation))
-        action = decide(
-            UpgradeState(observation, health, update_stability(Stability(), observation, health, options)),
+        action = decide_next_upgrade_action(
+            UpgradeState(
+                observation, health, update_stability_and_progress(Stability(), observation, health, options)
+            ),
             options,
         )
         preview: dict[str, t.Any] = {
@@ -221,7 +223,7 @@ class _Rollout(Procedure[UpgradeState]):
             ),
             staged_digest=observation.sts.annotations.get(STAGED_ANNOTATION, "") if observation.sts else "",
         )
-        self._recorder.prepare(observation, options)
+        self._recorder.record_update_start(observation, options)
         self._rolling_update = RollingUpdate(
             ctx.kube,
             self._observer,
@@ -243,7 +245,7 @@ class _Rollout(Procedure[UpgradeState]):
         """
         self._final_state = self._rolling_update.record_final_state(ended.action)
         self._recorder.annotate_pvcs(ended)
-        self._lost_writes = self._recorder.verify_writes()
+        self._lost_writes = self._recorder.check_for_lost_test_writes()
 
         observation = ended.state.observation
         # This run blocked evictions itself, and allows them again before it returns.
@@ -256,14 +258,16 @@ class _Rollout(Procedure[UpgradeState]):
 
     def describe_end(self, ended: LoopResult[UpgradeState]) -> Ending:
         """Return the outcome of a finished update, which is a failure if an acknowledged write was lost."""
-        return self._build_ending((), self._lost_writes)
+        return self._build_outcome((), self._lost_writes)
 
     def describe_stop(self, hold: Hold) -> Ending:
         """Return the outcome of an update that stopped. A pause that the user requested is not a failure."""
         is_plain_pause = self._final_state == "paused" and not self._lost_writes
-        return self._build_ending(hold.reasons, () if is_plain_pause else (*self._lost_writes, *hold.reasons))
+        return self._build_outcome(
+            hold.reasons, () if is_plain_pause else (*self._lost_writes, *hold.reasons)
+        )
 
-    def _build_ending(self, stop_reasons: t.Sequence[Reason], failures: t.Sequence[Reason]) -> Ending:
+    def _build_outcome(self, stop_reasons: t.Sequence[Reason], failures: t.Sequence[Reason]) -> Ending:
         return Ending(
             self._final_state,
             f"Operation {self._recorder.operation_id} ended in state {self._final_state}.",
@@ -278,15 +282,15 @@ class _Rollout(Procedure[UpgradeState]):
         A receipt is stored if the run restarted a member, or if the run changed something and then failed.
         """
         has_failed = ending.state == "failed" or ending.error is not None
-        return self._recorder.has_steps or (self.changed and has_failed)
+        return self._recorder.has_recorded_restart or (self.changed and has_failed)
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
         """Return the receipt (operation record) that was collected during the update."""
-        return self._recorder.finish_receipt(ending.state, ending.code, ended_at)
+        return self._recorder.record_update_end(ending.state, ending.code, ended_at)
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
         """Add warnings to the receipt (operation record), which is part of the module's result."""
-        self._recorder.add_concerns(concerns)
+        self._recorder.add_warnings(concerns)
         self.result["receipt"] = self._recorder.receipt
 
 

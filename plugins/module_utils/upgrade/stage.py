@@ -70,7 +70,7 @@ class StagedTemplate:
         ) and not views.is_template_from_last_rollout(self.statefulset)
 
 
-def dry_run_template(
+def dry_run_pod_template_patch(
     kube: Kube, statefulset: Object, template: Object, options: StageOptions
 ) -> StagedTemplate:
     """Build the patch that writes the new pod template, and test it with a server-side dry run.
@@ -79,7 +79,7 @@ def dry_run_template(
     """
 
     def build_patch(digest: str) -> Object:
-        return upgrade_template.build_staging_patch(
+        return upgrade_template.build_template_patch_without_restart(
             statefulset,
             template,
             digest,
@@ -163,7 +163,7 @@ def check_pods_can_start(
     return refusals
 
 
-def check_peer_count(kube: Kube, profile: Profile, staged: StagedTemplate) -> list[Refused]:
+def check_rollback_config_member_count(kube: Kube, profile: Profile, staged: StagedTemplate) -> list[Refused]:
     """Return an error if the rollback revision's configuration is for a different number of members."""
     current_name, target_name = (
         views.find_config_volume(statefulset["spec"]["template"])["configMap"].get("name")
@@ -193,7 +193,9 @@ def check_peer_count(kube: Kube, profile: Profile, staged: StagedTemplate) -> li
     ]
 
 
-def observe_settled_health(ctx: ModuleContext, records_installs: bool) -> tuple[Observation, Health]:
+def observe_health_after_transient_problems(
+    ctx: ModuleContext, records_installs: bool
+) -> tuple[Observation, Health]:
     """Return an observation and its health, after waiting briefly for transient problems to clear."""
     limits = ctx.health_limits()
     observer = ctx.new_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
@@ -308,7 +310,7 @@ def apply_config_maps(
         kube.apply(config_map, dry_run=dry_run, force=force)
 
 
-def write_template(kube: Kube, staged: StagedTemplate) -> Object:
+def write_pod_template(kube: Kube, staged: StagedTemplate) -> Object:
     """Patch the StatefulSet with the staged pod template, and return the updated StatefulSet."""
     meta = staged.statefulset["metadata"]
     return kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], staged.patch)

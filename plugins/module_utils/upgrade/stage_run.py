@@ -21,11 +21,11 @@ from ..operation.run_context import run_with_lease
 from ..progress import Progress
 from . import resize_run, stage
 from . import template as upgrade_template
-from .forecast import build_plan, format_plan
+from .forecast import build_rollout_plan, format_rollout_plan
 from .pull import pre_pull_image
 
 
-def stage_template(ctx: ModuleContext) -> dict[str, t.Any]:
+def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     """Write a new pod template to the StatefulSet without restarting a pod, and return the result.
 
     The template is checked first, and its image is pulled on the members' nodes.
@@ -53,18 +53,22 @@ def stage_template(ctx: ModuleContext) -> dict[str, t.Any]:
         config_maps[-1]["metadata"]["name"] if config_maps else "",
     )
     options = stage.StageOptions(params["allow_downgrade"], params["allow_unknown_version"])
-    staged = stage.dry_run_template(kube, statefulset, template, options)
+    staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
     config_maps = [*config_maps, *rebuilt_config_maps]
-    observation, health = stage.observe_settled_health(ctx, records_installs=not ctx.check_mode)
+    observation, health = stage.observe_health_after_transient_problems(
+        ctx, records_installs=not ctx.check_mode
+    )
     costs = read_restart_costs(kube, ctx.namespace, observation, ctx.profile, config_map_name)
     container = views.find_server_container(
         staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
     )
-    plan = build_plan(
+    plan = build_rollout_plan(
         observation, health, container["image"], params["order"], costs, ctx.profile.client_impact_warning
     )
     if plan["order"] == "leader_last":
-        staged = stage.dry_run_template(kube, statefulset, template, replace(options, leader_last=True))
+        staged = stage.dry_run_pod_template_patch(
+            kube, statefulset, template, replace(options, leader_last=True)
+        )
     warnings: list[str] = []
     if staged.changed:
         change = active_config.TemplateChange(
@@ -85,7 +89,7 @@ def stage_template(ctx: ModuleContext) -> dict[str, t.Any]:
             ]
         )
         warnings = change.open_engine_port(dry_run=True)
-        for line in format_plan(plan):
+        for line in format_rollout_plan(plan):
             progress.log(line)
         if not ctx.check_mode:
             _pull_image_and_write_template(ctx, observation, staged, config_maps, change, progress)
@@ -155,4 +159,4 @@ def _pull_image_and_write_template(
         change.open_engine_port(dry_run=False)
         # Write the ConfigMaps first, so that no revision ever refers to a ConfigMap that does not exist.
         stage.apply_config_maps(ctx.kube, config_maps, ctx.params["force"])
-        stage.write_template(ctx.kube, staged)
+        stage.write_pod_template(ctx.kube, staged)

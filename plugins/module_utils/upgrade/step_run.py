@@ -14,7 +14,7 @@ from .resize_run import resize_pods_in_place
 from .run import build_upgrade_options, run_rollout, validate_timing_options
 
 
-def step_partition(ctx: ModuleContext) -> dict[str, t.Any]:
+def update_requested_members(ctx: ModuleContext) -> dict[str, t.Any]:
     """Update members to the new pod template, and return the module's result.
 
     The module option ``to`` sets how many members are updated, for example ``next`` or ``all``.

@@ -59,9 +59,7 @@ def build_updated_template(
     if params.get("resources") is not None:
         container["resources"] = validate_resources("resources", params["resources"])
 
-    if params.get("probes") is not None and not _has_probes_of_first_release(
-        spec, template, params["probes"]
-    ):
+    if params.get("probes") is not None and not _has_legacy_probes(spec, template, params["probes"]):
         probes = render.build_probes(
             spec.profile, params["probes"], versions.parse_image_version(container["image"])
         )
@@ -91,7 +89,7 @@ def build_updated_template(
     return updated
 
 
-def _has_probes_of_first_release(spec: ClusterSpec, template: Object, option: str | Options) -> bool:
+def _has_legacy_probes(spec: ClusterSpec, template: Object, option: str | Options) -> bool:
     """Return whether the template still has the probes that this collection's first release generated.
 
     The comparison uses the given ``probes`` option. Such probes are left unchanged, because adding the newer
@@ -103,10 +101,10 @@ def _has_probes_of_first_release(spec: ClusterSpec, template: Object, option: st
     first_release_probes = render.build_probes(
         spec.profile, option, versions.parse_image_version(container["image"]), config.FIRST_GENERATION
     )
-    return _probes_with_defaults(container) == _probes_with_defaults(first_release_probes)
+    return _get_probes_with_defaults(container) == _get_probes_with_defaults(first_release_probes)
 
 
-def _probes_with_defaults(container: Object) -> Object:
+def _get_probes_with_defaults(container: Object) -> Object:
     probes = {kind: {**PROBE_DEFAULTS, **container[kind]} for kind in PROBE_FIELDS if kind in container}
     for probe in probes.values():
         if "httpGet" in probe:
@@ -185,7 +183,7 @@ def parse_server_config(spec: ClusterSpec, data: t.Mapping[str, str]) -> dict[st
         ) from exc
 
 
-def build_staging_patch(
+def build_template_patch_without_restart(
     statefulset: Object,
     template: Object,
     digest: str,
@@ -247,7 +245,7 @@ def build_merge_patch(old: object, new: object) -> t.Any:
     return patch
 
 
-def build_state_patch(
+def build_state_annotation_patch(
     resource_version: str,
     state: str,
     reason_code: str = "",

@@ -21,7 +21,7 @@ from ..operation.model import Hold, Stability, Wait
 REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, restarting two members is not enough to pause writes
 
 
-class CompanionPod(t.NamedTuple):
+class SecondPodToRestart(t.NamedTuple):
     """The pod of a second member, which restarts at the same time as the member that is updated.
 
     With two of three members down, writes pause. ``needs_partition`` is True if the StatefulSet's partition
@@ -48,24 +48,25 @@ def choose_next_rollback_member(
     """
     if content.check_write_rate(
         stability.write_rate, observation.snapshot_behavior, member.ordinal, downtime_seconds
-    ) is None or _choose_companion_pod(observation, member):
+    ) is None or _choose_second_pod_to_restart(observation, member):
         return member
     highest = outdated[-1]
     return (
         highest
-        if members.is_serving(member) and _choose_companion_pod(observation, highest, is_rollback=True)
+        if members.is_serving(member)
+        and _choose_second_pod_to_restart(observation, highest, is_rollback=True)
         else member
     )
 
 
-def check_raft_log_window(
+def check_member_can_catch_up_after_restart(
     observation: Observation,
     stability: Stability,
     member: Member,
     downtime: DowntimeLimits,
     max_pause_seconds: float,
     is_rollback: bool = False,
-) -> Wait | Hold | CompanionPod | None:
+) -> Wait | Hold | SecondPodToRestart | None:
     """Check that the member will be able to catch up from the raft log after its restart.
 
     Return None if the member can restart alone. Return a second pod to restart with it if the member can
@@ -84,7 +85,7 @@ def check_raft_log_window(
     if reason is None:
         return None
 
-    companion = _choose_companion_pod(observation, member, is_rollback)
+    companion = _choose_second_pod_to_restart(observation, member, is_rollback)
     pause_seconds = math.ceil(downtime.max_seconds)
     pause_would_help = (
         companion
@@ -105,9 +106,9 @@ def check_raft_log_window(
     )
 
 
-def _choose_companion_pod(
+def _choose_second_pod_to_restart(
     observation: Observation, member: Member, is_rollback: bool = False
-) -> CompanionPod | None:
+) -> SecondPodToRestart | None:
     """Return a second pod to restart together with ``member`` to pause writes, or None if none fits.
 
     The pod must keep its revision when it is recreated. If several pods do, the pod that leads the fewest
@@ -123,15 +124,15 @@ def _choose_companion_pod(
             continue
         needs_partition = members.can_update_in_any_order(sts) and other.pod.revision != sts.update_revision
         if needs_partition and not (
-            is_rollback and _can_partition_keep_revision(observation, sts, other, member)
+            is_rollback and _would_partition_update_only_member(observation, sts, other, member)
         ):
             continue
         groups_led = sum(view.state == "Leader" for view in (other.raft or {}).values())
-        choices.append((groups_led, CompanionPod(other.ordinal, other.pod.uid, needs_partition)))
+        choices.append((groups_led, SecondPodToRestart(other.ordinal, other.pod.uid, needs_partition)))
     return min(choices)[1] if choices else None
 
 
-def _can_partition_keep_revision(
+def _would_partition_update_only_member(
     observation: Observation, sts: StatefulSetView, companion: Member, member: Member
 ) -> bool:
     """Return whether setting the partition to ``member``'s ordinal would update only that member.

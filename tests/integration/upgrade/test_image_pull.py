@@ -52,7 +52,9 @@ def test_an_image_that_a_node_lists_needs_no_pod(stateful_set: Object, space: st
 
 @pytest.mark.usefixtures("forgetful")
 def test_an_image_is_shown_to_be_there_by_a_pod_that_ends(stateful_set: Object, space: str) -> None:
-    left = images.build_pull_pod(stateful_set, CONTRACT, "robustmq/placement-center:0.3.0", node_name(), 60)
+    left = images.build_image_puller_pod(
+        stateful_set, CONTRACT, "robustmq/placement-center:0.3.0", node_name(), 60
+    )
     Kube({}).create(left)
     took, told = bring(stateful_set, "robustmq/placement-center:0.4.0")
     assert 0 < took[node_name()] < 20 and len(told) == 2

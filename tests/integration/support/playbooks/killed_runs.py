@@ -30,7 +30,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepwise import (
     StepwiseOperation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import VolumeReplacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
 
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, kubectl
@@ -80,7 +80,11 @@ def run_until_killed(cluster: Cluster, module: str, kill_points: t.Iterable[str]
 @contextlib.contextmanager
 def kill_after_new_write(kill_points: t.Container[str]) -> t.Iterator[None]:
     """Kill this process with SIGKILL once the API server accepts a write that is not in ``kill_points``."""
-    original_act, original_step, original_request = Replacement.act, StepwiseOperation.act, Kube._request_json
+    original_act, original_step, original_request = (
+        VolumeReplacement.act,
+        StepwiseOperation.act,
+        Kube._request_json,
+    )
     current_action = [""]
 
     def kill_if_new(write: str) -> None:
@@ -96,7 +100,7 @@ def kill_after_new_write(kill_points: t.Container[str]) -> t.Iterator[None]:
             )
         return wrote
 
-    def patched_act(operation: Replacement, action: t.Any, state: t.Any) -> bool:
+    def patched_act(operation: VolumeReplacement, action: t.Any, state: t.Any) -> bool:
         phase = action.record.phase if isinstance(action, WriteNote) and action.record else ""
         current_action[0] = f"{type(action).__name__} {phase}".strip()
         try:
@@ -125,7 +129,7 @@ def kill_after_new_write(kill_points: t.Container[str]) -> t.Iterator[None]:
         return response
 
     with (
-        mock.patch.object(Replacement, "act", patched_act),
+        mock.patch.object(VolumeReplacement, "act", patched_act),
         mock.patch.object(StepwiseOperation, "act", patched_step),
         mock.patch.object(Kube, "_request_json", patched_request),
     ):

@@ -78,7 +78,7 @@ def test_a_cluster_that_hibernated_on_1_33_wakes():
         1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
     )
     assert "foreign_change" not in describe(
-        sleep.decide_wake(
+        sleep.choose_action_to_wake_cluster(
             look(
                 noted={
                     names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(asleep)

@@ -33,7 +33,7 @@ from tests.messages import mentions
 
 from ..membership.looks import PROFILE, describe, look, silent, thing
 
-GOAL = gather.GatherOptions(RestartCosts(2500, PROFILE.election_timeout_range_ms))
+GOAL = gather.GatherLeadersOptions(RestartCosts(2500, PROFILE.election_timeout_range_ms))
 TWO = GOAL._replace(unhealthy_ordinals=frozenset({3}))
 
 
@@ -60,8 +60,8 @@ TWO = GOAL._replace(unhealthy_ordinals=frozenset({3}))
         (look(leaders="112", unschedulable_reasons={2: "cordoned"}), GOAL, "Hold pause_impossible"),
     ],
 )
-def test_who_is_held(seen: StepState, goal: gather.GatherOptions, facts: str) -> None:
-    assert describe(gather.decide(seen, goal)) >= set(facts.split())
+def test_who_is_held(seen: StepState, goal: gather.GatherLeadersOptions, facts: str) -> None:
+    assert describe(gather.decide_next_election_action(seen, goal)) >= set(facts.split())
 
 
 @functools.cache
@@ -92,23 +92,25 @@ def test_the_limit_on_rounds_almost_never_stops_a_gathering() -> None:
 
 
 def test_gathering_names_the_member_and_how_long_its_groups_take_no_writes() -> None:
-    assert mentions(gather.decide(look(), GOAL).summary, "pc-1")
-    assert mentions(gather.decide(look(leaders="112"), GOAL).description, "pc-2", "data_0", 33)
-    no_majority = gather.decide(
+    assert mentions(gather.decide_next_election_action(look(), GOAL).summary, "pc-1")
+    assert mentions(
+        gather.decide_next_election_action(look(leaders="112"), GOAL).description, "pc-2", "data_0", 33
+    )
+    no_majority = gather.decide_next_election_action(
         look(leaders="112", instead=[silent(3)]), TWO._replace(allow_write_outage=True)
     ).description
     assert mentions(no_majority, "pc-2", 50) and "data_0" not in no_majority, "every group stops"
 
 
 def test_shards_are_checked_only_for_a_round_that_replaces_a_volume() -> None:
-    reseeded = gather.find_member_to_reseed(look(leaders="112", rate=30), GOAL)
+    reseeded = gather.find_leader_needing_cloned_volume(look(leaders="112", rate=30), GOAL)
     assert reseeded and reseeded.ordinal == 2
-    assert gather.find_member_to_reseed(look(leaders="112"), GOAL) is None
+    assert gather.find_leader_needing_cloned_volume(look(leaders="112"), GOAL) is None
 
 
 @given(st.floats(0.1, 500))
 def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
-    action = gather.decide(look(leaders="112", rate=rate), GOAL)
+    action = gather.decide_next_election_action(look(leaders="112", rate=rate), GOAL)
     if not isinstance(action, gather.Reseed):
         assert isinstance(action, steps.Create)
         assert (
@@ -138,7 +140,7 @@ def asleep(applied: int = 5000, **more: t.Any) -> dict[str, str]:
     "noted", [{}, asleep(applied=7, leader=1)], ids=["first", "somebody has started them"]
 )
 def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]) -> None:
-    action = sleep.decide_hibernate(look(leaders="232", noted=noted))
+    action = sleep.choose_action_to_hibernate_cluster(look(leaders="232", noted=noted))
     assert isinstance(action, steps.Patch) and action.patch["spec"] == {
         "replicas": 1,
         "ordinals": {"start": 2},
@@ -158,7 +160,7 @@ def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]
     ],
 )
 def test_only_the_cluster_that_has_stopped_wakes(seen: StepState, facts: str) -> None:
-    assert describe(sleep.decide_wake(seen, ())) >= set(facts.split())
+    assert describe(sleep.choose_action_to_wake_cluster(seen, ())) >= set(facts.split())
 
 
 def fenced(end: int, *others: Member, gone: str = "") -> StepState:
@@ -184,7 +186,7 @@ def fenced(end: int, *others: Member, gone: str = "") -> StepState:
 def test_a_member_that_the_log_may_have_passed_does_not_start_on_its_own_volume(
     seen: StepState, facts: str
 ) -> None:
-    assert describe(fence.decide_unfence(seen, 2)) >= set(facts.split())
+    assert describe(fence.choose_action_to_unfence_member(seen, 2)) >= set(facts.split())
 
 
 def test_one_that_is_ill_is_fenced_and_no_other_beside_it() -> None:

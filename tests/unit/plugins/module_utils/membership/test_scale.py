@@ -131,18 +131,23 @@ NEXT: dict[str, tuple[StepState, int, str]] = {
 @pytest.mark.parametrize("case", NEXT)
 def test_the_next_action(case: str) -> None:
     seen, replicas, facts = NEXT[case]
-    assert describe(scale.decide(seen, joins.ScaleOptions(replicas, use_seed=True))) >= set(facts.split())
+    assert describe(
+        scale.decide_next_scaling_action(seen, joins.ScaleOptions(replicas, use_seed=True))
+    ) >= set(facts.split())
 
 
 def test_each_cause_of_an_undone_join_has_its_own_progress_line() -> None:
     cases = [(seen, replicas) for seen, replicas, facts in NEXT.values() if facts == JOIN_UNDONE]
     assert are_distinct(
-        *(scale.decide(seen, joins.ScaleOptions(size, use_seed=True)).description for seen, size in cases)
+        *(
+            scale.decide_next_scaling_action(seen, joins.ScaleOptions(size, use_seed=True)).description
+            for seen, size in cases
+        )
     )
 
 
 def test_the_new_configuration_lists_every_future_member() -> None:
-    action = scale.decide(look(noted=noted()), joins.ScaleOptions(5, use_seed=True))
+    action = scale.decide_next_scaling_action(look(noted=noted()), joins.ScaleOptions(5, use_seed=True))
     config = action.config_maps[-1]["data"][PROFILE.config_file]
     assert [f"pc-{ordinal}." in config for ordinal in range(1, 7)] == [True] * 5 + [False]
 
@@ -174,4 +179,4 @@ def test_a_note_with_a_value_of_another_kind_is_not_followed(field: str, value: 
     with pytest.raises(
         Refused, check=lambda error: error.reason == "note_damaged", match=names.SCALING_ANNOTATION
     ):
-        scale.decide(look(noted={names.SCALING_ANNOTATION: text}), joins.ScaleOptions(3))
+        scale.decide_next_scaling_action(look(noted={names.SCALING_ANNOTATION: text}), joins.ScaleOptions(3))

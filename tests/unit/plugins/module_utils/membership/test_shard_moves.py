@@ -50,7 +50,7 @@ def test_the_action_before_a_member_leaves(case: str) -> None:
     one, confirmed, called, waited, expected = CASES[case]
     state = ShardState(ShardPlacement([one]) if one else None, frozenset([5] * confirmed))
     observed = replace(look(5, noted=LEAVES, waited=waited), completed_writes=CALLED if called else ())
-    action = scale.decide(observed, joins.ScaleOptions(3), state)
+    action = scale.decide_next_scaling_action(observed, joins.ScaleOptions(3), state)
     assert action.__class__ is expected
     if isinstance(action, (Wait, Hold)):
         assert action.reasons[0].code == "messages_at_risk"
@@ -60,7 +60,7 @@ def decide_after_stop(
     written: tuple[UnregisterStorageNode, ...], *shards: Shard, confirmed: bool = False
 ) -> Action:
     stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), completed_writes=written)
-    return scale.decide(
+    return scale.decide_next_scaling_action(
         stopped, joins.ScaleOptions(3), ShardState(ShardPlacement(shards), frozenset([5] * confirmed))
     )
 

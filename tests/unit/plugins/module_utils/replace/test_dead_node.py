@@ -91,7 +91,7 @@ CASES: dict[str, tuple[Object, t.Any]] = {
 
 @pytest.mark.parametrize("facts, expected", CASES.values(), ids=CASES)
 def test_what_is_done_next(facts: Object, expected: t.Any) -> None:
-    action = dead_node.decide(look(**facts), GOAL)
+    action = dead_node.decide_next_evacuation_action(look(**facts), GOAL)
     assert expected in ((action.reasons[0].code,) if isinstance(action, Hold) else (action, type(action)))
 
 
@@ -104,6 +104,6 @@ def test_no_volume_is_given_up_for_a_cordon() -> None:
 
 def test_it_goes_on_where_the_cloud_deletes_the_node_and_does_not_begin_without_one() -> None:
     state, goal = look(**MOVED, steady=5), replace(GOAL, node="deleted")
-    assert dead_node.decide(state, goal) == dead_node.Done(
+    assert dead_node.decide_next_evacuation_action(state, goal) == dead_node.Done(
         kept_volume=True
     ) and dead_node.check_preconditions(state, goal)

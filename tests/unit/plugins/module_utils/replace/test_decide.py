@@ -46,12 +46,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     ignore_unfinished_operation_problems,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
-    build_plan,
+    build_replacement_plan,
     check_preconditions,
     list_retained_volumes,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
-    decide,
+    decide_next_replacement_action,
     update_run_history,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
@@ -420,7 +420,7 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
 
 @pytest.mark.parametrize("found, kind, reason", [row[1:] for row in TABLE], ids=[row[0] for row in TABLE])
 def test_one_look_one_action(found: ReplaceState, kind: type, reason: str) -> None:
-    action = decide(found, GOAL)
+    action = decide_next_replacement_action(found, GOAL)
     assert isinstance(action, kind) and code(action) == reason, action
 
 
@@ -454,7 +454,7 @@ WRITTEN: list[tuple[str, ReplaceState, ReplacementRecord | None]] = [
 
 @pytest.mark.parametrize("found, wanted", [row[1:] for row in WRITTEN], ids=[row[0] for row in WRITTEN])
 def test_the_note_says_what_cannot_be_seen(found: ReplaceState, wanted: ReplacementRecord | None) -> None:
-    assert decide(found, GOAL) == WriteNote(wanted)
+    assert decide_next_replacement_action(found, GOAL) == WriteNote(wanted)
 
 
 def test_what_the_leader_has_not_yet_settled_is_waited_for() -> None:
@@ -462,23 +462,25 @@ def test_what_the_leader_has_not_yet_settled_is_waited_for() -> None:
     for m in found.members:
         if m.raft:
             t.cast(dict[str, RaftGroupView], m.raft)["g0"] = replace(m.raft["g0"], membership_log_index=101)
-    assert code(decide(look(found), GOAL)) == "membership_changing"
+    assert code(decide_next_replacement_action(look(found), GOAL)) == "membership_changing"
 
 
 def test_a_member_that_serves_is_replaced_only_if_it_is_meant() -> None:
     found = look(seen(SERVES, running(1)))
-    assert isinstance(decide(found, replace(GOAL, discard_volume=True)), WriteNote)
+    assert isinstance(decide_next_replacement_action(found, replace(GOAL, discard_volume=True)), WriteNote)
     again = look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))
-    assert isinstance(decide(again, replace(GOAL, discard_volume=True)), WriteNote)
+    assert isinstance(decide_next_replacement_action(again, replace(GOAL, discard_volume=True)), WriteNote)
     assert isinstance(
-        decide(look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), replace(GOAL, discard_volume=True)),
+        decide_next_replacement_action(
+            look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), replace(GOAL, discard_volume=True)
+        ),
         DeleteClaim,
     )
 
 
 def test_a_member_with_data_that_no_group_knows_begins_anew() -> None:
     found = seen(SERVES, voters=TWO, **JOINED)
-    assert decide(
+    assert decide_next_replacement_action(
         look(found, memory=RunHistory(stalled_join_kind="outside", stalled_join_seconds=5.0)), GOAL
     ) == WriteNote(
         note(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2, node=running(1).node)
@@ -552,14 +554,16 @@ def test_what_can_work_is_not_refused() -> None:
 
 def test_the_plan_has_the_steps_that_are_left() -> None:
     def steps(found: ReplaceState) -> list[str]:
-        return [row["step"] for row in build_plan(found, GOAL)]
+        return [row["step"] for row in build_replacement_plan(found, GOAL)]
 
     assert steps(look(volume=DELETED)) == ["keep", "hold", "delete", "stop", "leave", "release", "join"]
     assert steps(look(seen(note=note(PHASE_HELD), **GONE))) == ["leave", "release", "join"]
     assert steps(look(seen(note=note(PHASE_LEFT), voters=TWO, **GONE))) == ["release", "join"]
     assert steps(look(seen(SERVES, **JOINED))) == ["join"]
     assert steps(look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))) == []
-    assert build_plan(look(half_joined()), GOAL) == [{"step": "join", "object": "pc-1", "groups": ["g1"]}]
+    assert build_replacement_plan(look(half_joined()), GOAL) == [
+        {"step": "join", "object": "pc-1", "groups": ["g1"]}
+    ]
 
 
 def test_a_name_that_is_not_the_members_is_refused_before_anything_is_read() -> None:
@@ -595,7 +599,7 @@ def test_a_line_for_each_step_and_for_nothing_else() -> None:
         (look(seen(SERVES, **JOINED)), WriteNote, ["g0 [1, 2, 3]"]),
     ]
     for found, kind, facts in story:
-        action = decide(found, GOAL)
+        action = decide_next_replacement_action(found, GOAL)
         told, lines = build_progress_lines(told, found, GOAL, action)
         assert isinstance(action, kind) and len(lines) == 1 and mentions(lines[0], *facts), (action, lines)
         assert build_progress_lines(told, found, GOAL, action)[1] == []
@@ -615,4 +619,4 @@ def test_a_line_for_each_step_and_for_nothing_else() -> None:
 def test_leaders_on_different_members_stop_a_slow_start_only_if_the_member_has_to_join(seed, action) -> None:
     coming = note(PHASE_RELEASED)._replace(seed=seed)
     starting = seen(claim=replace(OLD, uid="new", volume=seed), note=coming, leaders=(1, 3))
-    assert isinstance(decide(look(starting, memory=waited(6)), GOAL), action)
+    assert isinstance(decide_next_replacement_action(look(starting, memory=waited(6)), GOAL), action)

@@ -29,15 +29,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     ignore_unfinished_operation_problems,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, seed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import VolumeReplacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
-    build_plan,
+    build_replacement_plan,
     check_preconditions,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
-    TargetMember,
-    decide,
-    find_target_member,
+    MemberToReplace,
+    decide_next_replacement_action,
+    find_member_to_replace,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     ReplaceState,
@@ -99,8 +99,8 @@ def test_a_copy_is_made_where_the_others_might_not_fill_an_empty_member(
 ) -> None:
     seen = said(Hollow([Group(leader) for leader in leaders]).look(), purged=purged)
     state = judged(replace(seen, snapshot_behavior=snapshots))
-    case = t.cast(TargetMember, find_target_member(state, SEEDS))
-    assert seed.should_use_seed(fill, case.membership, state.observation, state.health) is given
+    case = t.cast(MemberToReplace, find_member_to_replace(state, SEEDS))
+    assert seed.should_clone_volume(fill, case.membership, state.observation, state.health) is given
 
 
 MUCH = seed.LARGE_DATA_BYTES
@@ -128,8 +128,8 @@ def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
 
     observer = SimpleNamespace(profile=PROFILES[profile], namespace="n")
     parts = (None, observer, SimpleNamespace(dry_run=rehearse), SEEDS)
-    made = Replacement(*t.cast(t.Any, parts))
-    assert [made._should_use_seed(state), made._should_use_seed(state)] == [copied, copied]
+    made = VolumeReplacement(*t.cast(t.Any, parts))
+    assert [made._should_clone_volume(state), made._should_clone_volume(state)] == [copied, copied]
     assert len(asked) <= 1, "it is asked for once"
 
 
@@ -139,7 +139,7 @@ def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word()
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(seen, TARGET - 1, **stands))
     assert check_preconditions(state, SEEDS, LIVE) == []
-    assert not seed.is_choice_size_dependent(
+    assert not seed.does_cloning_depend_on_data_size(
         state.observation.members[TARGET - 1], state.observation, state.health
     ), "that is proof enough"
 
@@ -147,8 +147,8 @@ def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word()
 def test_writers_are_too_fast_sooner_where_a_returned_member_is_cut_off() -> None:
     paced = RunHistory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
     state = replace(judged(replace(hollow().look(), snapshot_behavior=KEEPS)), history=paced)
-    assert list(seed.list_blockers(state, SEEDS)) == []
-    found = seed.list_blockers(state, replace(SEEDS, reconnect_seconds=140))
+    assert list(seed.list_reasons_cloning_is_impossible(state, SEEDS)) == []
+    found = seed.list_reasons_cloning_is_impossible(state, replace(SEEDS, reconnect_seconds=140))
     assert [reason.code for reason in found] == ["log_window"]
 
 
@@ -159,9 +159,9 @@ def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
     )
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(replace(made.look(), snapshot_behavior=KEEPS), TARGET - 1, **stands))
-    assert isinstance(decide(state, SEEDS), Wait), "a small one ends in a moment"
+    assert isinstance(decide_next_replacement_action(state, SEEDS), Wait), "a small one ends in a moment"
     late = RunHistory(Stability(stall=StallTracker(stalled_seconds=SEEDS.stuck_timeout)))
-    action = decide(replace(state, history=late), SEEDS)
+    action = decide_next_replacement_action(replace(state, history=late), SEEDS)
     assert (
         isinstance(action, WriteNote)
         and action.record
@@ -177,11 +177,11 @@ def test_whoever_goes_on_waits_for_an_election() -> None:
     )
     state = judged(said(made.look(), state="Candidate", leader=None))
     assert check_preconditions(state, SEEDS, LIVE) == []
-    assert [step["step"] for step in build_plan(state, SEEDS)] == [
+    assert [step["step"] for step in build_replacement_plan(state, SEEDS)] == [
         "hold",
         "delete",
         "copy",
         "release",
         "start",
     ]
-    assert isinstance(decide(state, SEEDS), Wait)
+    assert isinstance(decide_next_replacement_action(state, SEEDS), Wait)

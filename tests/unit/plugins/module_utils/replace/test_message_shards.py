@@ -20,7 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import message_shards
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
+    decide_next_replacement_action,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 
@@ -48,14 +50,16 @@ LEADS = ShardPlacement([shard("a", 2, 3)])  # the member with ordinal 1 has node
 def test_handover(placement: ShardPlacement | None, seconds: int, confirmed: bool, expected: type) -> None:
     stopped = seen(pod=None, claim=GOING, note=note(PHASE_HELD), voters=TWO)
     state = look(stopped, memory=waited(seconds), shard_placement=placement)
-    action = decide(state, replace(GOAL, discard_messages=confirmed))
+    action = decide_next_replacement_action(state, replace(GOAL, discard_messages=confirmed))
     assert action.__class__ is expected
     assert code(action) == ("" if expected is WriteNote else "messages_at_risk")
 
 
 def test_no_copy_is_made_before_the_handover() -> None:
     stopped = seen(pod=None, claim=GOING, note=note(PHASE_HELD)._replace(by_copy=True))
-    assert code(decide(look(stopped, shard_placement=LEADS), GOAL)) == "messages_at_risk"
+    assert (
+        code(decide_next_replacement_action(look(stopped, shard_placement=LEADS), GOAL)) == "messages_at_risk"
+    )
 
 
 @pytest.mark.parametrize(
@@ -63,7 +67,7 @@ def test_no_copy_is_made_before_the_handover() -> None:
     [(OLD, True), (GOING, True), (GUARDED, True), (replace(OLD, terminating=True), False), (None, False)],
 )
 def test_only_our_finalizers_keep_a_member_stopped(claim: Pvc | None, expected: bool) -> None:
-    assert message_shards.can_stay_stopped(member(1, None, claim=claim)) == expected
+    assert message_shards.can_keep_member_stopped(member(1, None, claim=claim)) == expected
 
 
 def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:

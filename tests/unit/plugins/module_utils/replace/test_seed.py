@@ -222,7 +222,9 @@ def test_where_two_sides_disagree_a_person_decides() -> None:
     state = ReplaceState(
         seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
     )
-    assert "content_surplus" in {reason.code for reason in seed.list_blockers(state, SEEDS)}
+    assert "content_surplus" in {
+        reason.code for reason in seed.list_reasons_cloning_is_impossible(state, SEEDS)
+    }
 
 
 # the named source; what the members 0 and 2 hold -> why it is none
@@ -261,8 +263,8 @@ def test_a_source_is_refused_by_its_name(
         seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
     )
     goal = replace(SEEDS, source_ordinal=source)
-    assert [reason.code for reason in seed.list_blockers(state, goal)] == codes
-    assert [reason.code for reason in seed.check_requested_source(state, goal)] == codes, (
+    assert [reason.code for reason in seed.list_reasons_cloning_is_impossible(state, goal)] == codes
+    assert [reason.code for reason in seed.check_requested_clone_source(state, goal)] == codes, (
         "also for who goes on"
     )
 
@@ -274,10 +276,10 @@ def test_a_source_is_refused_by_its_name(
 def test_a_named_source_means_a_copy(fill: str, source: int | None, meant: str) -> None:
     want = {"fill": fill, "seed_from": source, "ordinal": 1}
     if meant:
-        assert replace_run._resolve_fill_mode(want) == meant
+        assert replace_run._choose_how_to_populate_volume(want) == meant
         return
     with pytest.raises(BadInput, match="seed_from"):
-        replace_run._resolve_fill_mode(want)
+        replace_run._choose_how_to_populate_volume(want)
 
 
 @pytest.mark.parametrize("source, copied", [(None, 2), (0, 0), (2, 2)])
@@ -290,7 +292,7 @@ def test_whoever_is_named_is_copied(source: int | None, copied: int) -> None:
     )
     held = replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,))
     note = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
-    action = seed.decide_copy(state, replace(SEEDS, source_ordinal=source), held, note)
+    action = seed.choose_action_to_clone_volume(state, replace(SEEDS, source_ordinal=source), held, note)
     assert isinstance(action, CopyVolume) and action.source.ordinal == copied
 
 
@@ -328,7 +330,7 @@ def test_limits_are_those_of_every_look() -> None:
     state = ReplaceState(
         seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
     )
-    assert list(seed.list_blockers(state, ReplaceOptions(1, use_seed=True))) == []
+    assert list(seed.list_reasons_cloning_is_impossible(state, ReplaceOptions(1, use_seed=True))) == []
 
 
 def test_of_two_that_lack_records_the_first_is_healed_so_that_the_second_can_be() -> None:

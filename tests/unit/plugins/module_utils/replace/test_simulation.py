@@ -30,10 +30,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     check_preconditions,
-    is_finished,
+    is_replacement_finished,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
-    decide,
+    decide_next_replacement_action,
     update_run_history,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
@@ -311,7 +311,7 @@ class Run:
         self.world, self.memory, self.wrote, self.ended = world, RunHistory(), False, ""
         self.goal, self.writes = TAKEN_IN if world.waits else GOAL, 0
         first = self._look(RunHistory(), False)
-        if is_finished(first, self.goal):
+        if is_replacement_finished(first, self.goal):
             self.ended = "done"
         elif check_preconditions(first, self.goal, LIVE):
             self.ended = "refused"
@@ -336,7 +336,7 @@ class Run:
             return
         found = self._look(self.memory, self.wrote)
         self.memory = found.history
-        action = decide(found, self.goal)
+        action = decide_next_replacement_action(found, self.goal)
         self.wrote = not isinstance(action, (Hold, Done)) and type(action).__name__ != "Wait"
         if isinstance(action, (Hold, Done)):
             self.ended = "done" if isinstance(action, Done) else action.reasons[0].code

@@ -10,7 +10,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PHASE_DONE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import steps
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
+    decide_next_replacement_action,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     ReplaceState,
     WriteNote,
@@ -23,10 +25,10 @@ BEFORE = {"data-pc-0": PvcBinding("uid-0", "pv-0"), NEW.name: PvcBinding("old", 
 
 def written(found: ReplaceState) -> dict[str, str]:
     """The annotations that the next action writes."""
-    action, sts = decide(found, GOAL), found.observation.sts
+    action, sts = decide_next_replacement_action(found, GOAL), found.observation.sts
     assert isinstance(action, WriteNote) and sts is not None
     sts = replace(sts, annotations=pvc_findings.build_pvc_bindings_annotation({}, BEFORE))
-    patch = steps.build_record_patch(sts, action.record, found.observation.members)
+    patch = steps.build_progress_annotation_patch(sts, action.record, found.observation.members)
     annotations: dict[str, str] = patch["metadata"]["annotations"]
     return annotations
 

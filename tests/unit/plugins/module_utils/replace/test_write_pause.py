@@ -19,7 +19,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace 
     seed,
     write_pause,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
+    decide_next_replacement_action,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     CopyVolume,
@@ -98,15 +100,19 @@ REFUSED: list[tuple[str, float, ReplaceOptions, dict[str, t.Any], str, str]] = [
 def test_what_speaks_against_a_pause_is_said_before_anybody_stops(
     rate: float, goal: ReplaceOptions, seen: dict[str, t.Any], code: str, words: str
 ) -> None:
-    found = list(seed.list_blockers(writing(rate, **seen), goal))
+    found = list(seed.list_reasons_cloning_is_impossible(writing(rate, **seen), goal))
     assert [reason.code for reason in found] == ([code] if code else [])
     assert all(words in reason.message for reason in found)
 
 
 def test_the_seconds_that_a_refusal_names_are_enough() -> None:
-    (refusal,) = seed.list_blockers(writing(FAST), ASKS)
+    (refusal,) = seed.list_reasons_cloning_is_impossible(writing(FAST), ASKS)
     (seconds,) = re.findall(r"pc_pause_writes=(\d+)", refusal.message)
-    assert not list(seed.list_blockers(writing(FAST), replace(ASKS, max_write_pause_seconds=int(seconds))))
+    assert not list(
+        seed.list_reasons_cloning_is_impossible(
+            writing(FAST), replace(ASKS, max_write_pause_seconds=int(seconds))
+        )
+    )
 
 
 @pytest.mark.parametrize(
@@ -122,7 +128,9 @@ def test_the_plan_has_a_pause_only_where_one_helps_and_is_allowed(
     rate: int, goal: ReplaceOptions, seconds: list[float]
 ) -> None:
     assert [
-        step["seconds"] for step in checks.build_plan(writing(rate), goal) if step["step"] == "pause"
+        step["seconds"]
+        for step in checks.build_replacement_plan(writing(rate), goal)
+        if step["step"] == "pause"
     ] == seconds
 
 
@@ -133,7 +141,7 @@ def test_nobody_is_stopped_who_would_come_back_on_another_revision(updated: int 
 
     made = hollow(pod=None)
     state = writing(FAST, made, members=tuple(map(revised, made.look().members)))
-    action = seed.decide_copy(
+    action = seed.choose_action_to_clone_volume(
         state, MAY, replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,)), HELD
     )
     assert isinstance(action, CopyVolume) and (action.source.ordinal, action.max_stop_seconds) == (source, 28)
@@ -144,7 +152,9 @@ def test_a_note_that_names_no_other_member_makes_no_pod(source: int) -> None:
     planted = names.build_replacement_annotation_patch("1", HELD._replace(source=source))["metadata"][
         "annotations"
     ]
-    assert decide(writing(0, hollow(pod=None, annotations=planted)), MAY) == WriteNote(HELD)
+    assert decide_next_replacement_action(
+        writing(0, hollow(pod=None, annotations=planted)), MAY
+    ) == WriteNote(HELD)
 
 
 @dataclass
@@ -291,9 +301,9 @@ def test_where_the_source_never_comes_back_the_copy_brings_a_majority() -> None:
 
 def test_a_source_is_not_stopped_whose_node_was_closed_since_it_was_chosen() -> None:
     source = writing(0).observation.members[2]
-    assert write_pause.require_stoppable_source_pod(source, writing(0)) == source.pod
+    assert write_pause.require_clone_source_can_stop(source, writing(0)) == source.pod
     with pytest.raises(Refused, match="cordoned"):
-        write_pause.require_stoppable_source_pod(source, writing(0, unschedulable_reasons={2: "cordoned"}))
+        write_pause.require_clone_source_can_stop(source, writing(0, unschedulable_reasons={2: "cordoned"}))
 
 
 def test_who_goes_on_without_consent_is_refused_before_the_member_stops() -> None:
@@ -311,7 +321,9 @@ def test_a_planted_note_stops_nobody_whom_the_majority_needs() -> None:
 
 def test_a_pause_that_cannot_help_is_not_offered() -> None:
     cases = [(900, MAY), (20, replace(MAY, reconnect_seconds=140)), (FAST, ASKS)]
-    too_fast, cut_off, offered = (next(iter(seed.list_blockers(writing(rate), goal))) for rate, goal in cases)
+    too_fast, cut_off, offered = (
+        next(iter(seed.list_reasons_cloning_is_impossible(writing(rate), goal))) for rate, goal in cases
+    )
     assert "pc_pause_writes" in offered.message
     assert "pc_pause_writes" not in too_fast.message + cut_off.message
     assert too_fast.message.rpartition(". ")[2] == cut_off.message.rpartition(". ")[2]

@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PAUSED_ANNOTATION
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import _refresh_member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.candidates import (
-    is_restart_still_pending,
+    can_keep_waiting_for_restart,
 )
 
 from ..cluster.test_evaluation import pod
@@ -50,11 +50,11 @@ CASES: list[tuple[str, Observation, bool]] = [
 
 @pytest.mark.parametrize("seen, quiet", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_what_ends_a_glance(seen: Observation, quiet: bool) -> None:
-    assert is_restart_still_pending(BEFORE, seen, 2) is quiet
+    assert can_keep_waiting_for_restart(BEFORE, seen, 2) is quiet
 
 
 def test_a_pod_that_was_broken_all_the_time_is_no_news() -> None:
-    assert is_restart_still_pending(look("aab", 2, m2=DEAD), look("aab", 2, m2=DEAD), 2)
+    assert can_keep_waiting_for_restart(look("aab", 2, m2=DEAD), look("aab", 2, m2=DEAD), 2)
 
 
 LEAVES: list[tuple[str, t.Any, int, bool]] = [

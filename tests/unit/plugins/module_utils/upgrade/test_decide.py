@@ -39,8 +39,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     RestoreStrategy,
     UpgradeOptions,
     UpgradeState,
-    decide,
-    update_stability,
+    decide_next_upgrade_action,
+    update_stability_and_progress,
 )
 
 from ..cluster.test_evaluation import LIMITS, SILENT, claim, observation, pod, view
@@ -129,15 +129,16 @@ def after(
     for seen in [*looks, *[looks[-1]] * 4]:
         seen, at = dataclasses.replace(seen, timestamp=at), at + every
         verdict = evaluate_health(seen, LIMITS)
-        memory = update_stability(memory, seen, verdict, GOAL)
-    return decide(UpgradeState(seen, evaluate_health(seen, LIMITS), memory, gap), goal)
+        memory = update_stability_and_progress(memory, seen, verdict, GOAL)
+    return decide_next_upgrade_action(UpgradeState(seen, evaluate_health(seen, LIMITS), memory, gap), goal)
 
 
 def at_once(seen: Observation, goal: UpgradeOptions = GOAL, **roll: t.Any) -> Action:
     """What is decided at the first look of a run."""
     verdict = evaluate_health(seen, LIMITS)
-    return decide(
-        UpgradeState(seen, verdict, update_stability(Stability(), seen, verdict, GOAL), **roll), goal
+    return decide_next_upgrade_action(
+        UpgradeState(seen, verdict, update_stability_and_progress(Stability(), seen, verdict, GOAL), **roll),
+        goal,
     )
 
 
@@ -361,16 +362,21 @@ def test_a_member_that_comes_and_goes_is_never_stable_and_that_is_no_progress() 
     for n, seen in enumerate(looks):
         seen = dataclasses.replace(seen, timestamp=5.0 * n)
         verdict = evaluate_health(seen, LIMITS)
-        memory = update_stability(memory, seen, verdict, GOAL)
-        action = told(decide(UpgradeState(seen, verdict, memory), GOAL))
+        memory = update_stability_and_progress(memory, seen, verdict, GOAL)
+        action = told(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL))
         assert action == ("wait", "not_stable") if 5.0 * n < 910 else action == ("hold", "step_timeout")
 
 
 def test_a_majority_that_would_go_holds_the_step() -> None:
     seen = look("aaa")
     verdict = dataclasses.replace(evaluate_health(seen, LIMITS), restart_safety=())
-    memory = dataclasses.replace(update_stability(Stability(), seen, verdict, GOAL), healthy_seconds=60.0)
-    assert told(decide(UpgradeState(seen, verdict, memory), GOAL)) == ("wait", "would_break_quorum")
+    memory = dataclasses.replace(
+        update_stability_and_progress(Stability(), seen, verdict, GOAL), healthy_seconds=60.0
+    )
+    assert told(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL)) == (
+        "wait",
+        "would_break_quorum",
+    )
 
 
 def test_a_claim_in_doubt_is_no_reason_to_replace_its_pod() -> None:
@@ -385,8 +391,8 @@ def test_a_broken_one_waits_until_the_one_before_it_is_proven() -> None:
     for at, seen in enumerate([fine] * 20 + [newer] * 10):
         seen = dataclasses.replace(seen, timestamp=float(at))
         verdict = evaluate_health(seen, LIMITS)
-        memory = update_stability(memory, seen, verdict, GOAL)
-        action = told(decide(UpgradeState(seen, verdict, memory), GOAL))
+        memory = update_stability_and_progress(memory, seen, verdict, GOAL)
+        action = told(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL))
     assert action == ("wait", "not_stable")
 
 
@@ -415,7 +421,7 @@ def drift(*steps: tuple[float, dict[str, t.Any]]) -> Stability:
     memory = Stability()
     for at, more in steps:
         seen = look("aab", 2, at=at, **more)
-        memory = update_stability(memory, seen, evaluate_health(seen, LIMITS), GOAL)
+        memory = update_stability_and_progress(memory, seen, evaluate_health(seen, LIMITS), GOAL)
     return memory
 
 
@@ -487,8 +493,8 @@ def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_
     seen = look("aab", 2, m0={"raft": {"applied": 50}})
     verdict = evaluate_health(seen, LIMITS)
     assert verdict.healthy
-    action = decide(
-        UpgradeState(seen, verdict, update_stability(Stability(), seen, verdict, GOAL)),
+    action = decide_next_upgrade_action(
+        UpgradeState(seen, verdict, update_stability_and_progress(Stability(), seen, verdict, GOAL)),
         dataclasses.replace(GOAL, stable_seconds=0),
     )
     assert told(action) == ("wait", "not_caught_up")
@@ -496,10 +502,10 @@ def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_
 
 def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() -> None:
     seen = look("aaa")
-    memory = update_stability(Stability(), seen, evaluate_health(seen, LIMITS), GOAL)
+    memory = update_stability_and_progress(Stability(), seen, evaluate_health(seen, LIMITS), GOAL)
     assert memory.stall.stalled_seconds == 0.0
     for n in range(1, 15):
-        memory = update_stability(
+        memory = update_stability_and_progress(
             memory,
             dataclasses.replace(seen, timestamp=100.0 + 5 * n),
             evaluate_health(seen, LIMITS),
@@ -510,7 +516,12 @@ def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() 
         "the stable window came to its end after 10 s, and that was a gain"
     )
     newer = look("aab", 2, at=171.0)
-    assert update_stability(memory, newer, evaluate_health(newer, LIMITS), GOAL).stall.stalled_seconds == 0.0
+    assert (
+        update_stability_and_progress(
+            memory, newer, evaluate_health(newer, LIMITS), GOAL
+        ).stall.stalled_seconds
+        == 0.0
+    )
 
 
 @pytest.mark.parametrize(
@@ -525,9 +536,9 @@ def test_writes_that_gain_nothing_come_to_an_end(gain: StallTracker, wanted: tup
     seen = look("aaa")
     verdict = evaluate_health(seen, LIMITS)
     memory = dataclasses.replace(
-        update_stability(Stability(), seen, verdict, GOAL), healthy_seconds=60.0, stall=gain
+        update_stability_and_progress(Stability(), seen, verdict, GOAL), healthy_seconds=60.0, stall=gain
     )
-    assert told(decide(UpgradeState(seen, verdict, memory), GOAL)) == wanted
+    assert told(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL)) == wanted
 
 
 @pytest.mark.parametrize("asked, cut_off, given", [(900.0, 140, 900.0), (60.0, 140, 150.0), (60.0, 0, 60.0)])

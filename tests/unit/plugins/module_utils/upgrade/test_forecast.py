@@ -12,10 +12,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     RestartCosts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import (
-    Forecast,
-    build_plan,
-    estimate_order_cost,
-    format_plan,
+    DisruptionForecast,
+    build_rollout_plan,
+    estimate_restart_order_disruption,
+    format_rollout_plan,
     list_restart_orders,
 )
 from hypothesis import given
@@ -33,47 +33,65 @@ def test_a_dead_leader_costs_what_was_measured_with_real_election_times() -> Non
 
 
 CASES = [
-    ("back in time leads on", (2, 1, 0), {"g": 2}, RestartCosts(2000, QUICK), Forecast(0, 2000)),
-    ("too late, and last: one election", (0, 1, 2), {"g": 2}, RestartCosts(9000, QUICK), Forecast(1, 3333)),
+    ("back in time leads on", (2, 1, 0), {"g": 2}, RestartCosts(2000, QUICK), DisruptionForecast(0, 2000)),
+    (
+        "too late, and last: one election",
+        (0, 1, 2),
+        {"g": 2},
+        RestartCosts(9000, QUICK),
+        DisruptionForecast(1, 3333),
+    ),
     (
         "too late, and first: again for each heir that has yet to go",
         (2, 1, 0),
         {"g": 2},
         RestartCosts(9000, QUICK),
-        Forecast(2.25, 7499),
+        DisruptionForecast(2.25, 7499),
     ),
-    ("real times forgive half a minute", (2, 1, 0), {"g": 0}, RestartCosts(30000, REAL), Forecast(0, 30000)),
-    ("a leader that does not go costs nothing", (2, 1), {"g": 0}, RestartCosts(9000, QUICK), Forecast(0, 0)),
+    (
+        "real times forgive half a minute",
+        (2, 1, 0),
+        {"g": 0},
+        RestartCosts(30000, REAL),
+        DisruptionForecast(0, 30000),
+    ),
+    (
+        "a leader that does not go costs nothing",
+        (2, 1),
+        {"g": 0},
+        RestartCosts(9000, QUICK),
+        DisruptionForecast(0, 0),
+    ),
     (
         "elections of all groups, the gap of the worst",
         (2, 1, 0),
         {"a": 0, "b": 0, "c": 1},
         RestartCosts(9000, QUICK),
-        Forecast(3.5, 5000),
+        DisruptionForecast(3.5, 5000),
     ),
     (
         "what returns may upset the others",
         (2, 1, 0),
         {"g": 1},
         RestartCosts(2200, OLDEST, 400, 0.5),
-        Forecast(3.0, 2997),
+        DisruptionForecast(3.0, 2997),
     ),
     (
         "and does so whoever goes last",
         (2, 0, 1),
         {"g": 1},
         RestartCosts(2200, OLDEST, 400, 0.5),
-        Forecast(2.5, 2498),
+        DisruptionForecast(2.5, 2498),
     ),
-    ("nobody is known to lead", (2, 1, 0), {"g": None}, RestartCosts(9000, QUICK), Forecast(0, 0)),
+    ("nobody is known to lead", (2, 1, 0), {"g": None}, RestartCosts(9000, QUICK), DisruptionForecast(0, 0)),
 ]
 
 
 @pytest.mark.parametrize("order, leads, costs, wanted", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_an_order_costs(
-    order: tuple[int, ...], leads: dict[str, int | None], costs: RestartCosts, wanted: Forecast
+    order: tuple[int, ...], leads: dict[str, int | None], costs: RestartCosts, wanted: DisruptionForecast
 ) -> None:
-    found = estimate_order_cost(order, 3, leads, costs)
+    found = estimate_restart_order_disruption(order, 3, leads, costs)
     assert found.elections == wanted.elections and abs(found.write_gap_ms - wanted.write_gap_ms) <= 1
 
 
@@ -82,7 +100,7 @@ def test_leaders_last_never_costs_more(members: int, leader: int, away: int, tim
     leads = {"g": leader % members}
     both = list_restart_orders(range(members), leads)
     last, plain = (
-        estimate_order_cost(both[name], members, leads, RestartCosts(away, times))
+        estimate_restart_order_disruption(both[name], members, leads, RestartCosts(away, times))
         for name in ("leader_last", "ordinal")
     )
     assert (
@@ -99,7 +117,7 @@ def test_screen_layout_of_the_plan() -> None:
         "leader_last": {"elections": 1.0, "write_gap_ms": 3333},
         "ordinal": {"elections": 2.25, "write_gap_ms": 7499},
     }
-    assert format_plan(
+    assert format_rollout_plan(
         {"order": "ordinal", "members": members, "forecast": expected, "notes": ["it rains"]}
     ) == [
         "plan: restart pc-1  0.3.0 -> 0.4.0",
@@ -115,7 +133,7 @@ def test_screen_layout_of_the_plan() -> None:
 def test_a_plan_tells_how_long_a_member_that_is_back_may_be_cut_off() -> None:
     seen = observation([])
     for seconds, wanted in ((140, [140]), (0, [])):
-        found = build_plan(
+        found = build_rollout_plan(
             seen,
             evaluate_health(seen, LIMITS),
             "img:2",

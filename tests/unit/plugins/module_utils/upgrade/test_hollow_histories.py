@@ -26,8 +26,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     RestoreStrategy,
     UpgradeOptions,
     UpgradeState,
-    decide,
-    update_stability,
+    decide_next_upgrade_action,
+    update_stability_and_progress,
 )
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -82,8 +82,10 @@ def updated(world: Forgetful, deaths: frozenset[int]) -> Action:
         world.tick()
         seen = world.observe()
         verdict = evaluate_health(seen, LIMITS)
-        memory = update_stability(Stability() if second in deaths else memory, seen, verdict, GOAL)
-        action = decide(UpgradeState(seen, verdict, memory), GOAL)
+        memory = update_stability_and_progress(
+            Stability() if second in deaths else memory, seen, verdict, GOAL
+        )
+        action = decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL)
 
         assert not (world.lacks and (verdict.healthy or isinstance(action, (ReplacePod, Done))))
         if isinstance(action, (Done, Hold)):

@@ -93,19 +93,21 @@ STATES: list[tuple[str, dict[str, t.Any], str]] = [
 
 @pytest.mark.parametrize("found, kind", [s[1:] for s in STATES], ids=[s[0] for s in STATES])
 def test_states(found: dict[str, t.Any], kind: str) -> None:
-    assert images.read_pull_status({"status": found}).phase == kind
+    assert images.read_image_pull_status({"status": found}).phase == kind
 
 
 def test_words_are_the_kubelets() -> None:
     assert (
-        images.read_pull_status({"status": waits("ErrImagePull", "not found")}).message
+        images.read_image_pull_status({"status": waits("ErrImagePull", "not found")}).message
         == "ErrImagePull: not found"
     )
     assert (
-        images.read_pull_status({"status": {"phase": "Failed", "reason": "OutOfcpu", "message": "m"}}).message
+        images.read_image_pull_status(
+            {"status": {"phase": "Failed", "reason": "OutOfcpu", "message": "m"}}
+        ).message
         == "OutOfcpu: m"
     )
-    assert images.read_pull_status(None).phase == "failed"
+    assert images.read_image_pull_status(None).phase == "failed"
 
 
 def test_the_pod_is_no_member_and_runs_as_one() -> None:
@@ -117,7 +119,7 @@ def test_the_pod_is_no_member_and_runs_as_one() -> None:
         "spec": {**CONTRACT_SET["spec"]},
     }
     made["spec"]["template"] = {**template, "spec": {**template["spec"], **more}}
-    pod = images.build_pull_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
+    pod = images.build_image_puller_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
     assert not set(LABELS.items()) <= set(pod["metadata"]["labels"].items())
     assert pod["metadata"]["ownerReferences"] == [
         {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "placement-center", "uid": "u"}
@@ -135,7 +137,7 @@ def test_a_member_of_any_name_is_taken_for_the_pod() -> None:
     spec = {**template, "containers": [{"name": "mesh-proxy", "image": "proxy:1"}, member]}
     made = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u"}}
     made["spec"] = {**CONTRACT_SET["spec"], "template": {"metadata": {}, "spec": spec}}
-    pod = images.build_pull_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
+    pod = images.build_image_puller_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
     assert pod["spec"]["containers"][0]["securityContext"] == secured
 
 

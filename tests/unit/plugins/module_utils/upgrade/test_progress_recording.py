@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.progress import (
     StepReceipts,
-    update_step_receipts,
+    update_member_restart_records,
 )
 
 from ..cluster.test_evaluation import LIMITS
@@ -32,7 +32,7 @@ GOES = ReplacePod(2, 2, "all safety checks passed")
 def steps(*looks: tuple[Observation, Action]) -> StepReceipts:
     found: StepReceipts = ()
     for seen, action in looks:
-        found = update_step_receipts(found, seen, evaluate_health(seen, LIMITS), Stability(), action)
+        found = update_member_restart_records(found, seen, evaluate_health(seen, LIMITS), Stability(), action)
     return found
 
 

@@ -32,7 +32,7 @@ OLD, MORE = {"cpu": "1", "memory": "1Gi"}, {"cpu": "2", "memory": "1024Mi"}
 def explain_restart(limits: Object, **more: t.Any) -> str:
     old, new = template(OLD, **more), template(limits, **more)
     assert resize.is_resource_only_change(old, new)
-    return resize.explain_required_restart(old, new)
+    return resize.explain_why_resize_needs_restart(old, new)
 
 
 def test_more_memory_or_another_cpu_limit_needs_no_restart() -> None:

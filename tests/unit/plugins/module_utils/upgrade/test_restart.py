@@ -30,8 +30,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     ReplacePod,
     UpgradeOptions,
     UpgradeState,
-    decide,
-    update_stability,
+    decide_next_upgrade_action,
+    update_stability_and_progress,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.progress import (
     LoggedProgress,
@@ -39,9 +39,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.restart import (
     RestartPlan,
-    list_already_restarted,
+    list_already_restarted_ordinals,
     plan_restart,
-    select_ordinals,
+    select_ordinals_to_restart,
 )
 
 from tests.messages import mentions
@@ -91,15 +91,17 @@ class Restarting:
     def once(self) -> Action:
         seen = self.world.observe()
         what = str(self.ordinal)
-        done = list_already_restarted(seen, what)
-        restart = plan_restart(seen, what, [o for o in select_ordinals(seen, self.ordinal) if o not in done])
+        done = list_already_restarted_ordinals(seen, what)
+        restart = plan_restart(
+            seen, what, [o for o in select_ordinals_to_restart(seen, self.ordinal) if o not in done]
+        )
         memory, wrote = Stability(), False
         while self.world.now < BOUND:
             self.live()
             seen = marked(self.world.observe(), restart)
             verdict = evaluate_health(seen, LIMITS)
-            memory = update_stability(memory, seen, verdict, self.goal, wrote)
-            action = decide(UpgradeState(seen, verdict, memory), self.goal)
+            memory = update_stability_and_progress(memory, seen, verdict, self.goal, wrote)
+            action = decide_next_upgrade_action(UpgradeState(seen, verdict, memory), self.goal)
             if isinstance(action, (Done, Hold)):
                 self.world.set_spec(
                     annotations={
@@ -183,7 +185,7 @@ def test_a_member_that_does_not_come_back_is_the_only_one_that_goes() -> None:
 def test_what_another_restart_has_left_is_not_gone_on_with() -> None:
     seen = look("bbb", spec={**AT_REST, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
     assert plan_restart(seen, "1", [1]) == RestartPlan(frozenset({"uid-1"}), "1 uid-1", True)
-    assert list_already_restarted(seen, "all") == []
+    assert list_already_restarted_ordinals(seen, "all") == []
     assert plan_restart(seen, "all", [0, 1, 2]) == RestartPlan(
         frozenset({"uid-0", "uid-1", "uid-2"}), "all uid-0 uid-1 uid-2"
     )
@@ -206,7 +208,7 @@ def test_who_has_had_a_turn_in_a_run_that_was_killed(says: str, pod: dict[str, s
     noon = 1767268800.0
     spec = {**AT_REST, "annotations": {RESTARTING_ANNOTATION: "all uid-0 uid-1 uid-2"}}
     seen = look("bbb", at=noon, spec=spec, m1={"pod": {"created_at": "2026-01-01T11:59:00Z", **pod}})
-    assert list_already_restarted(seen, "all") == ([1] if turn else []), says
+    assert list_already_restarted_ordinals(seen, "all") == ([1] if turn else []), says
 
 
 REST = UpgradeOptions(leader_last=True, stable_seconds=10, rest_partition=None, required_template_digest="t")
@@ -277,7 +279,7 @@ def test_a_member_that_waits_for_a_place_is_told_of() -> None:
 @pytest.mark.parametrize("ordinal, replicas, code", [(7, 3, "ordinal_unknown"), (None, 0, "no_members")])
 def test_nobody_is_meant(ordinal: int | None, replicas: int, code: str) -> None:
     with pytest.raises(Refused) as refused:
-        select_ordinals(look("bbb"[:replicas]), ordinal)
+        select_ordinals_to_restart(look("bbb"[:replicas]), ordinal)
     assert refused.value.reason == code
 
 

@@ -36,8 +36,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     RestoreStrategy,
     UpgradeOptions,
     UpgradeState,
-    decide,
-    update_stability,
+    decide_next_upgrade_action,
+    update_stability_and_progress,
 )
 from hypothesis import HealthCheck, Phase, example, given, settings
 from hypothesis import strategies as st
@@ -184,8 +184,8 @@ class Driver:
         w = self.world
         seen = w.observe()
         verdict = evaluate_health(seen, LIMITS)
-        self.memory = update_stability(self.memory, seen, verdict, self.goal, self.wrote)
-        action = decide(UpgradeState(seen, verdict, self.memory), self.goal)
+        self.memory = update_stability_and_progress(self.memory, seen, verdict, self.goal, self.wrote)
+        action = decide_next_upgrade_action(UpgradeState(seen, verdict, self.memory), self.goal)
         self.wrote = False
         if isinstance(action, ReplacePod | RaisePartition | RestoreStrategy):
             self.story.append(f"{w.now} {action}")

@@ -43,11 +43,13 @@ HOOKS: list[tuple[str, dict[str, t.Any], dict[str, t.Any], dict[str, t.Any] | No
 
 def test_what_is_staged_is_not_finished_and_what_is_done_is() -> None:
     live = {"metadata": {"resourceVersion": "7"}, "spec": {"template": {}}, "status": {}}
-    notes = upgrade_template.build_staging_patch(live, {}, "digest", False, "rolling")["metadata"][
-        "annotations"
-    ]
+    notes = upgrade_template.build_template_patch_without_restart(live, {}, "digest", False, "rolling")[
+        "metadata"
+    ]["annotations"]
     assert (notes[STAGED_ANNOTATION], notes[FINISHED_ANNOTATION]) == ("digest", None)
-    assert upgrade_template.build_state_patch("8", "done", "", "digest")["metadata"]["annotations"] == {
+    assert upgrade_template.build_state_annotation_patch("8", "done", "", "digest")["metadata"][
+        "annotations"
+    ] == {
         STATE_ANNOTATION: "done",
         REASON_ANNOTATION: None,
         RESTARTING_ANNOTATION: None,
@@ -55,7 +57,9 @@ def test_what_is_staged_is_not_finished_and_what_is_done_is() -> None:
     }
     assert (
         FINISHED_ANNOTATION
-        not in upgrade_template.build_state_patch("8", "held", "pod_crashing")["metadata"]["annotations"]
+        not in upgrade_template.build_state_annotation_patch("8", "held", "pod_crashing")["metadata"][
+            "annotations"
+        ]
     ), "a hold of a later run takes nothing back"
 
 
@@ -89,7 +93,7 @@ def test_a_truth_value_of_the_environment_is_small_and_once_written_no_change() 
 def test_each_patch_of_the_statefulset_has_its_version_as_a_precondition():
     live = {"metadata": {"resourceVersion": "7"}, "spec": {"replicas": 3, "template": {}}}
     patches = (
-        upgrade_template.build_staging_patch(live, {}, "digest", False, "rolling"),
-        upgrade_template.build_state_patch("7", "done"),
+        upgrade_template.build_template_patch_without_restart(live, {}, "digest", False, "rolling"),
+        upgrade_template.build_state_annotation_patch("7", "done"),
     )
     assert [each["metadata"]["resourceVersion"] for each in patches] == ["7", "7"]

@@ -34,11 +34,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     Action,
     ReplacePod,
     UpgradeState,
-    decide,
-    update_stability,
+    decide_next_upgrade_action,
+    update_stability_and_progress,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.write_pause import (
-    CompanionPod,
+    SecondPodToRestart,
 )
 
 from ..cluster.test_evaluation import LIMITS
@@ -56,9 +56,9 @@ def decided(seen: Observation, rate: float, goal: t.Any) -> Action:
     memory = Stability()
     for at in (0.0, 5.0, 10.0, 15.0):
         seen = dataclasses.replace(seen, timestamp=at)
-        memory = update_stability(memory, seen, evaluate_health(seen, LIMITS), goal)
+        memory = update_stability_and_progress(memory, seen, evaluate_health(seen, LIMITS), goal)
     memory = dataclasses.replace(memory, write_rate=WriteRate(entries_per_second=(rate,) * 5))
-    return decide(UpgradeState(seen, evaluate_health(seen, LIMITS), memory), goal)
+    return decide_next_upgrade_action(UpgradeState(seen, evaluate_health(seen, LIMITS), memory), goal)
 
 
 BY_HAND = {"strategy": "OnDelete"}
@@ -138,7 +138,7 @@ def test_the_refusal_names_the_seconds_that_let_it_go(seen: Observation, goal: t
 def test_writers_that_come_in_bursts_are_not_waited_for_for_ever(waited: float, kind: type) -> None:
     seen = dataclasses.replace(look("aaa"), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
     verdict = evaluate_health(seen, LIMITS)
-    memory = update_stability(Stability(), seen, verdict, GOES)
+    memory = update_stability_and_progress(Stability(), seen, verdict, GOES)
     memory = dataclasses.replace(
         memory,
         healthy_seconds=GOES.stable_seconds,
@@ -146,7 +146,7 @@ def test_writers_that_come_in_bursts_are_not_waited_for_for_ever(waited: float, 
         stall=StallTracker(stalled_seconds=waited),
         write_rate=WriteRate(entries_per_second=(FAST, 0.0, 0.0, 0.0, FAST)),
     )
-    assert isinstance(decide(UpgradeState(seen, verdict, memory), GOES), kind)
+    assert isinstance(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOES), kind)
 
 
 class Cluster:
@@ -185,13 +185,13 @@ def carried_out(seen: Observation, action: ReplacePod) -> list[t.Any]:
 
 
 def test_the_higher_ordinal_goes_first_so_that_both_come_back_by_themselves() -> None:
-    above = ReplacePod(2, 2, "", "uid-2", CompanionPod(0, "uid-0"))
+    above = ReplacePod(2, 2, "", "uid-2", SecondPodToRestart(0, "uid-0"))
     assert carried_out(look("aaa"), above) == [
         ("partition", 2),
         ("delete", 2, "uid-2"),
         ("delete", 0, "uid-0"),
     ]
-    below = ReplacePod(0, 0, "", "uid-0", CompanionPod(2, "uid-2"))
+    below = ReplacePod(0, 0, "", "uid-0", SecondPodToRestart(2, "uid-2"))
     assert carried_out(look("abb", 1), below) == [
         ("delete", 2, "uid-2"),
         ("partition", 0),
