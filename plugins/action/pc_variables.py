@@ -15,7 +15,9 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, raise_first
-from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import strip_markup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+    strip_backticks,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     commands,
     ignored_variables,
@@ -78,7 +80,7 @@ class ActionModule(ActionBase):
             )
             return {**result, "context": self._find_context(task_vars or {})}
         except Refused as exc:
-            messages = strip_markup({**exc.partial_result, "msg": exc.full_message, "hint": exc.hint})
+            messages = strip_backticks({**exc.partial_result, "msg": exc.full_message, "hint": exc.hint})
             failure = {**result, **messages, "failed": True, "reason": exc.reason}
 
         # No role runs after this failure, so this task prints the summary.

@@ -39,7 +39,7 @@ AUTH_SPEC: dict[str, t.Any] = {
 }
 
 
-def connect(params: Options, read_only: bool) -> Kube:
+def create_kube_client(params: Options, read_only: bool) -> Kube:
     """Return a new Kubernetes API client for the module's connection options.
 
     :param read_only: the module changes nothing. If False, the client guards against changing a StatefulSet

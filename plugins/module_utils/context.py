@@ -14,7 +14,7 @@ from .cluster.names import AUTO_PROFILE, choose_profile
 from .cluster.object_defaults import LABELS_SPEC
 from .cluster.observe import Observer
 from .cluster.raft import HealthLimits
-from .connection import connect
+from .connection import create_kube_client
 from .k8s.client import Kube
 from .progress import Progress
 from .server.profiles import PROFILES, Profile
@@ -53,16 +53,16 @@ class ModuleContext:
     @cached_property
     def kube(self) -> Kube:
         """The API client. It connects on first use, so that invalid options are reported first."""
-        return self.new_client()
+        return self.create_api_client()
 
-    def new_client(self) -> Kube:
+    def create_api_client(self) -> Kube:
         """Return a client with its own connections, for a thread that must not wait for other requests."""
-        kube = connect(self.params, self.read_only)
+        kube = create_kube_client(self.params, self.read_only)
         if LABELS_SPEC.keys() <= self.params.keys():
-            kube.inject_defaults = self._inject_defaults
+            kube.inject_defaults = self._add_object_defaults
         return kube
 
-    def _inject_defaults(self, obj: Object) -> Object:
+    def _add_object_defaults(self, obj: Object) -> Object:
         return self.object_defaults.add_defaults(obj)
 
     @cached_property
@@ -76,13 +76,13 @@ class ModuleContext:
 
         :raises Refused: the ``profile`` option differs from the StatefulSet's profile annotation.
         """
-        return self.profile_for_statefulset(self.kube.get("StatefulSet", self.name, self.namespace))
+        return self.choose_server_profile(self.kube.get("StatefulSet", self.name, self.namespace))
 
-    def profile_for_statefulset(self, statefulset: Object | None) -> Profile:
+    def choose_server_profile(self, statefulset: Object | None) -> Profile:
         """Return the server profile for a StatefulSet that was already read."""
         return choose_profile(statefulset, self.params["profile"])
 
-    def new_observer(self, profile: Profile | None = None, **settings: t.Any) -> Observer:
+    def create_observer(self, profile: Profile | None = None, **settings: t.Any) -> Observer:
         """Return an Observer, which reads the current state of the cluster.
 
         The observer reads the volumes' free space only if the caller passes ``measure=True``.
@@ -90,7 +90,7 @@ class ModuleContext:
         settings.setdefault("measure", False)
         return Observer(self.kube, self.namespace, self.name, profile or self.profile, **settings)
 
-    def health_limits(self, profile: Profile | None = None) -> HealthLimits:
+    def build_health_limits(self, profile: Profile | None = None) -> HealthLimits:
         """Return the thresholds for health checks, from the options ``max_lag`` and ``min_free_percent``.
 
         A module that lacks one of these options gets the default threshold.

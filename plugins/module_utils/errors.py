@@ -174,7 +174,7 @@ T = t.TypeVar("T")
 FailureT = t.TypeVar("FailureT")
 
 
-def call_or_describe_error(
+def call_or_return_failure(
     build_failure: t.Callable[[str, str], FailureT], function: t.Callable[..., T], *args: t.Any
 ) -> T | FailureT:
     """Return ``function(*args)``, or ``build_failure(reason code, message)`` if it raises a PcError."""

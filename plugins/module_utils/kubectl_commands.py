@@ -18,18 +18,18 @@ KUBECTL_COMMAND_PATTERN = re.compile(rf"(?<![\w/-])kubectl(?= (?:{KUBECTL_VERBS}
 LITERAL = re.compile(r"``([^`]+)``")
 
 
-def list_literals(text: str) -> list[str]:
+def list_backticked_texts(text: str) -> list[str]:
     """Return the parts of the text that are in double backticks."""
     return LITERAL.findall(text)
 
 
-def strip_markup(value: T) -> T:
+def strip_backticks(value: T) -> T:
     """Return the value with the double backticks removed from all its strings."""
     stripped: t.Any = value
     if isinstance(value, dict):
-        stripped = {key: strip_markup(inner) for key, inner in value.items()}
+        stripped = {key: strip_backticks(inner) for key, inner in value.items()}
     elif isinstance(value, (list, tuple)):
-        stripped = [strip_markup(inner) for inner in value]
+        stripped = [strip_backticks(inner) for inner in value]
     elif isinstance(value, str):
         stripped = value.replace("``", "")
     return t.cast(T, stripped)

@@ -104,7 +104,7 @@ def reject_negative_numbers(
 
 def _strip_message_markup(result: dict[str, t.Any]) -> dict[str, t.Any]:
     return {
-        key: kubectl_commands.strip_markup(value) if key in MESSAGE_KEYS else value
+        key: kubectl_commands.strip_backticks(value) if key in MESSAGE_KEYS else value
         for key, value in result.items()
     }
 
@@ -135,12 +135,12 @@ def run(
         messages = {"msg": sanitize_line(exc.full_message), "hint": sanitize_line(exc.hint)}
         facts = sanitize_result({"changed": False, **exc.partial_result})
         failure = kubectl_commands.add_kubectl_flags({**facts, **messages}, kubectl)
-        if literals := kubectl_commands.list_literals(failure["hint"]):
+        if literals := kubectl_commands.list_backticked_texts(failure["hint"]):
             failure["hint_literals"] = literals  # the summary derives its commands from these
         module.fail_json(reason=exc.reason, **_strip_message_markup(failure), **sanitize_result(invocation))
     else:
         for text in result.pop("warnings", ()):
-            module.warn(kubectl_commands.strip_markup(sanitize_line(text)))
+            module.warn(kubectl_commands.strip_backticks(sanitize_line(text)))
         output = {}
         for name, value in result.items():
             output[name] = (

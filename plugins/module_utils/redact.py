@@ -151,7 +151,7 @@ class Redactor:
     def redact_text(self, text: str) -> str:
         """Return free text, such as a log or a message, with everything that looks like a secret hidden."""
         for pattern in _SECRET_PATTERNS:
-            text = pattern.sub(self._redact_match, text)
+            text = pattern.sub(self._redact_regex_match, text)
         return "".join(_redact_assignments(text))
 
     def redact_config(self, text: str) -> str:
@@ -208,13 +208,13 @@ class Redactor:
         if has_secret_name and key == "value":
             return self._redact_value(value, remember=True)
         if has_user_keys and is_secret_name(key):
-            return self._redact_value(value, remember=has_secret_name or not is_secret_metadata_name(key))
+            return self._redact_value(value, remember=has_secret_name or not is_name_of_secret_metadata(key))
         if key == "binaryData":
             return REDACTED
         if has_user_keys or key not in _USER_KEYED_FIELDS or not _is_string_map(value):
             return self.redact_object(value, has_user_keys)
         return {
-            name: self._redact_value(text, remember=not is_secret_metadata_name(name))
+            name: self._redact_value(text, remember=not is_name_of_secret_metadata(name))
             if is_secret_name(name)
             else self.redact_config(text)
             for name, text in value.items()
@@ -239,7 +239,7 @@ class Redactor:
             if len(text) >= MIN_SECRET_LENGTH and text not in self._public_values:
                 self._secret_values.add(text)
 
-    def _redact_match(self, match: re.Match[str]) -> str:
+    def _redact_regex_match(self, match: re.Match[str]) -> str:
         self._remember_secret(match["value"])
         matched = match[0]
         offset = match.start()
@@ -286,7 +286,7 @@ class Redactor:
 
             closing_delimiter = _find_closing_delimiter(value)
             secret_indent = indent
-            if not is_secret_metadata_name(name):
+            if not is_name_of_secret_metadata(name):
                 self._remember_secret(value.rstrip(","))
             yield f"{match['start']} {REDACTED}"
 
@@ -385,7 +385,7 @@ def is_secret_name(name: str) -> bool:
     return not _SECRET_NAME_WORDS.isdisjoint(words) or any(part in joined for part in _SECRET_NAME_SUBSTRINGS)
 
 
-def is_secret_metadata_name(name: str) -> bool:
+def is_name_of_secret_metadata(name: str) -> bool:
     """Return whether a setting holds information about a secret, such as ``token_file``, not the secret."""
     return not _METADATA_NAME_SUFFIXES.isdisjoint(_split_into_words(name)[-1:])
 

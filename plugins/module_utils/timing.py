@@ -28,7 +28,7 @@ class Timing:
     stuck_timeout: float = STUCK_TIMEOUT_SECONDS
 
 
-def read_timing(params: Options) -> dict[str, t.Any]:
+def read_timing_options(params: Options) -> dict[str, t.Any]:
     """Return the fields of ``Timing`` from a module's parameters."""
     return {
         "stable_seconds": params["stable_seconds"],

@@ -65,7 +65,7 @@ def parse_non_negative_int(text: object) -> int | None:
     return int(digits) if is_valid else None
 
 
-def has_typed_keys(obj: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
+def is_dict_with_value_types(obj: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
     """Return whether ``obj`` is a dict that has every key of ``shape``, with a value of that type."""
     if not isinstance(obj, dict):
         return False

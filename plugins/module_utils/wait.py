@@ -83,7 +83,7 @@ class Waiter:
             self.check()
             self.clock.pause(min(remaining, 1.0))
 
-    def with_check(self, extra_check: t.Callable[[], object]) -> Waiter:
+    def with_abort_check(self, extra_check: t.Callable[[], object]) -> Waiter:
         """Return a waiter that also stops when ``extra_check`` raises."""
 
         def run_both_checks() -> None:
@@ -92,7 +92,7 @@ class Waiter:
 
         return replace(self, check=run_both_checks)
 
-    def without_check(self) -> Waiter:
+    def without_abort_check(self) -> Waiter:
         """Return a waiter for cleanup that must finish even after the run was told to stop."""
         return Waiter(self.timeout_seconds, clock=self.clock)
 
@@ -109,7 +109,7 @@ def format_api_outage(error: Unreachable) -> str:
     )
 
 
-def observe_or_wait(
+def observe_or_sleep_on_outage(
     observe: t.Callable[[], T],
     last_success: float | None,
     timeout_seconds: float,

@@ -11,7 +11,9 @@ import typing as t
 from ansible import constants
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
-from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import strip_markup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+    strip_backticks,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION
@@ -32,7 +34,7 @@ def get_stdout_callback() -> str:
 
 def print_line(line: str, color: str | None = None) -> None:
     """Print one line. It goes to stderr if a callback writes JSON to stdout."""
-    text = sanitize_line(strip_markup(line))
+    text = sanitize_line(strip_backticks(line))
     Display().display(text, color=color, stderr=get_stdout_callback() in JSON_CALLBACKS)
 
 
@@ -40,7 +42,7 @@ def print_summary(subject: str, rows: t.Iterable[run_summary.Row]) -> None:
     """Print a summary in one call, so that the summaries of several hosts do not mix."""
     lines = [sanitize_line(f"Summary of {subject}")]
     for row in rows:
-        line = strip_markup(run_summary.format_row(row))
+        line = strip_backticks(run_summary.format_row(row))
         lines.append(stringc(line, COLORS[row.label]) if row.label in COLORS else line)
     Display().display("\n".join(lines), stderr=get_stdout_callback() in JSON_CALLBACKS)
 

@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.j
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import get_exit_code
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
-    inherit_security_context,
+    build_helper_pod_security_context,
 )
 
 
@@ -56,7 +56,7 @@ def test_no_autoscaler_takes_a_copy_away_from_its_node() -> None:
 
 def test_a_restore_writes_as_the_user_that_the_servers_container_names() -> None:
     """https://github.com/pando85/kaniop/issues/1005: the volume is of user 389, the restore's pod of none."""
-    found = inherit_security_context(
+    found = build_helper_pod_security_context(
         {"securityContext": {"fsGroup": 389}}, {"securityContext": {"runAsUser": 389}}
     )
     assert (found["runAsUser"], found["fsGroup"]) == (389, 389)

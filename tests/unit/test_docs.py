@@ -13,7 +13,9 @@ import re
 import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, report
-from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import strip_markup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+    strip_backticks,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
 
 from tests.documented import PAGES, ROOT, RST, find_playbook_commands
@@ -144,7 +146,7 @@ def test_a_screen_of_status_is_what_the_code_prints(name: str, state: str) -> No
     block = re.search(rf":name: {name}\n\n((?:    .*\n)+)", (RST / "status.rst").read_text())
     seen = recorded(state)
     printed = [
-        strip_markup(line["text"])
+        strip_backticks(line["text"])
         for line in report.build_status_screen(seen, evaluation.evaluate_health(seen, LIMITS))
     ]
     assert block and [line.removeprefix("    ") for line in block[1].splitlines()] == printed

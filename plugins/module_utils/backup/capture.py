@@ -19,7 +19,7 @@ from ..errors import PcError, Refused, end_sentence
 from ..k8s.namespace_limits import is_quota_error
 from ..reasons import get_rule
 from ..server.shard_calls import read_shards
-from ..server.shards import Shard, stores_messages
+from ..server.shards import Shard, has_message_storage
 from . import layout
 from .layout import LastLogIndexBounds, LogEndsByGroup, VolumeCopySet
 from .steps import BackupRun, CopyContext
@@ -98,7 +98,7 @@ def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> Capt
         if not problem:
             return captured
         run.log(f"discarding VolumeSnapshot {run.ref.object_name(f's{attempt}')}: {problem}")
-        run.snapshots.delete_with_storage(run.store.list_leftover_objects(run.signing_keys, run.id))
+        run.snapshots.delete_objects_and_their_data(run.store.list_leftover_objects(run.signing_keys, run.id))
     raise Refused(
         "bracket_broken",
         f"Could not take consistent VolumeSnapshots in {MAX_CAPTURE_ATTEMPTS} attempts. The raft state"
@@ -154,7 +154,7 @@ def _try_capture_volumes(
         CopyContext(main_member, commit_indexes, state_before, state_before), volumes, shards=[]
     )
 
-    if not stores_messages(observer.profile):
+    if not has_message_storage(observer.profile):
         volumes[main_member.ordinal].capture(attempt)
     else:
         pod = f"{observer.name}-{main_member.ordinal}"

@@ -190,7 +190,7 @@ class ColdBackupScaler:
         """
         deadline = time.monotonic() + self.waiter.timeout_seconds
         while True:
-            statefulset = self.waiter.without_check().retry(
+            statefulset = self.waiter.without_abort_check().retry(
                 lambda: require_statefulset(self.kube, self.namespace, self.name)
             )
             metadata = statefulset["metadata"]

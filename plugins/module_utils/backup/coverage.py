@@ -14,7 +14,7 @@ from collections import defaultdict
 from ..aliases import Object
 from ..redact import sanitize_line
 from ..server.shards import MAX_TOPIC_LENGTH, MAX_TOPICS_SHOWN, Shard
-from ..untrusted import has_typed_keys
+from ..untrusted import is_dict_with_value_types
 
 # The manifest has to fit into an annotation, and MQTT creates a shard for every topic.
 MAX_TOPICS_STORED = 600
@@ -78,10 +78,10 @@ def is_valid_shard_summary(summary: t.Any) -> bool:
     """Return whether a manifest's shard summary is well formed. None (shards unknown) is also valid."""
     if summary is None:
         return True
-    if not has_typed_keys(summary, {"covered": list, "not_covered": list}):
+    if not is_dict_with_value_types(summary, {"covered": list, "not_covered": list}):
         return False
-    return all(has_typed_keys(row, _ROW_SCHEMA) for row in summary["covered"]) and all(
-        has_typed_keys(row, _ROW_SCHEMA) and row["reason"] in _LOCATION_TEXT_BY_REASON
+    return all(is_dict_with_value_types(row, _ROW_SCHEMA) for row in summary["covered"]) and all(
+        is_dict_with_value_types(row, _ROW_SCHEMA) and row["reason"] in _LOCATION_TEXT_BY_REASON
         for row in summary["not_covered"]
     )
 

@@ -25,8 +25,8 @@ from ..copies.mover_output import HashedFile
 from ..k8s.volume_specs import ReadySnapshot
 from ..server.content import RecordDigest
 from ..server.profiles import INTERNAL_KEY_PREFIX, PROFILES
-from ..server.shards import stores_messages
-from ..untrusted import has_typed_keys, parse_json, parse_json_object, parse_non_negative_int
+from ..server.shards import has_message_storage
+from ..untrusted import is_dict_with_value_types, parse_json, parse_json_object, parse_non_negative_int
 from . import coverage
 from .layout import RestoreLayout
 
@@ -318,9 +318,9 @@ def is_well_formed(manifest: Object) -> bool:
 
     An unsigned manifest needs this check, because anyone can edit it and compute a matching hash.
     """
-    if not has_typed_keys(manifest, _MANIFEST_SCHEMA) or not _is_utc_timestamp(manifest["created"]):
+    if not is_dict_with_value_types(manifest, _MANIFEST_SCHEMA) or not _is_utc_timestamp(manifest["created"]):
         return False
-    if not has_typed_keys(manifest["cluster"], _CLUSTER_SCHEMA) or not all(
+    if not is_dict_with_value_types(manifest["cluster"], _CLUSTER_SCHEMA) or not all(
         map(_is_valid_volume, list_volumes(manifest))
     ):
         return False
@@ -328,29 +328,29 @@ def is_well_formed(manifest: Object) -> bool:
         return False
 
     groups = manifest["groups"].values()
-    if not all(has_typed_keys(group, _GROUP_SCHEMA) for group in groups):
+    if not all(is_dict_with_value_types(group, _GROUP_SCHEMA) for group in groups):
         return False
     node_ids = [parse_non_negative_int(node_id) for group in groups for node_id in group["nodes"]]
     return (
         None not in node_ids
-        and all(has_typed_keys(obj, _OBJECT_SCHEMA) for obj in manifest["objects"])
+        and all(is_dict_with_value_types(obj, _OBJECT_SCHEMA) for obj in manifest["objects"])
         and (not has_all_volumes(manifest) or _is_valid_restore_layout(manifest))
     )
 
 
 def _is_valid_volume(volume: Object) -> bool:
     return (
-        has_typed_keys(volume, _MANIFEST_SCHEMA)
-        and has_typed_keys(volume["source"], _SOURCE_SCHEMA)
-        and all(has_typed_keys(file, _FILE_SCHEMA) for file in volume["files"])
-        and all(has_typed_keys(location, {}) for location in volume["data"].values())
+        is_dict_with_value_types(volume, _MANIFEST_SCHEMA)
+        and is_dict_with_value_types(volume["source"], _SOURCE_SCHEMA)
+        and all(is_dict_with_value_types(file, _FILE_SCHEMA) for file in volume["files"])
+        and all(is_dict_with_value_types(location, {}) for location in volume["data"].values())
     )
 
 
 def _is_valid_restore_layout(manifest: Object) -> bool:
-    if not has_typed_keys(manifest, {"others": list, "layout": dict}) or not has_typed_keys(
-        manifest["layout"], _LAYOUT_SCHEMA
-    ):
+    if not is_dict_with_value_types(
+        manifest, {"others": list, "layout": dict}
+    ) or not is_dict_with_value_types(manifest["layout"], _LAYOUT_SCHEMA):
         return False
     layout = manifest["layout"]
     stored_copies = [volume["source"]["ordinal"] for volume in list_volumes(manifest)]
@@ -418,7 +418,7 @@ def restores_every_member(manifest: t.Mapping[str, t.Any]) -> bool:
     if has_all_volumes(manifest):
         return not read_restore_layout(manifest).members_without_own_copy
     profile = PROFILES.get(manifest["cluster"]["profile"])
-    return manifest["cluster"]["replicas"] == 1 or not (profile and stores_messages(profile))
+    return manifest["cluster"]["replicas"] == 1 or not (profile and has_message_storage(profile))
 
 
 def count_files(manifest: t.Mapping[str, t.Any]) -> int:

@@ -14,7 +14,7 @@ from ..aliases import Object, Options
 from ..copies.job_runner import JobRunner
 from ..errors import Refused
 from ..k8s.client import Kube
-from ..untrusted import has_typed_keys
+from ..untrusted import is_dict_with_value_types
 from . import manifests, restic, snapshot
 from .manifests import BackupRef, CopySource, Signature, StoredBackup
 
@@ -140,7 +140,7 @@ def find_storage_method_and_location(manifest: Object) -> tuple[BackupMethod, Ob
             f" storage method ({name or 'none'})."
         )
         raise Refused("manifest_unknown_schema", text)
-    if not has_typed_keys(location, METHODS[name].LOCATION_SCHEMA):
+    if not is_dict_with_value_types(location, METHODS[name].LOCATION_SCHEMA):
         raise Refused(
             "manifest_damaged",
             f"Cannot use backup {manifest.get('id')}: its manifest has no valid storage location.",

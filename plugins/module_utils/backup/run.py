@@ -22,7 +22,7 @@ from ..k8s.snapshots import VolumeSnapshotClient
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient
 from ..server.shard_calls import read_shards
-from ..server.shards import stores_messages
+from ..server.shards import has_message_storage
 from . import catalog, coverage, gaps, manifests, plan
 from .all_volumes import build_all_volumes_manifest
 from .capture import capture_volumes, verify_volumes
@@ -107,7 +107,7 @@ def create_backup(backup_run: BackupRun, signing_key: bytes, previous_manifest: 
             backup_run, statefulset, captured.main_copy, main_volume.files, main_volume.to_manifest()
         )
     )
-    if stores_messages(backup_run.raft_monitor.observer.profile):
+    if has_message_storage(backup_run.raft_monitor.observer.profile):
         manifest = build_all_volumes_manifest(captured, manifest)
     backup_run.name_suffix = ""
     signature = manifests.sign_manifest(manifest, signing_key)
@@ -151,10 +151,10 @@ def build_backup_run(
     backup_id = generate_backup_id(time.time() + clock_offset)
     pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
     mover = build_data_mover_config(ctx, manifests.build_backup_labels(ctx.name, backup_id), pod_spec)
-    observer = ctx.new_observer(records_installs=not ctx.check_mode)
-    raft_monitor = RaftMonitor(observer, ctx.health_limits(), options, run.log, run.waiter)
+    observer = ctx.create_observer(records_installs=not ctx.check_mode)
+    raft_monitor = RaftMonitor(observer, ctx.build_health_limits(), options, run.log, run.waiter)
     should_verify = params.get("verify", True)
-    if not should_verify and stores_messages(ctx.profile):
+    if not should_verify and has_message_storage(ctx.profile):
         # If no server opens the copies, only syncing the disks ensures that they form one cluster.
         disk_sync_seconds = options.max_unsynced_seconds(ctx.profile)
     return BackupRun(
@@ -195,7 +195,7 @@ def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
     observer = backup_run.raft_monitor.observer
     ordinals = [main_ordinal]
     shards: Object | None = coverage.summarize_shard_coverage((), (), ())
-    if stores_messages(observer.profile):
+    if has_message_storage(observer.profile):
         observation, _health = backup_run.raft_monitor.observe()
         copied_members = [member for member in observation.members if has_usable_pvc(member)]
         ordinals = [member.ordinal for member in copied_members]
@@ -288,7 +288,7 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
             run.take_lease()
             # List again: another run may have finished its backup before this run took the Lease.
             leftovers = store.list_leftover_objects(signing_keys)
-            backup_run.snapshots.delete_with_storage(leftovers)
+            backup_run.snapshots.delete_objects_and_their_data(leftovers)
             if backup_run.scaler.restart_stopped_member():
                 backup_run.raft_monitor.wait_until_healthy()
 

@@ -12,7 +12,7 @@ from ..errors import Refused
 from ..k8s.client import Kube
 from ..k8s.snapshots import VolumeSnapshotClient, get_snapshot_handle
 from ..k8s.volume_specs import ReadySnapshot
-from ..untrusted import has_typed_keys
+from ..untrusted import is_dict_with_value_types
 from . import manifests
 from .manifests import (
     BACKUP_LABEL,
@@ -68,7 +68,9 @@ def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signatur
         )
         raise Refused("manifest_too_large", message)
     for location in _list_snapshot_locations(manifest):
-        snapshots.annotate_content(location["content"], location["name"], {MANIFEST_ANNOTATION: annotation})
+        snapshots.annotate_snapshot_content(
+            location["content"], location["name"], {MANIFEST_ANNOTATION: annotation}
+        )
 
 
 def _list_snapshot_locations(manifest: Object) -> list[Object]:
@@ -96,7 +98,7 @@ def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) ->
         backup = manifests.parse_stored_backup(files, metadata["labels"][BACKUP_LABEL], "storage")
         cluster = backup.manifest.get("cluster")
         is_other_namespace = (
-            has_typed_keys(cluster, {"namespace": str}) and cluster["namespace"] != ref.namespace
+            is_dict_with_value_types(cluster, {"namespace": str}) and cluster["namespace"] != ref.namespace
         )
         if not is_other_namespace:
             backups.append(backup)
@@ -201,7 +203,7 @@ def delete_backups(
             snapshot = runner.kube.get("VolumeSnapshot", location["name"], ref.namespace)
             if snapshot is not None:
                 snapshots.delete_snapshot(snapshot)
-            snapshots.delete_content(location["content"], location["name"])
+            snapshots.delete_snapshot_content(location["content"], location["name"])
         yield manifest
 
 

@@ -22,7 +22,7 @@ from ..copies.verification import VolumeCopyVerifier
 from ..errors import PcError, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
-from ..k8s.pod_references import find_config_references
+from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.quantities import parse_quantity
 from ..k8s.snapshots import VolumeSnapshotClient
 from ..k8s.volume_specs import ReadySnapshot, build_pvc
@@ -151,7 +151,7 @@ class BackupRun:
         member must restart.
         """
         original_runner = self.runner
-        self.runner = replace(original_runner, waiter=self.waiter.with_check(check))
+        self.runner = replace(original_runner, waiter=self.waiter.with_abort_check(check))
         try:
             yield
         finally:
@@ -217,7 +217,7 @@ class BackupRun:
         """Delete a temporary PVC and its volume, if the PVC exists."""
         pvc = self.kube.get("PersistentVolumeClaim", name, self.ref.namespace)
         if pvc is not None:
-            self.snapshots.delete_with_storage([{**pvc, "kind": "PersistentVolumeClaim"}])
+            self.snapshots.delete_objects_and_their_data([{**pvc, "kind": "PersistentVolumeClaim"}])
 
     def verify_copy_with_test_server(
         self, pvc: str, copy_context: CopyContext, statefulset: Object
@@ -310,7 +310,9 @@ class BackupRun:
     def delete_temporary_objects(self) -> None:
         """Delete the objects that this run created, except those that store the backup. Ignore errors."""
         with contextlib.suppress(PcError):
-            self.snapshots.delete_with_storage(self.store.list_leftover_objects(self.signing_keys, self.id))
+            self.snapshots.delete_objects_and_their_data(
+                self.store.list_leftover_objects(self.signing_keys, self.id)
+            )
 
 
 COLLECTION_VERSION = "0.1.0"
@@ -395,7 +397,7 @@ def _read_namespace_uid(kube: Kube, namespace: str) -> str:
 def _export_cluster_objects(backup_run: BackupRun, statefulset: Object) -> list[Object]:
     """Return the Kubernetes objects that a restore into an empty namespace must recreate."""
     cluster_name = backup_run.store.name
-    references = find_config_references(statefulset["spec"]["template"])
+    references = find_configmap_and_secret_references(statefulset["spec"]["template"])
     configmaps = [name for kind, name in references if kind == "ConfigMap"]
     configmaps.append(f"{cluster_name}-config")
     services = [statefulset["spec"]["serviceName"], cluster_name]

@@ -16,7 +16,7 @@ from ..aliases import Object
 from ..errors import Refused, raise_first
 from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile, find_server_container
-from ..untrusted import has_typed_keys, parse_json_object, parse_non_negative_int
+from ..untrusted import is_dict_with_value_types, parse_json_object, parse_non_negative_int
 
 KEY_PREFIX = "placement-center.robustmq.io/"
 (
@@ -112,7 +112,7 @@ def get_backup_id_of_unfinished_restore(config_map: Object | None) -> str:
         journal = parse_json_object((config_map.get("data") or {}).get(JOURNAL_KEY))
     except ValueError:
         return UNREADABLE_RESTORE
-    if not has_typed_keys(journal, {"ended": str, "backup": str}):
+    if not is_dict_with_value_types(journal, {"ended": str, "backup": str}):
         return UNREADABLE_RESTORE
     return "" if journal["ended"] else str(journal["backup"])
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object, Options
 from ..errors import BadInput
-from ..k8s.namespace_limits import fit_to_limit_ranges
+from ..k8s.namespace_limits import fit_resources_to_limit_ranges
 from ..k8s.option_validation import stringify_values
 from ..k8s.quantities import parse_quantity
 from ..server.profiles import PROFILES, find_server_container
@@ -304,7 +304,7 @@ def _apply_defaults_to_helper_pod(
     spec["containers"] = [
         {
             **container,
-            "resources": fit_to_limit_ranges(
+            "resources": fit_resources_to_limit_ranges(
                 _add_default_resources(container.get("resources"), defaults.resources), limit_ranges
             ),
         }

@@ -10,12 +10,12 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..errors import call_or_describe_error
+from ..errors import call_or_return_failure
 from ..k8s.client import Kube, ObjectList
 from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..k8s.event_messages import find_pod_creation_error
 from ..k8s.lookups import list_object_events
-from ..k8s.pod_references import find_config_references
+from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.rest import HttpResponse
 from ..server import calls, metrics
 from ..server.calls import RecordComparer
@@ -131,7 +131,7 @@ class Observer:
             "resourceVersion": observation.sts.resource_version,
             "annotations": {content.SNAPSHOT_INSTALLS_ANNOTATION: value},
         }
-        statefulset = call_or_describe_error(
+        statefulset = call_or_return_failure(
             Reason, self.kube.merge_patch, "StatefulSet", self.namespace, self.name, {"metadata": metadata}
         )
         if isinstance(statefulset, Reason):
@@ -276,7 +276,7 @@ class Observer:
         """
         obstacles = node_reader.find_scheduling_obstacles(pods)
         node_list = (
-            get_value_unless_failed(call_or_describe_error(Reason, self.kube.list_objects, "Node"))
+            get_value_unless_failed(call_or_return_failure(Reason, self.kube.list_objects, "Node"))
             if obstacles
             else None
         )
@@ -288,7 +288,7 @@ class Observer:
             volume_name = pvcs[ordinal].volume if ordinal in pvcs else ""
             volume = (
                 get_value_unless_failed(
-                    call_or_describe_error(Reason, self.kube.get, "PersistentVolume", volume_name)
+                    call_or_return_failure(Reason, self.kube.get, "PersistentVolume", volume_name)
                 )
                 if volume_name
                 else None
@@ -306,7 +306,7 @@ class Observer:
         for ordinal, pvc in pvcs.items():
             if pvc.volume and not isinstance(pvc.usage, VolumeUsage):
                 volume_futures[ordinal] = pool.submit(
-                    call_or_describe_error, Reason, self.kube.get, "PersistentVolume", pvc.volume
+                    call_or_return_failure, Reason, self.kube.get, "PersistentVolume", pvc.volume
                 )
 
         marked = dict(pvcs)
@@ -320,9 +320,11 @@ class Observer:
         self, pool: ThreadPoolExecutor, statefulset: Object | None
     ) -> dict[str, Future[Object | Reason | None]]:
         """Start reading the ConfigMaps that a pod needs to start. An unreadable one is assumed to exist."""
-        references = find_config_references(statefulset["spec"]["template"]) if statefulset else {}
+        references = (
+            find_configmap_and_secret_references(statefulset["spec"]["template"]) if statefulset else {}
+        )
         return {
-            name: pool.submit(call_or_describe_error, Reason, self.kube.get, kind, name, self.namespace)
+            name: pool.submit(call_or_return_failure, Reason, self.kube.get, kind, name, self.namespace)
             for (kind, name), is_required in references.items()
             if is_required and kind == "ConfigMap"
         }

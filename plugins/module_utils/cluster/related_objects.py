@@ -13,7 +13,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 
 from ..aliases import Object
-from ..errors import PcError, call_or_describe_error
+from ..errors import PcError, call_or_return_failure
 from ..k8s.client import Kube
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.lookups import list_object_events
@@ -106,7 +106,7 @@ class RelatedObjectReader:
     def __init__(self, pool: ThreadPoolExecutor, kube: Kube, namespace: str) -> None:
         def start_list_request(kind: str, **selectors: str) -> Future[list[Object] | Reason]:
             return pool.submit(
-                call_or_describe_error, Reason, lambda: kube.list_objects(kind, namespace, **selectors).items
+                call_or_return_failure, Reason, lambda: kube.list_objects(kind, namespace, **selectors).items
             )
 
         self._now = kube.now
@@ -159,10 +159,10 @@ class NodeReader:
 
         nodes_to_measure = node_names if read_usage else ()
         self._node_futures = {
-            name: pool.submit(call_or_describe_error, Reason, kube.get, "Node", name) for name in node_names
+            name: pool.submit(call_or_return_failure, Reason, kube.get, "Node", name) for name in node_names
         }
         self._usage_futures = {
-            name: pool.submit(call_or_describe_error, Reason, read_volume_usage, name)
+            name: pool.submit(call_or_return_failure, Reason, read_volume_usage, name)
             for name in nodes_to_measure
         }
 

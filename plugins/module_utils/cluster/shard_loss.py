@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..server.shards import Offsets, Shard, format_topics
+from ..server.shards import OffsetRange, Shard, format_topics
 from . import content
 from .model import Member, Observation, Reason
 from .raft import has_empty_log
@@ -24,7 +24,9 @@ class ShardPlacement(t.NamedTuple):
     """A cluster's message shards, with the offsets that each member reported for its copies of them."""
 
     shards: t.Sequence[Shard]
-    offsets: t.Mapping[tuple[int, Shard], Offsets] = {}  # by node id and shard; an absent entry is unknown
+    offsets: t.Mapping[
+        tuple[int, Shard], OffsetRange
+    ] = {}  # by node id and shard; an absent entry is unknown
 
     def find_nodes_with_up_to_date_copy(self, shard: Shard) -> frozenset[int]:
         """Return the ids of the nodes that have an up-to-date copy of the shard.

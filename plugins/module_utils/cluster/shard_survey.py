@@ -11,8 +11,8 @@ from concurrent.futures import ThreadPoolExecutor
 from ..errors import Forbidden, Unreachable
 from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..server.protocol import MalformedReply
-from ..server.shard_calls import read_offsets, read_shards
-from ..server.shards import Offsets, Shard, stores_messages
+from ..server.shard_calls import read_shard_offsets, read_shards
+from ..server.shards import OffsetRange, Shard, has_message_storage
 from .model import Observation
 from .observe import Observer
 from .shard_loss import NO_SHARDS, ShardPlacement, rank_members_for_listing_shards
@@ -34,7 +34,7 @@ def read_shard_placement(
     :param distrusted: ordinals of members that must not be queried.
     """
     profile = observer.profile
-    if not stores_messages(profile):
+    if not has_message_storage(profile):
         return NO_SHARDS
     for member in rank_members_for_listing_shards(observation, profile.kv_raft_group, distrusted):
         shards = read_shards(observer.kube, observer.namespace, f"{observer.name}-{member.ordinal}", profile)
@@ -91,19 +91,19 @@ def read_shards_with_offsets(
 
 def _read_shard_replica_offsets(
     observer: Observer, pods: t.Mapping[int, str], copies: list[_ShardCopy]
-) -> dict[_ShardCopy, Offsets]:
+) -> dict[_ShardCopy, OffsetRange]:
     """Read the offsets of each shard copy from the pod that stores it.
 
     A pod is not queried again after a request to it has failed.
     """
     failed: set[int] = set()
 
-    def read_replica_offsets(copy: _ShardCopy) -> Offsets | None:
+    def read_replica_offsets(copy: _ShardCopy) -> OffsetRange | None:
         node, shard = copy
         if node not in pods or node in failed:
             return None
         try:
-            return read_offsets(observer.kube, observer.namespace, pods[node], observer.profile, shard)
+            return read_shard_offsets(observer.kube, observer.namespace, pods[node], observer.profile, shard)
         except (Forbidden, Unreachable, MalformedReply):
             failed.add(node)
             return None

@@ -17,7 +17,7 @@ from ..aliases import Object
 from ..compat import UTC
 from ..k8s import pod_diagnosis
 from ..k8s.event_messages import get_event_timestamp
-from ..k8s.objects import get_container_status, get_owner_uids, get_true_conditions
+from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile, find_server_container
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
@@ -170,7 +170,7 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
     conditions = {condition["type"]: condition for condition in status.get("conditions", [])}
     container = find_server_container(spec, container_name)
     container_status = get_container_status(pod, container["name"])
-    ready = "Ready" in get_true_conditions(pod)
+    ready = "Ready" in get_true_condition_types(pod)
     problem_code, message = pod_diagnosis.diagnose_pod(pod, container_status, ready)
     return Pod(
         name=metadata["name"],
@@ -188,7 +188,9 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         problem_code=problem_code,
         message=message,
         started_at=container_status.get("state", {}).get("running", {}).get("startedAt", ""),
-        last_exit=pod_diagnosis.format_termination(container_status.get("lastState", {}).get("terminated")),
+        last_exit=pod_diagnosis.format_container_termination(
+            container_status.get("lastState", {}).get("terminated")
+        ),
         startup_grace_seconds=_compute_startup_grace_seconds(container, container_status),
         sandbox_setup_seconds=_compute_seconds_between_conditions(
             conditions, "PodScheduled", "PodReadyToStartContainers"
@@ -353,7 +355,7 @@ def parse_node(name: str, node: Object | None) -> Node:
     if node is None:
         return Node(name, False)
 
-    conditions = get_true_conditions(node)
+    conditions = get_true_condition_types(node)
     return Node(
         name,
         "Ready" in conditions,

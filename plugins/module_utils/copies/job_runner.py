@@ -16,7 +16,7 @@ from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, Unauthoriz
 from ..k8s.client import Kube, ObjectList
 from ..k8s.event_messages import find_pod_creation_error, format_relevant_event
 from ..k8s.lookups import list_object_events
-from ..k8s.objects import get_exit_code, get_true_conditions
+from ..k8s.objects import get_exit_code, get_true_condition_types
 from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_abnormal_termination
 from ..kubectl_commands import format_secret_patch_command
 from ..reasons import get_hint, get_rule
@@ -309,14 +309,14 @@ class JobRunner:
         if exit_code == 1 and names.is_terminating(pod):
             kill_reason = kill_reason or "the pod was deleted"
 
-        job_conditions = get_true_conditions(job)
+        job_conditions = get_true_condition_types(job)
         succeeded = phase == "Succeeded" or exit_code == 0  # 1 or 2 s before the Job reports it
         if "Complete" in job_conditions or succeeded:
             return JobStatus(pod_name, pods.resource_version, True, 0)
 
         has_exited = phase == "Failed" or exit_code is not None
         failure = mover_output.classify_failure(task.program, exit_code, log_tail)
-        is_evicted = jobs.DISRUPTION_CONDITION in get_true_conditions(pod)
+        is_evicted = jobs.DISRUPTION_CONDITION in get_true_condition_types(pod)
         has_failed_permanently = (
             exit_code in jobs.FATAL_EXIT_CODES or mover_output.is_permanent_failure(failure)
         ) and not is_evicted

@@ -15,7 +15,7 @@ from ..cluster.raft import MAX_LAG_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput, PcError
 from ..k8s.option_validation import validate_pinned_image, validate_resources
-from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid, inherit_security_context
+from ..k8s.security import DEFAULT_RUN_AS_USER, build_helper_pod_security_context, get_openshift_project_uid
 from ..timing import STEP_TIMEOUT_SPEC
 from .jobs import DataMoverConfig, extract_ca_certificates, validate_repository
 
@@ -53,7 +53,7 @@ def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spe
     return DataMoverConfig(
         namespace=ctx.namespace,
         labels=labels,
-        security_context=inherit_security_context(
+        security_context=build_helper_pod_security_context(
             pod_spec, server_container, DEFAULT_RUN_AS_USER if project_uid is None else project_uid
         ),
         images={

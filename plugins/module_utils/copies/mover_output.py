@@ -12,7 +12,7 @@ from ..aliases import Object
 from ..errors import Refused
 from ..reasons import get_rule
 from ..redact import format_safe_excerpt
-from ..untrusted import has_typed_keys, parse_json, parse_non_negative_int
+from ..untrusted import is_dict_with_value_types, parse_json, parse_non_negative_int
 from .jobs import BACKOFF_LIMIT, DATA_MOUNT
 
 
@@ -287,7 +287,7 @@ def parse_snapshot_list(log: str) -> list[Object]:
     for entry in parse_json_array(log):
         tags = entry.get("tags") or []
         if (
-            has_typed_keys(entry, _SNAPSHOT_SCHEMA)
+            is_dict_with_value_types(entry, _SNAPSHOT_SCHEMA)
             and _SNAPSHOT_ID_PATTERN.fullmatch(entry["id"])
             and isinstance(tags, list)
         ):

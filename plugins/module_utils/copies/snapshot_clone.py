@@ -30,16 +30,16 @@ from ..errors import PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events
-from ..k8s.objects import get_true_conditions
+from ..k8s.objects import get_true_condition_types
 from ..k8s.quantities import parse_quantity
 from ..k8s.snapshots import VolumeSnapshotClient
 from ..k8s.volume_specs import (
     ReadySnapshot,
-    build_delete_with_pvc_patch,
+    build_pv_deletion_patch,
+    build_pv_reservation_patch,
     build_reclaim_policy_patch,
-    build_reserve_for_pvc_patch,
 )
-from ..k8s.volumes import ClaimRef, get_claim_ref, patch_owned_pv, set_pv_to_delete_with_pvc
+from ..k8s.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check, set_pv_reclaim_policy_to_delete
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter
 from . import commit_index, isolation, verification
@@ -159,7 +159,7 @@ class VolumeCopier:
         :raises Refused: the node is neither Ready nor marked out of service.
         """
         node = self.kube.get("Node", node_name) if node_name else None
-        if node is None or "Ready" in get_true_conditions(node):
+        if node is None or "Ready" in get_true_condition_types(node):
             return
         if not is_out_of_service(node):
             text = (
@@ -306,7 +306,7 @@ class VolumeCopier:
         the node is deleted, not Ready or cordoned.
         """
         node = self.kube.get("Node", node_name) if node_name else None
-        if node is None or "Ready" not in get_true_conditions(node) or node["spec"].get("unschedulable"):
+        if node is None or "Ready" not in get_true_condition_types(node) or node["spec"].get("unschedulable"):
             return {}
         return {SELECTED_NODE_ANNOTATION: node_name}
 
@@ -404,7 +404,7 @@ class VolumeCopier:
     def _delete_object(self, obj: Object) -> None:
         """Delete an object. A PVC's volume is deleted too, whatever its StorageClass's reclaim policy is."""
         if obj["kind"] == "PersistentVolumeClaim":
-            set_pv_to_delete_with_pvc(self.kube, obj)
+            set_pv_reclaim_policy_to_delete(self.kube, obj)
         self.kube.delete(obj)
 
     # Handing the seed over to the member
@@ -425,7 +425,7 @@ class VolumeCopier:
             return
         self._delete_temporary_clone_pvc(bound_pvc_name)
         pv = self._require_unused_cloned_volume(volume_name, pvc_name)
-        patch = build_reserve_for_pvc_patch(
+        patch = build_pv_reservation_patch(
             pv["metadata"]["resourceVersion"], self.observer.namespace, pvc_name
         )
         self._patch_cloned_volume(volume_name, pvc_name, patch)
@@ -441,7 +441,7 @@ class VolumeCopier:
             return
         pv = self._require_unused_cloned_volume(volume_name, pvc_name)
         claim_ref = pv["spec"]["claimRef"]
-        patch = build_delete_with_pvc_patch(pv["metadata"]["resourceVersion"], str(claim_ref.get("uid", "")))
+        patch = build_pv_deletion_patch(pv["metadata"]["resourceVersion"], str(claim_ref.get("uid", "")))
         self._patch_cloned_volume(volume_name, pvc_name, patch)
         self._delete_temporary_clone_pvc(str(claim_ref["name"]))
 
@@ -511,6 +511,6 @@ class VolumeCopier:
         return is_seed and ref.namespace == self.observer.namespace
 
     def _patch_cloned_volume(self, volume_name: str, pvc_name: str, patch: Object) -> None:
-        patch_owned_pv(
+        patch_pv_after_owner_check(
             self.kube, volume_name, patch, lambda ref: self._is_claim_ref_of_unused_clone(ref, pvc_name)
         )

@@ -16,13 +16,13 @@ from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
 from ..cluster.observe import Observer
 from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
-from ..k8s.api_server_peers import find_api_server_peers
-from ..k8s.client import Kube, check_references_exist
+from ..k8s.api_server_peers import find_api_server_policy_peers
+from ..k8s.client import Kube, check_configmaps_and_secrets_exist
 from ..k8s.lookups import list_api_server_cidrs_if_allowed, list_object_events
 from ..k8s.namespace_limits import is_quota_error
 from ..k8s.objects import DISABLED_DNS_SETTINGS, get_exit_code
 from ..k8s.pod_diagnosis import describe_abnormal_termination
-from ..k8s.pod_references import find_config_references
+from ..k8s.pod_references import find_configmap_and_secret_references
 from ..nodes import spread
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..server.metrics import RaftGroupView
@@ -181,7 +181,7 @@ def read_api_server_peers(kube: Kube, namespace: str, name: str) -> list[Object]
     """
     members_policy = kube.get("NetworkPolicy", name, namespace)
     return (
-        find_api_server_peers(members_policy, list_api_server_cidrs_if_allowed(kube) or ())
+        find_api_server_policy_peers(members_policy, list_api_server_cidrs_if_allowed(kube) or ())
         if members_policy
         else []
     )
@@ -216,8 +216,8 @@ class VolumeCopyVerifier:
         """
         kube = self.observer.kube
         pod_manifest = build_verification_pod(statefulset, ordinal, pvc_name, pod_name, self.labels)
-        missing_references = check_references_exist(
-            kube, self.observer.namespace, find_config_references(pod_manifest)
+        missing_references = check_configmaps_and_secrets_exist(
+            kube, self.observer.namespace, find_configmap_and_secret_references(pod_manifest)
         )
         if missing_references:
             return str(missing_references[0])
@@ -306,6 +306,6 @@ class VolumeCopyVerifier:
     def _wait_for_pod_deletion(self, pod_name: str) -> None:
         """Wait until the pod is gone, which frees its volume."""
         kube = self.observer.kube
-        for _attempt in self.waiter.without_check().poll(POLL_SECONDS):
+        for _attempt in self.waiter.without_abort_check().poll(POLL_SECONDS):
             if kube.get("Pod", pod_name, self.observer.namespace) is None:
                 return

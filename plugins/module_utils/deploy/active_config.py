@@ -78,7 +78,7 @@ def has_shard_failover(kube: Kube, profile: Profile, namespace: str, name: str) 
     statefulset = kube.get("StatefulSet", name, namespace) if profile.engine_port else None
     if statefulset is None:
         return True
-    return defaults.has_failover(
+    return defaults.is_shard_failover_enabled(
         preserved_settings.get_effective_settings(
             profile, read_pod_template_config(kube, profile, statefulset)
         )

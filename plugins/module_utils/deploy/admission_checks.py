@@ -45,7 +45,7 @@ def dry_run_before_namespace_exists(kube: Kube, obj: Object) -> ObjectChange:
     """
     kind = obj["kind"]
     namespace = obj["metadata"]["namespace"]
-    group, plural = rest.get_group_and_plural(kind)
+    group, plural = rest.get_api_group_and_resource(kind)
     for verb in ("create",) if kind == "Secret" else ("create", "patch"):
         if not kube.is_allowed(verb, group, plural, namespace):
             raise plan.build_permission_error(f"{verb} {plural} in namespace {namespace}")
@@ -186,7 +186,7 @@ def check_pod_and_pvc_admission(
     if new_sts is None:
         return
     for obj in (build_dry_run_pod(new_sts), *build_dry_run_pvcs(new_sts)):
-        group, plural = rest.get_group_and_plural(obj["kind"])
+        group, plural = rest.get_api_group_and_resource(obj["kind"])
         if kube.is_allowed("create", group, plural, obj["metadata"]["namespace"]):
             _dry_run_create(kube, obj, already_in_quota)
 

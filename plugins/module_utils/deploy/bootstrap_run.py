@@ -100,7 +100,7 @@ def start_members(ctx: ModuleContext) -> bool:
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     if statefulset is None or not names.get_bootstrap_replica_count(statefulset):
         return False
-    run = BootstrapRunner(ctx, ctx.profile_for_statefulset(statefulset))
+    run = BootstrapRunner(ctx, ctx.choose_server_profile(statefulset))
     try:
         run.run_to_completion()
     except PcError as exc:
@@ -119,8 +119,8 @@ class BootstrapRunner:
 
     def __init__(self, ctx: ModuleContext, profile: Profile) -> None:
         self._ctx, self._profile = ctx, profile
-        self._observer = ctx.new_observer(profile)
-        self._health_limits = ctx.health_limits(profile)
+        self._observer = ctx.create_observer(profile)
+        self._health_limits = ctx.build_health_limits(profile)
         self._progress = ctx.progress
         self._join_stall_timer = StuckDetector[BootstrapState](
             JOIN_STALL_SECONDS, _get_reason_code_if_join_unfinished
@@ -201,7 +201,7 @@ class BootstrapRunner:
         self._join_stall_timer = StuckDetector[BootstrapState](
             JOIN_STALL_SECONDS, _get_reason_code_if_join_unfinished
         )
-        call = protocol.build_join_call(
+        call = protocol.build_join_cluster_request(
             self._profile, action.member_id, action.address, range(1, action.member_id)
         )
         with contextlib.suppress(Unreachable):  # the next observation shows the result

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..k8s.api_server_peers import find_api_server_peers
+from ..k8s.api_server_peers import find_api_server_policy_peers
 from ..server.defaults import ENGINE_PORT_KEY
 from ..server.profiles import Profile
 from . import bootstrap, preserved_settings
@@ -54,7 +54,7 @@ def _find_allowed_client_pod_labels(policy: Object | None, profile: Profile) -> 
         return {}
     non_client_sources = [
         {"podSelector": policy["spec"].get("podSelector")},
-        *find_api_server_peers(policy, ()),
+        *find_api_server_policy_peers(policy, ()),
     ]
     client_sources = []
     for rule in policy["spec"].get("ingress") or ():

@@ -10,7 +10,7 @@ import typing as t
 from ..aliases import Object, Options
 from ..cluster.names import is_per_revision_secret_or_config_map
 from ..errors import BadInput
-from ..k8s.pod_references import KindAndName, find_config_references
+from ..k8s.pod_references import KindAndName, find_configmap_and_secret_references
 from ..server import config_keys as server_keys
 from ..server import defaults, toml
 from ..server.config_keys import FREE_FORM_TABLE, KEYS_BY_PROFILE, STRING_LIST
@@ -54,12 +54,12 @@ def render_config_files(
     profile = cluster.profile
     base = profile.build_base_config(cluster.name, cluster.build_peer_addresses())
     if generation > FIRST_GENERATION:
-        base |= {**profile.build_log_config(), **profile.build_admin_config()}
+        base |= {**profile.build_log_config_section(), **profile.build_admin_config_section()}
         settings = defaults.build_new_cluster_settings(profile, overrides) if settings is None else settings
         base = merge_settings_into_config(base, settings)
         if uses_dns_names is None:
             uses_dns_names = bool(settings) and node_address.can_safely_register_dns_names(
-                settings | defaults.read_explicit_settings(profile, overrides)
+                settings | defaults.read_settings_from_config(profile, overrides)
             )
         if uses_dns_names:
             base[profile.advertised_address_key] = node_address.ADDRESS_PLACEHOLDER
@@ -130,7 +130,7 @@ def render_config_with_overrides(
 
 def _validate_numeric_settings(profile: Profile, overrides: Options) -> None:
     """Raise BadInput if a count is below 1, or if the engine port is out of range or already in use."""
-    for path, value in defaults.read_explicit_settings(profile, overrides).items():
+    for path, value in defaults.read_settings_from_config(profile, overrides).items():
         if path == defaults.ENGINE_PORT_KEY and (
             value > 65535 or value in (profile.grpc_port, profile.http_port)
         ):
@@ -150,7 +150,7 @@ def _reject_unsafe_node_timeout(merged: Options, profile: Profile) -> None:
 
     That can happen if members register DNS names, nodes can time out, and topics have only one replica.
     """
-    settings = defaults.read_explicit_settings(profile, merged)
+    settings = defaults.read_settings_from_config(profile, merged)
     if node_address.is_configured_for_dns_names(
         profile, merged
     ) and not node_address.can_safely_register_dns_names(settings):
@@ -212,7 +212,7 @@ def has_logs_on_data_volume(profile: Profile, files: t.Mapping[str, str]) -> boo
         log = toml.parse(files.get(profile.config_file, "")).get("log", {})
     except ValueError:
         return False
-    managed_log = profile.build_log_config().get("log", {})
+    managed_log = profile.build_log_config_section().get("log", {})
     return (
         bool(managed_log)
         and log.get("log_config") == managed_log["log_config"]
@@ -226,7 +226,7 @@ def find_unsupported_key(profile: Profile, config: Options, version: Version | N
     The result has the form ``key (versions that support it)``. A key is not reported if its value equals the
     value that this version uses anyway.
     """
-    explicit = defaults.read_explicit_settings(profile, config)
+    explicit = defaults.read_settings_from_config(profile, config)
     implied = defaults.resolve_effective_settings(profile, defaults.omit_settings(config, explicit), version)
     redundant = [path for path, value in explicit.items() if implied[path] == value]
     return next(
@@ -425,7 +425,7 @@ def list_unreferenced_config_copies(
     :param templates: the pod templates of the StatefulSet, of all its revisions, and of a pending update.
     :param current: kind and name of the copies of the current configuration, which are always kept.
     """
-    referenced = {ref for template in templates for ref in find_config_references(template)}
+    referenced = {ref for template in templates for ref in find_configmap_and_secret_references(template)}
     return [
         obj
         for obj in objects

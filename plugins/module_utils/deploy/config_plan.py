@@ -57,7 +57,7 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     def render_files(settings: Settings, generation: int = deploy_config.LATEST_GENERATION) -> dict[str, str]:
         values, level = config["values"], config["log_level"]
         uses_dns_names = _can_use_dns_names(
-            profile, facts, settings | defaults.read_explicit_settings(profile, values)
+            profile, facts, settings | defaults.read_settings_from_config(profile, values)
         )
         return deploy_config.render_config_files(
             cluster, values, level, version, generation, settings, uses_dns_names

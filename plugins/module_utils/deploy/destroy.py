@@ -24,16 +24,16 @@ from ..errors import (
     PcError,
     Refused,
     TimedOut,
-    call_or_describe_error,
+    call_or_return_failure,
     raise_first,
     retry_on_conflict,
 )
 from ..k8s.client import Kube
 from ..k8s.objects import get_owner_uids
-from ..k8s.selectors import selects_other_pods
+from ..k8s.selectors import has_non_matching_pod_selector
 from ..k8s.snapshots import VolumeSnapshotClient
 from ..k8s.volume_commands import format_retain_pv_command
-from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_owned_pv
+from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
 from ..volumes import data_annotations, protection
 from ..volumes.data_annotations import DataAnnotation
@@ -107,7 +107,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     pod_or_template = (statefulset["spec"].get("template") if statefulset else next(iter(pods), None)) or {}
     labels = (pod_or_template.get("metadata") or {}).get("labels") or {"app": "robustmq", "component": name}
     labels = {**labels, names.COPY_OF_LABEL: name}  # the label of the pods that run on a volume copy
-    unrelated = [obj for obj in objects if selects_other_pods(obj, labels)]
+    unrelated = [obj for obj in objects if has_non_matching_pod_selector(obj, labels)]
     objects = [obj for obj in objects if obj not in unrelated]
     unrelated_descriptions = tuple(
         f"{obj['kind']} {obj['metadata']['name']} (it selects other pods)" for obj in unrelated
@@ -159,7 +159,7 @@ def _iter_leftover_volume_copy_objects(kube: Kube, namespace: str, name: str) ->
     Kinds that this account cannot list are skipped.
     """
     for kind in names.SEED_KINDS:
-        response = call_or_describe_error(
+        response = call_or_return_failure(
             Refused, kube.list_objects, kind, namespace, f"{names.SEED_LABEL}={name}"
         )
         if isinstance(response, Refused):
@@ -186,7 +186,7 @@ def find_retained_volumes(
 
     :param template_names: the volumeClaimTemplate names that prefix the cluster's PVC names.
     """
-    volumes = call_or_describe_error(Refused, lambda: kube.list_objects("PersistentVolume").items)
+    volumes = call_or_return_failure(Refused, lambda: kube.list_objects("PersistentVolume").items)
     if isinstance(volumes, Refused):
         return {}
     return filter_retained_volumes(
@@ -279,7 +279,7 @@ def check_terminating_pvcs(kube: Kube, pvcs: t.Iterable[Object]) -> t.Iterator[R
             or names.has_guard_or_replacement_finalizer(meta.get("finalizers", ()))
         ):
             continue
-        pv = call_or_describe_error(Refused, kube.get, "PersistentVolume", volume)
+        pv = call_or_return_failure(Refused, kube.get, "PersistentVolume", volume)
         if pv is None or _has_retain_policy(pv):
             continue
         text = (
@@ -401,7 +401,7 @@ def mark_volumes_no_longer_needed(
                 continue
             patch = {"metadata": {"annotations": {names.RETIRED_VOLUME_ANNOTATION: uid}}}
             retry_on_conflict(
-                functools.partial(patch_owned_pv, kube, volume, patch, matches_claim_ref, dry_run)
+                functools.partial(patch_pv_after_owner_check, kube, volume, patch, matches_claim_ref, dry_run)
             )
             marked.append(volume)
     return marked
@@ -552,7 +552,7 @@ def _delete_leftover_volume_copy_objects(ctx: ModuleContext, copies: t.Sequence[
     not_removed = []
     for obj in copies:
         try:
-            snapshots.delete_with_storage([obj])
+            snapshots.delete_objects_and_their_data([obj])
         except (Conflict, Forbidden):
             not_removed.append(f"{obj['kind']} {obj['metadata']['name']}")
     return not_removed

@@ -28,7 +28,7 @@ from ..cluster.names import (
 from ..context import ModuleContext
 from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
-from ..k8s.objects import get_true_conditions
+from ..k8s.objects import get_true_condition_types
 from ..operation.run_context import run_with_lease
 from ..server import versions
 from ..server.profiles import PROFILES, Profile, find_server_container
@@ -114,7 +114,7 @@ def is_unready_and_outdated(pod: Object | None, revision: str) -> bool:
     if pod is None or "deletionTimestamp" in pod["metadata"]:
         return False
     pod_revision = pod["metadata"].get("labels", {}).get("controller-revision-hash")
-    return "Ready" not in get_true_conditions(pod) and pod_revision != revision
+    return "Ready" not in get_true_condition_types(pod) and pod_revision != revision
 
 
 def delete_outdated_unready_pods(

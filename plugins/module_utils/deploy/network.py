@@ -8,7 +8,7 @@ import copy
 import typing as t
 
 from ..aliases import Object
-from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, build_api_server_peers
+from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, build_api_server_policy_peers
 from ..k8s.rest import FIELD_MANAGER
 from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile
@@ -86,7 +86,7 @@ def build_network_policy(
     :param engine_ports: the ports of the members' storage engines; two while the port is being changed.
     """
     peers = [{"podSelector": {"matchLabels": cluster.labels}}]
-    api_server_peers = build_api_server_peers(api_servers)
+    api_server_peers = build_api_server_policy_peers(api_servers)
     sources = {"grpc": [*peers, *clients, *api_server_peers], "http": [*http_clients, *api_server_peers]}
 
     rules = [

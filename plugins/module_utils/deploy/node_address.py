@@ -43,7 +43,9 @@ def can_safely_register_dns_names(settings: Settings, is_replicated: bool = True
 
     :param is_replicated: False if existing topics may have fewer replicas than the settings specify.
     """
-    return not defaults.has_failover(settings) or (is_replicated and settings.get(TOPIC_REPLICAS_KEY, 1) > 1)
+    return not defaults.is_shard_failover_enabled(settings) or (
+        is_replicated and settings.get(TOPIC_REPLICAS_KEY, 1) > 1
+    )
 
 
 def build_dns_name_env_var(cluster: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
@@ -75,7 +77,7 @@ def list_unsafe_restart_warnings(
             "Members register their pod's IP address, so brokers may stop delivering messages after a"
             " member's pod is replaced."
         )
-    elif has_single_copies and defaults.has_failover(settings):
+    elif has_single_copies and defaults.is_shard_failover_enabled(settings):
         text = (
             f"A member that is down for more than {settings[NODE_TIMEOUT_KEY] // 1000} s can lose the"
             " messages of the shards that only it stores."

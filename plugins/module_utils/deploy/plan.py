@@ -19,7 +19,7 @@ from ..cluster.names import (
 )
 from ..errors import Refused, end_sentence
 from ..k8s import rest
-from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
+from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..nodes import spread
@@ -172,7 +172,9 @@ def check_preconditions(
 def check_object_count_quotas(changes: t.Iterable[ObjectChange], quotas: t.Iterable[Object]) -> list[Refused]:
     """Return an error for each object count quota that the new objects would exceed together."""
     new_counts = Counter(
-        rest.get_group_and_plural(change.desired["kind"]) for change in changes if change.current is None
+        rest.get_api_group_and_resource(change.desired["kind"])
+        for change in changes
+        if change.current is None
     )
     demand = {
         ".".join(filter(None, (plural, group))): Fraction(count)
@@ -449,7 +451,7 @@ def _check_resource_quotas(cluster: ClusterSpec, desired: Object, facts: DeployF
     size = pvc_spec["resources"]["requests"]["storage"]
     missing_pvc_count = sum(name not in facts.pvcs for name in cluster.pvcs)
     demand = {"pods": parse_quantity(cluster.replicas)}
-    demand |= compute_pvc_quota_demand(pvc_spec["storageClassName"], size, missing_pvc_count)
+    demand |= compute_quota_needed_for_pvcs(pvc_spec["storageClassName"], size, missing_pvc_count)
 
     pod_spec = desired["spec"]["template"]["spec"]
     resources = pod_spec["containers"][0]["resources"]

@@ -19,7 +19,7 @@ from ..server.defaults import (
     Settings,
 )
 from ..server.profiles import Profile, find_server_container
-from ..untrusted import has_typed_keys, parse_json_object
+from ..untrusted import is_dict_with_value_types, parse_json_object
 
 ConfigFiles = t.Mapping[str, str]  # the data of a ConfigMap
 
@@ -99,7 +99,7 @@ def read_settings_from_pvcs(profile: Profile, pvcs: t.Iterable[Object], image: s
         if (
             TOPIC_REPLICAS_KEY in recorded
             and recorded.keys() <= default_settings.keys()
-            and has_typed_keys(recorded, dict.fromkeys(recorded, int))
+            and is_dict_with_value_types(recorded, dict.fromkeys(recorded, int))
         ):
             return {NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS, **recorded}
     implied = defaults.resolve_effective_settings(

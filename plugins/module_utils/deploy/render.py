@@ -374,8 +374,8 @@ def adapt_readiness_probe_to_version(profile: Profile, container: Object, versio
     The probe is changed only if it uses the default handler for the current image. Its other fields are kept.
     """
     current_version = versions.parse_image_version(container["image"])
-    old_handler = build_probe_handler(profile, profile.find_readiness_path(current_version))
-    new_handler = build_probe_handler(profile, profile.find_readiness_path(version))
+    old_handler = build_probe_handler(profile, profile.get_readiness_probe_path(current_version))
+    new_handler = build_probe_handler(profile, profile.get_readiness_probe_path(version))
     probe = container.get("readinessProbe")
     if not probe or old_handler == new_handler:
         return
@@ -395,7 +395,7 @@ def _has_expected_fields(current: object, expected: Object) -> bool:
 
 
 def _get_readiness_path(profile: Profile, version: Version | None, generation: int) -> str | None:
-    return profile.find_readiness_path(version if generation > FIRST_GENERATION else None)
+    return profile.get_readiness_probe_path(version if generation > FIRST_GENERATION else None)
 
 
 def _build_env_vars(profile: Profile, user_env: Options, generation: int) -> list[Object]:

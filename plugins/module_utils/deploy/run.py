@@ -13,8 +13,8 @@ from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
 from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
-from ..k8s.lookups import ignore_node_size_if_autoscaled
-from ..k8s.tested_versions import version_warnings
+from ..k8s.lookups import drop_node_size_error_if_autoscaled
+from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes.observe import check_network_policy_enforcement
 from ..operation.run_context import run_with_lease
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
@@ -278,7 +278,7 @@ def _finish_deployment_and_build_result(
         ),
         "diff": [_build_diff(change, mask_secret_name) for change in differing],
         "warnings": [
-            *(version_warnings(_read_kubernetes_version(ctx)) if sts_options else ()),
+            *(warn_if_kubernetes_too_old(_read_kubernetes_version(ctx)) if sts_options else ()),
             *render.list_option_warnings(cluster, params),
             *apply.list_default_credentials_warnings(cluster, params, facts),
             *pvc_record.format_unrecorded_pvc_warnings(pvc_record_result),
@@ -331,10 +331,10 @@ def _record_pvcs_in_annotations(
             [],
             [],
         )
-    observer = ctx.new_observer(
-        ctx.profile_for_statefulset(None),
+    observer = ctx.create_observer(
+        ctx.choose_server_profile(None),
         content=COMPARE_IF_LOG_PURGED,
-        profile_of=ctx.profile_for_statefulset,
+        profile_of=ctx.choose_server_profile,
     )
     return pvc_record_act.record_pvcs_on_statefulset(
         observer, ctx.check_mode
@@ -387,7 +387,7 @@ def _check_preconditions_and_dry_run(
         *plan.check_preconditions(cluster, facts, objects, require_driver),
         *config_plan.check_raft_group_counts_unchanged(cluster, params, facts),
     ]
-    raise_first(ignore_node_size_if_autoscaled(ctx.kube, refusals))
+    raise_first(drop_node_size_error_if_autoscaled(ctx.kube, refusals))
     if statefulset is None or not plan.must_keep_existing_pod_template(cluster, facts):
         changes = apply.dry_run_objects(ctx.kube, cluster, objects, facts, params["force"])
         if facts.namespace is not None:

@@ -124,7 +124,7 @@ def prepare_connection_flags(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iter
         for key, value in env.items()
         if not key.lower().endswith("_proxy") and not _is_unknown_auth_variable(key)
     }
-    settings = auth.read_simple_settings(
+    settings = auth.read_basic_connection_settings(
         {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, simple_env
     )
 
@@ -208,7 +208,7 @@ def find_connection_secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str
             secrets.add(str(value))
 
     env_without_proxies = {name: value for name, value in env.items() if not name.lower().endswith("_proxy")}
-    settings = auth.read_simple_settings(
+    settings = auth.read_basic_connection_settings(
         {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, env_without_proxies
     )
     if settings and settings.token:

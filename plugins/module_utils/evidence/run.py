@@ -83,7 +83,7 @@ def _get_profile_or_default(ctx: ModuleContext) -> Profile:
     try:
         return ctx.profile
     except PcError:
-        return ctx.profile_for_statefulset(None)
+        return ctx.choose_server_profile(None)
 
 
 def _build_bundle_manifest(

@@ -47,13 +47,13 @@ class ContainerLog(t.NamedTuple):
 
 def get_qualified_resource_name(kind: str) -> str:
     """Return the kind's resource name with its API group, which is unambiguous for ``oc`` and ``kubectl``."""
-    group, plural = rest.get_group_and_plural(kind)
+    group, plural = rest.get_api_group_and_resource(kind)
     return f"{plural}.{group}" if group else plural
 
 
 def get_archive_path(kind: str) -> str:
     """Return the path in the archive for the objects of a kind."""
-    return f"objects/{rest.get_group_and_plural(kind)[1]}.json"
+    return f"objects/{rest.get_api_group_and_resource(kind)[1]}.json"
 
 
 def build_cluster_identity(name: str, statefulsets: list[Object]) -> ClusterIdentity:

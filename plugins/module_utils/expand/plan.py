@@ -27,7 +27,7 @@ from ..k8s.quantities import parse_quantity
 from ..k8s.rest import FIELD_MANAGER
 from ..operation.model import Hold, Wait
 from ..reasons import get_rule
-from ..untrusted import has_typed_keys, parse_json, parse_json_object
+from ..untrusted import is_dict_with_value_types, parse_json, parse_json_object
 from ..volumes import findings, model
 from ..volumes.model import StorageObservation
 from .decide import (
@@ -406,7 +406,7 @@ def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Obj
         desired = parse_json_object(data["set"])
         managers = parse_json(data["managers"])
         spec = {**_STATEFULSET_SPEC_DEFAULTS, **desired["spec"]}
-        has_valid_types = has_typed_keys(data, {"uid": str}) and has_typed_keys(
+        has_valid_types = is_dict_with_value_types(data, {"uid": str}) and is_dict_with_value_types(
             spec, {"template": dict} | _STATEFULSET_SPEC_TYPES
         )
         if not (

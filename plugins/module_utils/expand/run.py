@@ -17,7 +17,7 @@ from ..errors import (
     PcError,
     Refused,
     Unreachable,
-    call_or_describe_error,
+    call_or_return_failure,
     raise_first,
     report_changed_on_error,
 )
@@ -26,7 +26,7 @@ from ..k8s.quantities import parse_quantity
 from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
-from ..timing import read_timing
+from ..timing import read_timing_options
 from ..upgrade.run import restart_one_member
 from ..volumes import pvc_record, pvc_record_act
 from ..volumes.observe import StorageObserver
@@ -53,7 +53,9 @@ def expand_volumes(ctx: ModuleContext) -> Object:
     """
     params = ctx.params
     options = ExpandOptions(
-        option_validation.validate_size("size", params["size"]), params["measure"], **read_timing(params)
+        option_validation.validate_size("size", params["size"]),
+        params["measure"],
+        **read_timing_options(params),
     )
     while True:
         with report_changed_on_error(changed=bool(options.restarted_ordinals)):
@@ -92,7 +94,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
         """
         ctx, run = self._ctx, self.run
         storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name)
-        observer, limits = ctx.new_observer(), ctx.health_limits()
+        observer, limits = ctx.create_observer(), ctx.build_health_limits()
         return VolumeExpansion(ctx.kube, storage, observer, limits, self._options, run.log, run.waiter)
 
     def plan(self) -> Plan:
@@ -161,8 +163,8 @@ class _ExpandProcedure(Procedure[ExpandState]):
     def follow_up(self, loop_result: LoopResult[ExpandState]) -> None:
         """Record on the StatefulSet which PVC each member uses. If that fails, only add a warning."""
         if loop_result.write_count:
-            observer = self._ctx.new_observer(content=COMPARE_IF_LOG_PURGED)
-            recorded = call_or_describe_error(
+            observer = self._ctx.create_observer(content=COMPARE_IF_LOG_PURGED)
+            recorded = call_or_return_failure(
                 Reason, pvc_record_act.record_pvcs_on_statefulset, observer, False
             )
             warnings = (

@@ -21,7 +21,7 @@ KONNECTIVITY_PEERS: tuple[Object, ...] = tuple(
 )
 
 
-def build_api_server_peers(server_cidrs: t.Iterable[str]) -> list[Object]:
+def build_api_server_policy_peers(server_cidrs: t.Iterable[str]) -> list[Object]:
     """Return the NetworkPolicy peers that let the API server reach the pods.
 
     The peers are the given CIDRs and the Konnectivity agents, which tunnel the API server's traffic on some
@@ -31,7 +31,7 @@ def build_api_server_peers(server_cidrs: t.Iterable[str]) -> list[Object]:
     return [*peers, *KONNECTIVITY_PEERS] if peers else []
 
 
-def find_api_server_peers(policy: Object, server_cidrs: t.Container[str]) -> list[Object]:
+def find_api_server_policy_peers(policy: Object, server_cidrs: t.Container[str]) -> list[Object]:
     """Return the ingress peers of a NetworkPolicy that admit the API server.
 
     These are the peers that select Konnectivity agents, and the peers whose CIDR is in ``server_cidrs`` or in

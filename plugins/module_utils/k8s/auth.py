@@ -71,14 +71,14 @@ class _UnsupportedSettings(Exception):
     """Raised for connection settings that only kubernetes.core can interpret."""
 
 
-def read_simple_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings | None:
+def read_basic_connection_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings | None:
     """Return the host, TLS settings and credentials from the options, the environment or the kubeconfig.
 
     Return None if the settings are invalid or use a feature that only kubernetes.core supports. The caller
     then connects through kubernetes.core.
     """
     try:
-        return _build_settings(_merge_options_with_env(options, env), env)
+        return _build_connection_settings(_merge_options_with_env(options, env), env)
     except Exception:
         return None
 
@@ -98,7 +98,7 @@ def find_option_overridden_by_env(options: ReadOnlyDict, env: ReadOnlyDict) -> t
     return option, value
 
 
-def format_token_hint(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
+def format_rejected_token_hint(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
     """Return the hint for a rejected ``api_key`` token, or an empty string if ``api_key`` is not set."""
     token, source = _get_option_with_source(options, env, "api_key")
     return f"Provide a valid token in {source}. In AWX, update the job's credential." if token else ""
@@ -142,7 +142,7 @@ def _merge_options_with_env(options: ReadOnlyDict, env: ReadOnlyDict) -> dict[st
     return merged
 
 
-def _build_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings:
+def _build_connection_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings:
     option_by_field = {
         "ca": "ca_cert",
         "cert": "client_cert",
@@ -167,13 +167,15 @@ def _build_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSetti
 
         with open(path, encoding="utf-8") as file:  # fails for a list of paths, which kubernetes.core handles
             config = yaml.load(file, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-    settings = _settings_from_kubeconfig(config, options.get("context"), folder)
+    settings = _read_settings_from_kubeconfig(config, options.get("context"), folder)
     if settings.token and overrides:
         raise _UnsupportedSettings  # precedence differs between versions of the Kubernetes client
     return settings._replace(**overrides)
 
 
-def _settings_from_kubeconfig(config: ReadOnlyDict, context: str | None, folder: str) -> ConnectionSettings:
+def _read_settings_from_kubeconfig(
+    config: ReadOnlyDict, context: str | None, folder: str
+) -> ConnectionSettings:
     def get_kubeconfig_entry(kind: str, name: str) -> dict[str, t.Any]:
         (match,) = (entry[kind] for entry in config[f"{kind}s"] if entry["name"] == name)
         return match

@@ -83,7 +83,7 @@ class Kube:
     def get(self, kind: str, name: str, namespace: str = "") -> dict[str, t.Any] | None:
         """Return an object, or None if it does not exist."""
         obj = self._request_json(
-            "GET", rest.build_path(kind, namespace, name), f"get {kind} {name}", missing_ok=True
+            "GET", rest.build_api_path(kind, namespace, name), f"get {kind} {name}", missing_ok=True
         )
         if obj:
             self.on_object_read(kind, obj)
@@ -117,7 +117,7 @@ class Kube:
     ) -> ObjectList:
         """List the objects of a kind that match the selectors. Cluster-scoped kinds ignore ``namespace``."""
         selectors = {"labelSelector": label_selector, "fieldSelector": field_selector}
-        path = rest.build_path(
+        path = rest.build_api_path(
             kind, namespace, query={key: value for key, value in selectors.items() if value}
         )
         listing = self._request_json("GET", path, f"list {kind}", missing_ok=True) or {}
@@ -129,7 +129,7 @@ class Kube:
         """Return the API server's version object. This is the cheapest check that the server responds."""
         return self._request_json("GET", "/version", "read the API server's version") or {}
 
-    def has_kind(self, kind: str) -> bool:
+    def is_kind_served(self, kind: str) -> bool:
         """Check whether the API server offers this kind in the API version that this collection uses."""
         prefix, plural, _namespaced = rest.API_RESOURCE_BY_KIND[kind]
         discovery = (
@@ -164,7 +164,7 @@ class Kube:
         query += "&previous=true" if previous else ""
         action = f"read the log of pod {pod}"
         try:
-            path = rest.build_path("Pod", namespace, pod) + f"/log{query}"
+            path = rest.build_api_path("Pod", namespace, pod) + f"/log{query}"
             response = self._transport.send_with_retries(
                 "GET",
                 path,
@@ -201,7 +201,7 @@ class Kube:
         """
         action = f"get statistics of node {node} (get on nodes/proxy)"
         return (
-            self._request_json("GET", f"{rest.build_path('Node', name=node)}/proxy/stats/summary", action)
+            self._request_json("GET", f"{rest.build_api_path('Node', name=node)}/proxy/stats/summary", action)
             or {}
         )
 
@@ -212,7 +212,7 @@ class Kube:
         """
         action = f"get the configuration of node {node} (get on nodes/proxy)"
         configz = (
-            self._request_json("GET", f"{rest.build_path('Node', name=node)}/proxy/configz", action) or {}
+            self._request_json("GET", f"{rest.build_api_path('Node', name=node)}/proxy/configz", action) or {}
         )
         config = configz.get("kubeletconfig")
         return config if isinstance(config, dict) else {}
@@ -228,14 +228,16 @@ class Kube:
             "namespace": namespace,
         }
         body = {"spec": {"resourceAttributes": attributes}}
-        path = rest.build_path("SelfSubjectAccessReview")
+        path = rest.build_api_path("SelfSubjectAccessReview")
         review = self._request_json("POST", path, f"check the permission to {verb} {resource}", body) or {}
         return bool(review.get("status", {}).get("allowed"))
 
     def read_username(self) -> str:
         """Return the username that the API server associates with the current credentials."""
         review = (
-            self._request_json("POST", rest.build_path("SelfSubjectReview"), "look up the current user", {})
+            self._request_json(
+                "POST", rest.build_api_path("SelfSubjectReview"), "look up the current user", {}
+            )
             or {}
         )
         return str(review["status"]["userInfo"]["username"])
@@ -265,7 +267,7 @@ class Kube:
             query["fieldSelector"] = f"metadata.name={name}"
         next_poll_at = time.monotonic() + min(timeout_seconds, FALLBACK_POLL_SECONDS)
         try:
-            path = rest.build_path(kind, namespace, query=query)
+            path = rest.build_api_path(kind, namespace, query=query)
             response = self._transport.send_once(
                 "GET", path, None, {}, timeout_seconds, max_bytes=len(WATCH_ERROR_PREFIX)
             )
@@ -284,8 +286,8 @@ class Kube:
         """
         obj = self.inject_defaults(obj)
         meta = obj["metadata"]
-        query = {**_build_write_query(dry_run), "force": str(force).lower()}
-        path = rest.build_path(obj["kind"], meta.get("namespace", ""), meta["name"], query)
+        query = {**_build_write_query_params(dry_run), "force": str(force).lower()}
+        path = rest.build_api_path(obj["kind"], meta.get("namespace", ""), meta["name"], query)
         action = f"apply {obj['kind']} {meta['name']}"
         try:
             return (
@@ -304,7 +306,9 @@ class Kube:
         """
         obj = self.inject_defaults(obj)
         meta = obj["metadata"]
-        path = rest.build_path(obj["kind"], meta.get("namespace", ""), query=_build_write_query(dry_run))
+        path = rest.build_api_path(
+            obj["kind"], meta.get("namespace", ""), query=_build_write_query_params(dry_run)
+        )
         action = f"create {obj['kind']} {meta.get('name') or meta['generateName']}"
         return self._request_json("POST", path, action, obj) or {}
 
@@ -323,7 +327,7 @@ class Kube:
 
         :raises Conflict: the object has a different resourceVersion.
         """
-        path = rest.build_path(kind, namespace, name, _build_write_query(dry_run), subresource)
+        path = rest.build_api_path(kind, namespace, name, _build_write_query_params(dry_run), subresource)
         action = f"patch {kind} {name}"
         return (
             self._request_json("PATCH", path, action, patch, content_type="application/merge-patch+json")
@@ -345,7 +349,7 @@ class Kube:
 
         if dry_run:
             body["dryRun"] = ["All"]
-        path = rest.build_path(obj["kind"], meta.get("namespace", ""), meta["name"])
+        path = rest.build_api_path(obj["kind"], meta.get("namespace", ""), meta["name"])
         self._request_json("DELETE", path, f"delete {obj['kind']} {meta['name']}", body, missing_ok=True)
 
     # Requests to pods
@@ -449,7 +453,7 @@ class Kube:
         except ConnectionLost as exc:
             raise Unreachable(
                 end_sentence(f"Cannot {action} (API server {self.host}): {exc}"),
-                rest.get_connection_hint(str(exc), self.host),
+                rest.get_connection_error_hint(str(exc), self.host),
             ) from exc
         if self._clock_offset_seconds is None and "Date" in response.headers:
             server_time = email.utils.parsedate_to_datetime(response.headers["Date"])
@@ -468,7 +472,7 @@ class Kube:
         return parsed if isinstance(parsed, dict) else {}
 
 
-def _build_write_query(dry_run: bool) -> dict[str, str]:
+def _build_write_query_params(dry_run: bool) -> dict[str, str]:
     """Return the query parameters for a write request: the field manager and, if set, the dry-run flag."""
     return {"fieldManager": FIELD_MANAGER, **({"dryRun": "All"} if dry_run else {})}
 
@@ -485,7 +489,7 @@ def require_statefulset(kube: Kube, namespace: str, name: str) -> dict[str, t.An
     return statefulset
 
 
-def check_references_exist(
+def check_configmaps_and_secrets_exist(
     kube: Kube,
     namespace: str,
     references: t.Mapping[tuple[str, str], bool],

@@ -75,9 +75,9 @@ def open_connection(options: t.Mapping[str, t.Any]) -> Connection:
     try:
         if URLLIB3_IMPORT_ERROR:
             raise compat.build_missing_library_error("Cannot connect to Kubernetes", URLLIB3_IMPORT_ERROR)
-        settings = auth.read_simple_settings(options, os.environ)
+        settings = auth.read_basic_connection_settings(options, os.environ)
         connection = (
-            connect_with_kubernetes_core(options) if settings is None else _connect_directly(settings)
+            connect_with_kubernetes_core(options) if settings is None else _connect_with_urllib3(settings)
         )
         connection.pool.connection_pool_kw |= {
             "maxsize": MAX_POOL_CONNECTIONS,
@@ -113,7 +113,7 @@ def connect_with_kubernetes_core(options: t.Mapping[str, t.Any]) -> Connection:
     env_without_proxy = {
         name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")
     }
-    settings = auth.read_simple_settings(options, env_without_proxy)
+    settings = auth.read_basic_connection_settings(options, env_without_proxy)
     cert = credentials.read_pem(config.cert_file)
     ca = config.ssl_ca_cert if os.path.isfile(config.ssl_ca_cert or "") else None
     return Connection(
@@ -127,7 +127,7 @@ def connect_with_kubernetes_core(options: t.Mapping[str, t.Any]) -> Connection:
     )
 
 
-def _connect_directly(settings: auth.ConnectionSettings) -> Connection:
+def _connect_with_urllib3(settings: auth.ConnectionSettings) -> Connection:
     """Open a connection without the Kubernetes client.
 
     All connections share one TLS context. The certificate is therefore parsed only once, and an inline key is
@@ -143,8 +143,8 @@ def _connect_directly(settings: auth.ConnectionSettings) -> Connection:
         context.load_default_certs()
     if settings.cert:
         with (
-            credentials.pem_as_file(settings.cert) as cert_path,
-            credentials.pem_as_file(settings.key or settings.cert) as key_path,
+            credentials.provide_pem_file(settings.cert) as cert_path,
+            credentials.provide_pem_file(settings.key or settings.cert) as key_path,
         ):
             # Without a password argument, OpenSSL would prompt on the terminal.
             context.load_cert_chain(cert_path, key_path, password="")

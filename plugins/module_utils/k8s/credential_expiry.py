@@ -18,7 +18,7 @@ PEM_CERTIFICATE_PATTERN = re.compile(rb"-----BEGIN CERTIFICATE-----(.+?)-----END
 DER_SEQUENCE_TAG, DER_VERSION_TAG, DER_UTC_TIME_TAG = 0x30, 0xA0, 0x17
 
 
-def describe_expired(pem: bytes, token: str, now: float) -> str:
+def describe_expired_credentials(pem: bytes, token: str, now: float) -> str:
     """Return a sentence for each credential that has expired; empty if none is known to have expired."""
     return " ".join(
         f"The Kubernetes {credential} expired on {expiry:%Y-%m-%d at %H:%M} UTC."
@@ -27,7 +27,7 @@ def describe_expired(pem: bytes, token: str, now: float) -> str:
     )
 
 
-def describe_expiring_soon(pem: bytes, token: str, now: float) -> str:
+def describe_expiring_credentials(pem: bytes, token: str, now: float) -> str:
     """Return one sentence for each credential that expires within ``EXPIRY_WARNING_DAYS``; empty if none."""
     return " ".join(
         f"The Kubernetes {credential} expires on {expiry:%Y-%m-%d at %H:%M} UTC."
@@ -54,12 +54,12 @@ def read_certificate_expiry(pem: bytes) -> datetime | None:
     """Return the expiry time of the first certificate, or None if there is no readable certificate."""
     match = PEM_CERTIFICATE_PATTERN.search(pem)
     try:
-        return _parse_not_after(base64.b64decode(match[1])) if match else None
+        return _parse_certificate_expiry(base64.b64decode(match[1])) if match else None
     except (ValueError, IndexError, StopIteration):
         return None
 
 
-def _parse_not_after(der: bytes) -> datetime:
+def _parse_certificate_expiry(der: bytes) -> datetime:
     """Return the ``notAfter`` time of a DER-encoded X.509 certificate.
 
     The certificate starts with tbsCertificate, whose fields are version (optional), serial number, algorithm,

@@ -26,7 +26,7 @@ def read_pem(pem: str | bytes | None) -> bytes:
 
 
 @contextlib.contextmanager
-def pem_as_file(pem: str | bytes) -> t.Iterator[str]:
+def provide_pem_file(pem: str | bytes) -> t.Iterator[str]:
     """Yield a path to the PEM data. Content given as bytes is written to a temporary file."""
     if not isinstance(pem, bytes):
         yield pem

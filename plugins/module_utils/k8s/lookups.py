@@ -53,7 +53,7 @@ def read_cluster_domain(kube: Kube, nodes: t.Sequence[Object]) -> str:
 NODE_AUTOSCALER_API_GROUPS = ("karpenter.sh", "auto.gke.io")
 
 
-def ignore_node_size_if_autoscaled(kube: Kube, refusals: list[Refused]) -> list[Refused]:
+def drop_node_size_error_if_autoscaled(kube: Kube, refusals: list[Refused]) -> list[Refused]:
     """Remove ``node_too_small`` from the failed preconditions if the cluster has a node autoscaler.
 
     The autoscaler can create a node that is large enough. Return the remaining failed preconditions.

@@ -17,7 +17,7 @@ SMALLEST_UNITS_BY_RESOURCE = {"cpu": 1000, "memory": 1}
 POD_LIMIT_RANGE_TYPES = ("Container", "Pod")  # equivalent, because this collection's pods have one container
 
 
-def fit_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> Object:
+def fit_resources_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> Object:
     """Return a container's resources, adjusted as little as possible to satisfy every LimitRange.
 
     Even a small request can be rejected, either by ``min`` or by ``maxLimitRequestRatio``.
@@ -27,7 +27,7 @@ def fit_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> 
     for limit_range in limit_ranges:
         for item in limit_range["spec"].get("limits") or ():
             for resource in SMALLEST_UNITS_BY_RESOURCE if item["type"] in POD_LIMIT_RANGE_TYPES else ():
-                _clamp_resource(requests, limits, resource, item)
+                _clamp_resource_to_limit_range(requests, limits, resource, item)
 
     fitted = dict(resources)
     if requests:
@@ -37,7 +37,7 @@ def fit_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> 
     return fitted
 
 
-def _clamp_resource(requests: Object, limits: Object, resource: str, item: Object) -> None:
+def _clamp_resource_to_limit_range(requests: Object, limits: Object, resource: str, item: Object) -> None:
     def get_limit_range_value(kind: str) -> Fraction | None:
         quantity = (item.get(kind) or {}).get(resource)
         return None if quantity is None else parse_quantity(quantity)
@@ -76,7 +76,7 @@ def _format_quantity(resource: str, amount: Fraction) -> str:
 QuotaDemand = dict[str, Fraction]  # ResourceQuota resource name -> additional amount needed
 
 
-def compute_pvc_quota_demand(storage_class: str, size: str, count: int) -> QuotaDemand:
+def compute_quota_needed_for_pvcs(storage_class: str, size: str, count: int) -> QuotaDemand:
     """Return the quota that ``count`` new PVCs need, both in total and for their StorageClass."""
     demand = {
         "persistentvolumeclaims": parse_quantity(count),
@@ -109,11 +109,11 @@ def filter_applicable_quotas(quotas: t.Iterable[Object], pod_spec: Object | None
 def _matches_quota_scope(rule: Object, pod_spec: Object | None) -> bool:
     scope = rule["scopeName"]
     if scope == "VolumeAttributesClass":  # a scope for PVCs; this collection's PVCs have no such class
-        return _matches_class_scope(rule, "")
+        return _quota_scope_selects_class_name(rule, "")
     if pod_spec is None:
         return False
     if scope == "PriorityClass":
-        return _matches_class_scope(rule, pod_spec.get("priorityClassName", ""))
+        return _quota_scope_selects_class_name(rule, pod_spec.get("priorityClassName", ""))
 
     has_deadline = pod_spec.get("activeDeadlineSeconds") is not None
     containers = (*(pod_spec.get("initContainers") or ()), *pod_spec["containers"])
@@ -127,7 +127,7 @@ def _matches_quota_scope(rule: Object, pod_spec: Object | None) -> bool:
     return matches_by_scope.get(scope, False)
 
 
-def _matches_class_scope(rule: Object, class_name: str) -> bool:
+def _quota_scope_selects_class_name(rule: Object, class_name: str) -> bool:
     return matches_selector(
         {"matchExpressions": [{**rule, "key": "class"}]}, {"class": class_name} if class_name else {}
     )

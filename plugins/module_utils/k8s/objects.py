@@ -34,7 +34,7 @@ def get_owner_uids(obj: Object) -> set[str]:
     return {owner.get("uid", "") for owner in obj["metadata"].get("ownerReferences") or ()}
 
 
-def get_true_conditions(obj: Object) -> set[str]:
+def get_true_condition_types(obj: Object) -> set[str]:
     """Return the types of the object's conditions whose status is True, such as a pod's ``Ready``."""
     conditions = obj.get("status", {}).get("conditions") or []
     return {condition["type"] for condition in conditions if condition.get("status") == "True"}

@@ -37,17 +37,17 @@ def diagnose_pod(pod: Object, member_status: Object, is_ready: bool) -> tuple[st
     code, message = _diagnose_container(conditions, member_status)
     if code or is_ready:
         return code, message
-    other_problem = _diagnose_other_containers(status, member_status)
+    other_problem = _diagnose_init_and_sidecar_containers(status, member_status)
     if other_problem:
         return other_problem
     if status.get("reason"):  # for example Evicted
         message = f"{status['reason']}: {status.get('message', '')}"
     elif message in ("", "PodInitializing"):
-        message = _describe_pod_blocker(pod["metadata"], conditions, member_status) or message
+        message = _explain_unready_or_terminating_pod(pod["metadata"], conditions, member_status) or message
     return "", message
 
 
-def format_termination(terminated: Object | None) -> str:
+def format_container_termination(terminated: Object | None) -> str:
     """Format the exit code, reason and time of a container's termination; empty if there was none."""
     if not terminated:
         return ""
@@ -100,7 +100,7 @@ def _diagnose_container(conditions: Object, container: Object) -> tuple[str, str
     return CODE_BY_WAITING_REASON[reason], message
 
 
-def _diagnose_other_containers(status: Object, member_status: Object) -> tuple[str, str] | None:
+def _diagnose_init_and_sidecar_containers(status: Object, member_status: Object) -> tuple[str, str] | None:
     """Return the reason code and message of a failing init container or sidecar, or None.
 
     Such a container keeps the member from starting or from becoming Ready.
@@ -113,7 +113,9 @@ def _diagnose_other_containers(status: Object, member_status: Object) -> tuple[s
     return None
 
 
-def _describe_pod_blocker(meta: Object, conditions: t.Mapping[str, Object], member_status: Object) -> str:
+def _explain_unready_or_terminating_pod(
+    meta: Object, conditions: t.Mapping[str, Object], member_status: Object
+) -> str:
     """Return any other reason why a pod is not Ready or not yet deleted, or an empty string.
 
     Examples are an init container that is still running, a sidecar, a readiness gate and a finalizer.

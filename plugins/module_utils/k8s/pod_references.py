@@ -11,7 +11,7 @@ from ..aliases import Object
 KindAndName = tuple[str, str]
 
 
-def find_config_references(template: Object) -> dict[KindAndName, bool]:
+def find_configmap_and_secret_references(template: Object) -> dict[KindAndName, bool]:
     """Return the ConfigMaps and Secrets that a pod template uses for volumes or environment variables.
 
     Each value is True if the object is required, and False if every reference to it is optional.

@@ -108,13 +108,13 @@ class HttpResponse(t.NamedTuple):
     body: bytes
 
 
-def get_group_and_plural(kind: str) -> tuple[str, str]:
+def get_api_group_and_resource(kind: str) -> tuple[str, str]:
     """Return a kind's API group and plural name as RBAC uses them. The core group is an empty string."""
     prefix, plural, _namespaced = API_RESOURCE_BY_KIND[kind]
     return prefix.split("/")[1] if prefix.startswith("apis/") else "", plural
 
 
-def build_path(
+def build_api_path(
     kind: str,
     namespace: str = "",
     name: str = "",
@@ -294,7 +294,7 @@ def _is_json(body: bytes) -> bool:
     return True
 
 
-def get_connection_hint(error_text: str, host: str) -> str:
+def get_connection_error_hint(error_text: str, host: str) -> str:
     """Return the hint for a failed connection to the API server."""
     return next(
         (hint for fragment, hint in HINT_BY_CONNECTION_ERROR.items() if fragment in error_text),

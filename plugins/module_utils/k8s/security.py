@@ -41,7 +41,7 @@ def get_openshift_project_uid(namespace: Object | None) -> int | None:
     return parse_non_negative_int(str(uid_range).partition("/")[0].partition("-")[0])
 
 
-def inherit_security_context(
+def build_helper_pod_security_context(
     pod_spec: Object, container: Object, default_uid: int = DEFAULT_RUN_AS_USER
 ) -> Object:
     """Return a security context for a helper pod that reads and writes a member's files.

@@ -38,7 +38,7 @@ SELECTOR_FIELD_BY_KIND = {
 }
 
 
-def selects_other_pods(obj: Object, labels: t.Mapping[str, str]) -> bool:
+def has_non_matching_pod_selector(obj: Object, labels: t.Mapping[str, str]) -> bool:
     """Return whether a Service, PodDisruptionBudget or NetworkPolicy has a selector that misses the labels.
 
     For example, a user who migrates to a new cluster points the client Service at the new pods before

@@ -18,7 +18,7 @@ from ..errors import Conflict, PcError, Refused, TimedOut, end_sentence, retry_o
 from ..wait import Waiter
 from .client import Kube
 from .volume_specs import ReadySnapshot
-from .volumes import set_pv_to_delete_with_pvc
+from .volumes import set_pv_reclaim_policy_to_delete
 
 SNAPSHOT_API_VERSION = "snapshot.storage.k8s.io/v1"
 DEFAULT_CLASS_ANNOTATION = "snapshot.storage.kubernetes.io/is-default-class"  # on a VolumeSnapshotClass
@@ -137,7 +137,7 @@ class VolumeSnapshotClient:
         The stored snapshot then survives the deletion of the namespace.
         """
         snapshot = self._wait_for_status_field(name, "readyToUse")
-        return self._retain_content(
+        return self._retain_snapshot_content(
             name, snapshot["status"]["boundVolumeSnapshotContentName"], snapshot, labels
         )
 
@@ -157,7 +157,7 @@ class VolumeSnapshotClient:
             now = time.monotonic()
             # Some drivers report errors only on the VolumeSnapshotContent.
             if now - content_checked_at > DRIVER_ERROR_TIMEOUT_SECONDS:
-                content_checked_at, content_error = now, self._read_content_error(content_name)
+                content_checked_at, content_error = now, self._read_snapshot_content_error(content_name)
             error = status.get("error", {}).get("message", "") or content_error
             if not error:
                 failing_since = 0.0
@@ -189,7 +189,7 @@ class VolumeSnapshotClient:
             version = snapshot["metadata"]["resourceVersion"]
             self.kube.wait_for_change("VolumeSnapshot", self.namespace, version, POLL_INTERVAL_SECONDS, name)
 
-    def _read_content_error(self, content_name: str) -> str:
+    def _read_snapshot_content_error(self, content_name: str) -> str:
         """Return the error in a VolumeSnapshotContent's status; empty if absent or unreadable."""
         content = None
         with contextlib.suppress(PcError):
@@ -208,7 +208,7 @@ class VolumeSnapshotClient:
             )
         return snapshot
 
-    def _retain_content(
+    def _retain_snapshot_content(
         self, name: str, content_name: str, snapshot: Object, labels: t.Mapping[str, str]
     ) -> ReadySnapshot:
         """Label the VolumeSnapshotContent and set its deletion policy to Retain.
@@ -216,7 +216,7 @@ class VolumeSnapshotClient:
         This overrides the policy from the VolumeSnapshotClass.
         """
         patch = {"metadata": {"labels": dict(labels)}, "spec": {"deletionPolicy": "Retain"}}
-        content = self._patch_content_or_fail(content_name, name, patch)
+        content = self._patch_snapshot_content_or_fail(content_name, name, patch)
         return ReadySnapshot(
             name=name,
             content_name=content_name,
@@ -226,14 +226,14 @@ class VolumeSnapshotClient:
             restore_size_bytes=int(content.get("status", {}).get("restoreSize") or 0),
         )
 
-    def annotate_content(
+    def annotate_snapshot_content(
         self, content_name: str, snapshot_name: str, annotations: t.Mapping[str, str]
     ) -> None:
         """Add annotations to a VolumeSnapshotContent, where they survive the deletion of the namespace.
 
         :raises Refused: the content no longer exists, or belongs to another VolumeSnapshot.
         """
-        self._patch_content_or_fail(
+        self._patch_snapshot_content_or_fail(
             content_name, snapshot_name, {"metadata": {"annotations": dict(annotations)}}
         )
 
@@ -249,11 +249,11 @@ class VolumeSnapshotClient:
         uid = snapshot["metadata"]["uid"]
         # Set the policy first. If the run is interrupted here, the next run still finds the VolumeSnapshot
         # and finishes the deletion.
-        self._patch_content(content_name, name, _build_deletion_policy_patch(keep_data), uid)
+        self._patch_snapshot_content(content_name, name, _build_deletion_policy_patch(keep_data), uid)
         self.kube.delete({**snapshot, "kind": "VolumeSnapshot"})
-        self.delete_content(content_name, name, keep_data, uid)
+        self.delete_snapshot_content(content_name, name, keep_data, uid)
 
-    def delete_content(
+    def delete_snapshot_content(
         self, content_name: str, snapshot_name: str, keep_data: bool = False, snapshot_uid: str = ""
     ) -> None:
         """Delete a VolumeSnapshotContent and, unless ``keep_data`` is set, the stored snapshot.
@@ -262,27 +262,29 @@ class VolumeSnapshotClient:
 
         :param snapshot_uid: the UID of the VolumeSnapshot, or an empty string if it is unknown.
         """
-        content = self._patch_content(
+        content = self._patch_snapshot_content(
             content_name, snapshot_name, _build_deletion_policy_patch(keep_data), snapshot_uid
         )
         if content is not None:
             self.kube.delete({**content, "kind": "VolumeSnapshotContent"})
 
-    def delete_with_storage(self, objects: t.Iterable[Object]) -> None:
+    def delete_objects_and_their_data(self, objects: t.Iterable[Object]) -> None:
         """Delete the objects in the given order, including the volumes and stored snapshots behind them."""
         for obj in objects:
             if obj["kind"] == "VolumeSnapshot":
                 self.delete_snapshot(obj)
                 continue
             if obj["kind"] == "VolumeSnapshotContent":
-                self.delete_content(obj["metadata"]["name"], obj["spec"]["volumeSnapshotRef"]["name"])
+                self.delete_snapshot_content(
+                    obj["metadata"]["name"], obj["spec"]["volumeSnapshotRef"]["name"]
+                )
                 continue
             if obj["kind"] == "PersistentVolumeClaim":
-                set_pv_to_delete_with_pvc(self.kube, obj)
+                set_pv_reclaim_policy_to_delete(self.kube, obj)
             self.kube.delete(obj)
 
-    def _patch_content_or_fail(self, content_name: str, snapshot_name: str, patch: Object) -> Object:
-        content = self._patch_content(content_name, snapshot_name, patch)
+    def _patch_snapshot_content_or_fail(self, content_name: str, snapshot_name: str, patch: Object) -> Object:
+        content = self._patch_snapshot_content(content_name, snapshot_name, patch)
         if content is None:
             message = (
                 f"VolumeSnapshotContent {content_name} no longer exists, or does not belong to"
@@ -291,7 +293,7 @@ class VolumeSnapshotClient:
             raise Refused("snapshot_gone", message)
         return content
 
-    def _patch_content(
+    def _patch_snapshot_content(
         self, content_name: str, snapshot_name: str, patch: Object, snapshot_uid: str = ""
     ) -> Object | None:
         """Patch a VolumeSnapshotContent. Return None if it is gone or belongs to another VolumeSnapshot.
@@ -302,7 +304,9 @@ class VolumeSnapshotClient:
 
         def check_owner_and_patch() -> Object | None:
             content = self.kube.get("VolumeSnapshotContent", content_name) if content_name else None
-            if content is None or not self._is_content_of_snapshot(content, snapshot_name, snapshot_uid):
+            if content is None or not self._is_content_bound_to_snapshot(
+                content, snapshot_name, snapshot_uid
+            ):
                 return None
             meta = {**patch.get("metadata", {}), "resourceVersion": content["metadata"]["resourceVersion"]}
             try:
@@ -318,7 +322,7 @@ class VolumeSnapshotClient:
 
         return retry_on_conflict(check_owner_and_patch)
 
-    def _is_content_of_snapshot(self, content: Object, snapshot_name: str, snapshot_uid: str) -> bool:
+    def _is_content_bound_to_snapshot(self, content: Object, snapshot_name: str, snapshot_uid: str) -> bool:
         ref = content["spec"].get("volumeSnapshotRef") or {}
         has_same_name = (ref.get("namespace"), ref.get("name")) == (self.namespace, snapshot_name)
         has_other_uid = snapshot_uid and ref.get("uid") not in (None, "", snapshot_uid)

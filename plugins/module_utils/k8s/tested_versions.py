@@ -9,7 +9,7 @@ import re
 OLDEST_TESTED, NEWEST_TESTED = (1, 29), (1, 37)
 
 
-def version_warnings(git_version: str) -> list[str]:
+def warn_if_kubernetes_too_old(git_version: str) -> list[str]:
     """Return a warning if Kubernetes is older than every version that the collection is tested on.
 
     The list is empty if the version is new enough or cannot be parsed.

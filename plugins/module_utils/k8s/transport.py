@@ -76,10 +76,12 @@ class Transport:
             or self._describe_expired_credentials()
             or rest.CREDENTIALS_REJECTED_MESSAGE
         )
-        return f"{cause} {auth.format_token_hint(self._options, os.environ) or rest.LOG_IN_AGAIN_HINT}"
+        return (
+            f"{cause} {auth.format_rejected_token_hint(self._options, os.environ) or rest.LOG_IN_AGAIN_HINT}"
+        )
 
     def _describe_expired_credentials(self) -> str:
-        return credential_expiry.describe_expired(
+        return credential_expiry.describe_expired_credentials(
             self._connection.client_cert, self._connection.bearer_token, time.time()
         )
 
@@ -92,7 +94,7 @@ class Transport:
         return (
             ""
             if connection.is_auto_renewed
-            else credential_expiry.describe_expiring_soon(
+            else credential_expiry.describe_expiring_credentials(
                 connection.client_cert, connection.bearer_token, time.time()
             )
         )

@@ -18,7 +18,7 @@ def build_reclaim_policy_patch(policy: str, resource_version: str = "") -> Objec
     return {"metadata": {"resourceVersion": resource_version}, **patch} if resource_version else patch
 
 
-def build_reserve_for_pvc_patch(resource_version: str, namespace: str, pvc_name: str) -> Object:
+def build_pv_reservation_patch(resource_version: str, namespace: str, pvc_name: str) -> Object:
     """Return a patch that reserves a PersistentVolume for any PVC with this namespace and name."""
     reference = {
         "apiVersion": "v1",
@@ -31,7 +31,7 @@ def build_reserve_for_pvc_patch(resource_version: str, namespace: str, pvc_name:
     return {"metadata": {"resourceVersion": resource_version}, "spec": {"claimRef": reference}}
 
 
-def build_delete_with_pvc_patch(resource_version: str, pvc_uid: str) -> Object:
+def build_pv_deletion_patch(resource_version: str, pvc_uid: str) -> Object:
     """Return a patch that makes Kubernetes delete a PersistentVolume when its PVC is gone.
 
     An empty ``pvc_uid`` means that the volume is reserved for a PVC but not bound. Kubernetes never releases

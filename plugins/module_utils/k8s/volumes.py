@@ -42,7 +42,7 @@ def make_claim_ref_matcher(pvc: ClaimRef) -> t.Callable[[ClaimRef], bool]:
     return refers_to_pvc
 
 
-def patch_owned_pv(
+def patch_pv_after_owner_check(
     kube: Kube, name: str, patch: Object, is_own_pvc: t.Callable[[ClaimRef], bool], dry_run: bool = False
 ) -> None:
     """Patch a PersistentVolume after checking that it belongs to the expected PVC.
@@ -73,7 +73,7 @@ def _merge_patch_pv(kube: Kube, volume: Object, patch: Object, dry_run: bool = F
     kube.merge_patch("PersistentVolume", "", name, {**patch, "metadata": meta}, dry_run)
 
 
-def set_pv_to_delete_with_pvc(kube: Kube, pvc: Object) -> None:
+def set_pv_reclaim_policy_to_delete(kube: Kube, pvc: Object) -> None:
     """Set the reclaim policy of a PVC's PersistentVolume to Delete, regardless of its StorageClass.
 
     Do nothing unless the PVC and the volume are bound to each other.

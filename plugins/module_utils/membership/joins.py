@@ -358,12 +358,12 @@ def _add_member_to_raft_groups(state: StepState, record: ScalingRecord, membersh
         return _request_membership_change(
             state,
             f"{pod_name}  adding the member as a raft learner",
-            protocol.build_add_learner_call(profile, member.id, address),
+            protocol.build_add_learner_request(profile, member.id, address),
         )
     return _request_membership_change(
         state,
         f"{pod_name}  making the member a raft voter",
-        protocol.build_join_call(profile, member.id, address, _get_voter_ids(state)),
+        protocol.build_join_cluster_request(profile, member.id, address, _get_voter_ids(state)),
     )
 
 
@@ -398,7 +398,7 @@ def choose_action_for_leaving_member(
         return _request_membership_change(
             state,
             f"{pod_name}  removing the member from every raft group",
-            protocol.build_leave_call(state.profile, member_id, _get_voter_ids(state)),
+            protocol.build_remove_member_request(state.profile, member_id, _get_voter_ids(state)),
         )
 
     if volume_patch := _retain_leaving_member_volume(state, ordinal):

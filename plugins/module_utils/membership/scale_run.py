@@ -20,7 +20,7 @@ from ..deploy import admission_checks
 from ..deploy.settings import require_odd_replicas
 from ..errors import Conflict, raise_first, retry_on_conflict
 from ..k8s.client import require_statefulset
-from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
+from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..k8s.volume_commands import format_delete_pv_command
@@ -192,7 +192,7 @@ class ScaleOperation(StepwiseOperation):
         size, needs_extra_pvc = pvc_spec["resources"]["requests"]["storage"], self.scale_options.use_seed
         demand = {
             "pods": parse_quantity(new_member_count),
-            **compute_pvc_quota_demand(
+            **compute_quota_needed_for_pvcs(
                 pvc_spec.get("storageClassName", ""), size, new_member_count + needs_extra_pvc
             ),
         }

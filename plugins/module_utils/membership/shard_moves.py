@@ -59,7 +59,7 @@ def _build_unregister_action(
         if stopped
         else "moving the member's message shards to other members"
     )
-    call = shards.build_unregister_call(state.profile.member_id(ordinal))
+    call = shards.build_unregister_node_request(state.profile.member_id(ordinal))
     return UnregisterStorageNode(
         f"{state.get_pod_name(ordinal)}  {description}", leader_ordinal, call, ordinal, stopped
     )
@@ -146,7 +146,7 @@ def unregister_stopped_member(
     which by default is never. The member must be stopped, because a running member registers again within
     seconds. The server ignores the request for an unknown node, so every run may send it once.
     """
-    if not shards.stores_messages(state.profile) or _count_unregister_node_requests(
+    if not shards.has_message_storage(state.profile) or _count_unregister_node_requests(
         state, ordinal, stopped=True
     ):
         return None

@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..cluster import views
 from ..cluster.model import Observation, Reason
 from ..cluster.related_objects import get_value_unless_failed
-from ..errors import call_or_describe_error
+from ..errors import call_or_return_failure
 from ..k8s.client import Kube
 from . import network_policies
 from .drain import NodeLayout
@@ -21,7 +21,7 @@ def try_list_nodes(kube: Kube) -> tuple[Object, ...] | None:
 
     On None, callers skip the check that needs the nodes.
     """
-    listing = get_value_unless_failed(call_or_describe_error(Reason, kube.list_objects, "Node"))
+    listing = get_value_unless_failed(call_or_return_failure(Reason, kube.list_objects, "Node"))
     return tuple(listing.items) if listing else None
 
 
@@ -47,7 +47,7 @@ def read_node_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLay
             filter(
                 None,
                 (
-                    get_value_unless_failed(call_or_describe_error(Reason, kube.get, "Node", name))
+                    get_value_unless_failed(call_or_return_failure(Reason, kube.get, "Node", name))
                     for name in member_node_names
                 ),
             )
@@ -60,7 +60,7 @@ def check_network_policy_enforcement(kube: Kube, nodes: t.Iterable[Object]) -> l
 
     The list is empty if one does, or if the DaemonSets cannot be listed to find out.
     """
-    daemon_sets = get_value_unless_failed(call_or_describe_error(Reason, kube.list_objects, "DaemonSet"))
+    daemon_sets = get_value_unless_failed(call_or_return_failure(Reason, kube.list_objects, "DaemonSet"))
     warning = (
         network_policies.warn_if_policies_not_enforced(daemon_sets.items, nodes) if daemon_sets else None
     )

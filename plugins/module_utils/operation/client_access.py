@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import KEY_PREFIX, RESTORE_LABEL
-from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers
+from ..k8s.api_server_peers import build_api_server_policy_peers, find_api_server_policy_peers
 from ..untrusted import parse_json
 
 # Stores the original ingress rules on the NetworkPolicy while clients are blocked.
@@ -28,10 +28,10 @@ def build_patch_to_block_clients(
     :param api_server_cidrs: the addresses that the proxy connects from, if they are known.
     """
     member_peer = {"podSelector": policy["spec"].get("podSelector", {})}
-    listed_api_peers = find_api_server_peers(policy, api_server_cidrs)
+    listed_api_peers = find_api_server_policy_peers(policy, api_server_cidrs)
     # The policy does not list an API server that is new, or the API server of a cloned cluster.
     unlisted_api_peers = [
-        peer for peer in build_api_server_peers(api_server_cidrs) if peer not in listed_api_peers
+        peer for peer in build_api_server_policy_peers(api_server_cidrs) if peer not in listed_api_peers
     ]
     rules = []
     for rule in policy["spec"].get("ingress") or []:

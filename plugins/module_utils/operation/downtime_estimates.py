@@ -14,7 +14,7 @@ from dataclasses import dataclass
 
 from ..cluster.content import DOWNTIME_SAFETY_FACTOR
 from ..cluster.model import Pod
-from ..untrusted import has_typed_keys
+from ..untrusted import is_dict_with_value_types
 
 # The pod setup time (from scheduling until volumes and network are ready) on the cluster where the profiles'
 # downtimes were measured.
@@ -121,7 +121,7 @@ def compute_downtime_limits(
     downtimes_ms = []
     for receipt in receipts[:RECENT_RECEIPT_COUNT]:
         for step in _list_receipt_steps(receipt):
-            if not step.get("holds") and has_typed_keys(step, {"away_ms": int}):
+            if not step.get("holds") and is_dict_with_value_types(step, {"away_ms": int}):
                 downtimes_ms.append(step["away_ms"])
 
     expected_ms = max(initial_estimate_ms, statistics.median_high(downtimes_ms or [0]))

@@ -20,7 +20,7 @@ from dataclasses import dataclass
 
 from ..errors import ApiServerFailing, Conflict, PcError, Refused, Unauthorized, Unreachable
 from ..timing import Timing
-from ..wait import format_api_outage, observe_or_wait
+from ..wait import format_api_outage, observe_or_sleep_on_outage
 from .lease import LeaseHolder
 from .lease_rules import find_reason_to_abort
 from .model import Hold, Wait
@@ -236,7 +236,7 @@ class ReconcileLoop(t.Generic[S]):
         """
         operation = self.operation
         timeout_seconds = operation.options.step_timeout
-        state = observe_or_wait(
+        state = observe_or_sleep_on_outage(
             lambda: operation.observe(previous),
             self._last_iteration_ended_at,
             timeout_seconds,

@@ -80,8 +80,8 @@ class RunContext(contextlib.ExitStack):
     def observer(self) -> Observer:
         """The Observer that reads the cluster's state, configured for a run that stops and starts members."""
         ctx = self.ctx
-        return ctx.new_observer(
-            measure=ctx.health_limits().min_free_percent > 0,
+        return ctx.create_observer(
+            measure=ctx.build_health_limits().min_free_percent > 0,
             leaving=members.is_about_to_terminate,
             records_installs=not ctx.check_mode,
         )

@@ -22,11 +22,11 @@ from ..errors import BadInput, Refused, Unreachable, raise_first
 from ..k8s import rest
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.statefulset_patch import patch_without_restart
-from ..k8s.volumes import patch_owned_pv
+from ..k8s.volumes import patch_pv_after_owner_check
 from ..reasons import get_rule
 from ..server import calls
 from ..server.profiles import Profile
-from ..timing import read_timing
+from ..timing import read_timing_options
 from ..wait import poll_until_timeout
 from . import model, pod_specs, steps
 from .model import Hold, Stability, Wait
@@ -58,7 +58,7 @@ def read_step_options(ctx: ModuleContext) -> StepOptions:
 
     The step timeout is increased if a restarted member of this server version needs longer to reconnect.
     """
-    timing = StepOptions(ctx.health_limits(), **read_timing(ctx.params))
+    timing = StepOptions(ctx.build_health_limits(), **read_timing_options(ctx.params))
     timeout = model.compute_effective_step_timeout(
         timing.step_timeout, ctx.profile.reconnect_seconds, timing.stable_seconds
     )
@@ -318,7 +318,7 @@ class StepwiseOperation(Operation[StepState]):
             "metadata": {**change.get("metadata", {}), "resourceVersion": metadata["resourceVersion"]},
         }
         if target["kind"] == PV_KIND:
-            patch_owned_pv(kube, metadata["name"], patch, lambda ref: ref.namespace == namespace)
+            patch_pv_after_owner_check(kube, metadata["name"], patch, lambda ref: ref.namespace == namespace)
         elif (
             target["kind"] == "StatefulSet" and "template" not in patch["spec"] and target["spec"]["replicas"]
         ):
@@ -363,7 +363,7 @@ class _StepwiseProcedure(Procedure[StepState]):
     def _find_missing_permissions(self) -> t.Iterator[Refused]:
         ctx = self.run.ctx
         for verb, kind in self._stepwise_operation.required_permissions:
-            group, plural = rest.get_group_and_plural(kind)
+            group, plural = rest.get_api_group_and_resource(kind)
             if not ctx.kube.is_allowed(verb, group, plural, "" if kind == PV_KIND else ctx.namespace):
                 hint = "Grant the Kubernetes user the permissions in ``docs/permissions/membership.yml``."
                 yield Refused(

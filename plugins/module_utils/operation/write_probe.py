@@ -319,7 +319,7 @@ class WriteProbe:
     def _send_write(self, pod: str, key_index: int, number: int) -> WriteOutcome:
         started_at = monotonic_now()
         is_api_failure = False
-        body = protocol.encode_set_request(self._build_key_name(key_index), str(number))
+        body = protocol.encode_kv_set_request(self._build_key_name(key_index), str(number))
         try:
             response = protocol.parse_write_reply(*self._call_kv_service(pod, "Set", body))
         except (Forbidden, Unauthorized, Unreachable) as error:
@@ -380,8 +380,8 @@ class WriteProbe:
         stored_numbers = {}
         for key_index, writes in enumerate(self._write_log.writes_by_key):
             if writes.last_acknowledged:
-                request = protocol.encode_key_request(self._build_key_name(key_index))
-                value = protocol.parse_get_reply(*self._call_kv_service(self._leader_pod, "Get", request))
+                request = protocol.encode_kv_get_or_delete_request(self._build_key_name(key_index))
+                value = protocol.parse_kv_get_reply(*self._call_kv_service(self._leader_pod, "Get", request))
                 stored_numbers[key_index] = parse_non_negative_int(value) or 0
         return stored_numbers
 
@@ -389,5 +389,7 @@ class WriteProbe:
         for key_index in key_indexes:
             with contextlib.suppress(PcError):  # a leftover key is harmless
                 self._call_kv_service(
-                    self._leader_pod, "Delete", protocol.encode_key_request(self._build_key_name(key_index))
+                    self._leader_pod,
+                    "Delete",
+                    protocol.encode_kv_get_or_delete_request(self._build_key_name(key_index)),
                 )

@@ -15,7 +15,7 @@ from ..aliases import Object
 from ..cluster import members, names, pvc_findings
 from ..cluster.model import Member, Reason
 from ..cluster.names import WHEN_SCALED_IN
-from ..k8s.volume_specs import build_reclaim_policy_patch, build_reserve_for_pvc_patch
+from ..k8s.volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch
 from ..membership import peers, sleep
 from ..operation import pod_specs, steps
 from ..operation.model import Hold
@@ -482,7 +482,7 @@ def _decide_how_to_rebind_volume(state: StepState, ordinal: int) -> Action | Non
         return Patch(
             f"reserving PersistentVolume {volume_name} for PVC {pvc_name}",
             volume,
-            build_reserve_for_pvc_patch("", state.namespace, pvc_name),
+            build_pv_reservation_patch("", state.namespace, pvc_name),
         )
 
     new_pvc = _build_member_pvc(state, ordinal)

@@ -29,8 +29,8 @@ from ..expand import decide
 from ..k8s import option_validation
 from ..k8s.quantities import parse_quantity
 from ..k8s.volume_commands import format_unbind_pv_command
-from ..k8s.volume_specs import build_reserve_for_pvc_patch
-from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
+from ..k8s.volume_specs import build_pv_reservation_patch
+from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..membership import peers
 from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..operation.lease import check_for_unfinished_restore
@@ -38,7 +38,7 @@ from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
-from ..server.shards import stores_messages
+from ..server.shards import has_message_storage
 from ..volumes import data_annotations
 from ..volumes.observe import StorageObserver
 from . import diagnosis, survivors
@@ -178,13 +178,13 @@ def _recover_without_statefulset(ctx: ModuleContext) -> Object:
         for index, name in enumerate(spec.pvcs)
         if name not in bound_pvc_names
     ]
-    if lost_ordinals and stores_messages(ctx.profile):
+    if lost_ordinals and has_message_storage(ctx.profile):
         plan += shard_loss.format_message_loss_lines(
             shard_loss.MessageLoss(tuple(lost_ordinals), unknown=True), ctx.name
         )
     for pvc_name, volume_name in volumes_to_reserve.items():
-        patch = {"spec": build_reserve_for_pvc_patch("", ctx.namespace, pvc_name)["spec"]}
-        patch_owned_pv(
+        patch = {"spec": build_pv_reservation_patch("", ctx.namespace, pvc_name)["spec"]}
+        patch_pv_after_owner_check(
             kube,
             volume_name,
             patch,
@@ -424,7 +424,7 @@ class Recovery(StepwiseOperation):
             )
 
         self.run_context.take_lease()
-        backup_run.snapshots.delete_with_storage(store.list_leftover_objects(signing_keys))
+        backup_run.snapshots.delete_objects_and_their_data(store.list_leftover_objects(signing_keys))
         latest_manifest = next(
             (
                 backup.manifest

@@ -29,10 +29,10 @@ from ..copies.pod_blocker import PodSchedulingBlocker
 from ..copies.snapshot_clone import ClonedVolume, VolumeCopier
 from ..copies.verification import UNSYNCED_DISK_CODES
 from ..deploy.active_config import has_shard_failover
-from ..errors import Conflict, PcError, Refused, Unreachable, call_or_describe_error, raise_first
+from ..errors import Conflict, PcError, Refused, Unreachable, call_or_return_failure, raise_first
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.volume_specs import build_reclaim_policy_patch
-from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
+from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.model import Stability
 from ..operation.raft_membership import ignore_unfinished_operation_problems
 from ..operation.reconcile import Iteration, Operation
@@ -204,7 +204,7 @@ class VolumeReplacement(Operation[ReplaceState]):
 
     def _read_volume(self, name: str) -> PersistentVolumeView | Reason | None:
         """Return a PersistentVolume, None if it does not exist, or the Reason why it cannot be read."""
-        response = call_or_describe_error(Reason, self.kube.get, "PersistentVolume", name) if name else None
+        response = call_or_return_failure(Reason, self.kube.get, "PersistentVolume", name) if name else None
         return parse_persistent_volume(response) if isinstance(response, dict) else response
 
     def decide(self, state: ReplaceState) -> Action:
@@ -315,7 +315,7 @@ class VolumeReplacement(Operation[ReplaceState]):
 
         copier = replace(
             self.copier,
-            waiter=self.copier.waiter.with_check(self.pod_blocker.build_source_stopped_checker(source)),
+            waiter=self.copier.waiter.with_abort_check(self.pod_blocker.build_source_stopped_checker(source)),
         )
         if use_file_copy:
             new_seed = FileCopier(copier).copy_files_to_new_volume(source, state, record, blocker_pod)
@@ -374,7 +374,7 @@ class VolumeReplacement(Operation[ReplaceState]):
             pvc = t.cast(Pvc, self._get_member_to_replace(state).pvc)
             is_member_pvc = make_claim_ref_matcher(ClaimRef(namespace, pvc.name, pvc.uid))
             patch = build_reclaim_policy_patch("Retain", action.volume.resource_version)
-            patch_owned_pv(kube, action.name, patch, is_member_pvc, dry_run)
+            patch_pv_after_owner_check(kube, action.name, patch, is_member_pvc, dry_run)
         elif isinstance(action, (AddFinalizer, RemoveFinalizer)):
             should_add = isinstance(action, AddFinalizer)
             patch = _build_finalizer_patch(action.pvc, should_add)
@@ -418,11 +418,11 @@ class VolumeReplacement(Operation[ReplaceState]):
         member_id = profile.member_id(self.options.ordinal)
         voters = {voter for group in state.health.groups for voter in group.voters}
         if isinstance(action, LeaveRaftGroups):
-            return protocol.build_leave_call(profile, member_id, voters)
+            return protocol.build_remove_member_request(profile, member_id, voters)
 
         if action.as_learner:
-            return protocol.build_add_learner_call(profile, member_id, action.address)
-        return protocol.build_join_call(profile, member_id, action.address, voters)
+            return protocol.build_add_learner_request(profile, member_id, action.address)
+        return protocol.build_join_cluster_request(profile, member_id, action.address, voters)
 
     def dry_run(self, state: ReplaceState) -> list[Refused]:
         """Test the replacement's writes with server-side dry runs, and return the errors.

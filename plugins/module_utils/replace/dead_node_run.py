@@ -39,7 +39,7 @@ class NodeEvacuation(Operation[DeadNodeState]):
     def __init__(self, ctx: ModuleContext, options: DeadNodeOptions) -> None:
         self.ctx = ctx
         self.options = options
-        self._observer = ctx.new_observer()
+        self._observer = ctx.create_observer()
         self._last_wait_code = ""
 
     def observe(self, previous: Iteration[DeadNodeState] | None) -> DeadNodeState:

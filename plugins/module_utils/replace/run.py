@@ -170,7 +170,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
     def follow_up(self, loop_result: LoopResult[ReplaceState]) -> None:
         """Annotate the new PVC, and fail if another member is still missing records."""
         if loop_result.write_count:
-            self.add_concerns(data_annotations_act.try_annotate_new_pvcs(self._ctx.new_observer()))
+            self.add_concerns(data_annotations_act.try_annotate_new_pvcs(self._ctx.create_observer()))
         for reason in raft_membership.find_missing_data_on_other_members(
             self._options.ordinal, loop_result.state.observation
         ):
@@ -274,7 +274,7 @@ def replace_member_on_dead_node(
         stable_seconds=options.stable_seconds,
         step_timeout=options.step_timeout,
     )
-    observer = ctx.new_observer()
+    observer = ctx.create_observer()
 
     def check_messages(observation: Observation) -> list[Object]:
         loss, refusals = _assess_message_loss(observer, observation, options)

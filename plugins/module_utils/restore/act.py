@@ -13,12 +13,8 @@ from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.client import Kube
-from ..k8s.volume_specs import (
-    build_delete_with_pvc_patch,
-    build_reclaim_policy_patch,
-    build_reserve_for_pvc_patch,
-)
-from ..k8s.volumes import patch_owned_pv
+from ..k8s.volume_specs import build_pv_deletion_patch, build_pv_reservation_patch, build_reclaim_policy_patch
+from ..k8s.volumes import patch_pv_after_owner_check
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
 from ..operation import client_access
@@ -197,7 +193,7 @@ class RestoreExecutor:
 
     def _patch_volume_owned_by_cluster(self, state: RestoreState, volume_name: str, patch: Object) -> None:
         journal = _get_journal(state)
-        patch_owned_pv(
+        patch_pv_after_owner_check(
             self.kube,
             volume_name,
             patch,
@@ -213,14 +209,12 @@ class RestoreExecutor:
     def _mark_volume_for_deletion(self, state: RestoreState, action: model.DeleteRestoredVolume) -> None:
         volume = state.volumes[action.volume]
         self._patch_volume_owned_by_cluster(
-            state, action.volume, build_delete_with_pvc_patch(volume.resource_version, volume.pvc_uid)
+            state, action.volume, build_pv_deletion_patch(volume.resource_version, volume.pvc_uid)
         )
 
     def _reserve_volume_for_pvc(self, state: RestoreState, action: model.ReserveVolumeForPvc) -> None:
         volume = state.volumes[action.volume]
-        patch = build_reserve_for_pvc_patch(
-            volume.resource_version, _get_journal(state).namespace, action.pvc
-        )
+        patch = build_pv_reservation_patch(volume.resource_version, _get_journal(state).namespace, action.pvc)
         self._patch_volume_owned_by_cluster(state, action.volume, patch)
 
     def _update_labels_on_original_volume(

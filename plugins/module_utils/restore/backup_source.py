@@ -31,7 +31,7 @@ from ..copies.mover_output import HashedFile
 from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.volume_specs import build_reclaim_policy_patch
-from ..k8s.volumes import ClaimRef, patch_owned_pv
+from ..k8s.volumes import ClaimRef, patch_pv_after_owner_check
 from ..progress import Progress
 from ..reasons import get_rule
 from ..server.profiles import Profile
@@ -325,7 +325,9 @@ class VolumeRestorer:
         if not volume_name:
             raise Refused("claim_pending", f"PVC {pvc_name} is not bound to a volume.")
         claim_ref = ClaimRef(namespace, pvc_name, pvc["metadata"]["uid"])
-        patch_owned_pv(self.kube, volume_name, build_reclaim_policy_patch("Retain"), claim_ref.__eq__)
+        patch_pv_after_owner_check(
+            self.kube, volume_name, build_reclaim_policy_patch("Retain"), claim_ref.__eq__
+        )
         return volume_name
 
     def _hash_volume_files(self, task: DataMoverTask) -> tuple[HashedFile, ...]:

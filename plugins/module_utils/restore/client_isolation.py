@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import get_restore_journal_config_map_name
-from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers, get_peer_cidr
+from ..k8s.api_server_peers import build_api_server_policy_peers, find_api_server_policy_peers, get_peer_cidr
 from ..k8s.selectors import matches_selector
 from .journal import RestoreJournal, build_restore_labels
 
@@ -22,7 +22,7 @@ def build_temporary_network_policy(
     """
     sources = [
         {"podSelector": {"matchLabels": dict(member_labels)}},
-        *build_api_server_peers(api_server_cidrs),
+        *build_api_server_policy_peers(api_server_cidrs),
     ]
 
     metadata = {
@@ -49,7 +49,7 @@ def describe_cidrs_not_blocked(policy: Object, api_server_cidrs: t.Container[str
     The restore leaves a CIDR in the NetworkPolicy if the API server might connect from that CIDR. The phrase
     omits the CIDRs that are known to be the API server's. Return an empty string if no CIDR is left.
     """
-    cidrs = map(get_peer_cidr, find_api_server_peers(policy, api_server_cidrs))
+    cidrs = map(get_peer_cidr, find_api_server_policy_peers(policy, api_server_cidrs))
     unknown_cidrs = [cidr for cidr in cidrs if cidr and cidr not in api_server_cidrs]
     return f"clients that connect from {', '.join(unknown_cidrs)}" if unknown_cidrs else ""
 

@@ -29,8 +29,8 @@ from ..deploy.settings import ClusterSpec
 from ..errors import BadInput, Forbidden, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import get_desired_ordinals
-from ..k8s.volume_specs import build_reserve_for_pvc_patch
-from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
+from ..k8s.volume_specs import build_pv_reservation_patch
+from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.model import MAX_COUNTED_GAP_SECONDS
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient, read_member_records
@@ -162,7 +162,9 @@ class RestoreTester:
         is_staging_pvc = make_claim_ref_matcher(
             ClaimRef(self.journal.namespace, self.journal.staging_pvc_name(ordinal))
         )
-        patch_owned_pv(self.kube, volume_name, {"metadata": {"labels": self.drill_labels}}, is_staging_pvc)
+        patch_pv_after_owner_check(
+            self.kube, volume_name, {"metadata": {"labels": self.drill_labels}}, is_staging_pvc
+        )
         self.volumes_by_ordinal[ordinal] = volume_name
 
     def _move_volume_to_member_pvc(self, ordinal: int, volume_name: str, delay_binding: bool = False) -> None:
@@ -182,12 +184,14 @@ class RestoreTester:
     def _reserve_volume_for_member_pvc(self, ordinal: int, volume_name: str) -> None:
         staging_ref = ClaimRef(self.journal.namespace, self.journal.staging_pvc_name(ordinal))
         patch = {
-            "spec": build_reserve_for_pvc_patch(
+            "spec": build_pv_reservation_patch(
                 "", self.scratch_namespace, self.journal.member_pvc_name(ordinal)
             )["spec"]
         }
         retry_on_conflict(
-            lambda: patch_owned_pv(self.kube, volume_name, patch, make_claim_ref_matcher(staging_ref))
+            lambda: patch_pv_after_owner_check(
+                self.kube, volume_name, patch, make_claim_ref_matcher(staging_ref)
+            )
         )
 
     def _delete_staging_pvc(self, ordinal: int) -> None:
@@ -407,7 +411,7 @@ def run_restore_test(
     volume_restorer = VolumeRestorer(
         ctx.kube, JobRunner(ctx.kube, mover, run.log, run.waiter), manifest, profile, run.log
     )
-    health_limits = ctx.health_limits(profile)
+    health_limits = ctx.build_health_limits(profile)
     tester = RestoreTester(
         ctx.kube,
         profile,

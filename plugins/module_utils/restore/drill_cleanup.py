@@ -16,8 +16,8 @@ from ..aliases import Object
 from ..backup import manifests
 from ..errors import Conflict, Forbidden, Refused, TimedOut
 from ..k8s.client import Kube
-from ..k8s.volume_specs import build_delete_with_pvc_patch
-from ..k8s.volumes import ClaimRef, get_claim_ref, patch_owned_pv
+from ..k8s.volume_specs import build_pv_deletion_patch
+from ..k8s.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
 from . import objects
 
 POLL_INTERVAL_SECONDS = 0.5
@@ -212,7 +212,9 @@ def _mark_volume_for_deletion(kube: Kube, volume: Object, scope: DrillObjectFilt
         return True
 
     with contextlib.suppress(Conflict):
-        patch = build_delete_with_pvc_patch(metadata["resourceVersion"], pvc_uid)
-        patch_owned_pv(kube, metadata["name"], patch, lambda ref: _matches_drill_pvc_naming(scope, ref))
+        patch = build_pv_deletion_patch(metadata["resourceVersion"], pvc_uid)
+        patch_pv_after_owner_check(
+            kube, metadata["name"], patch, lambda ref: _matches_drill_pvc_naming(scope, ref)
+        )
         return True
     return False

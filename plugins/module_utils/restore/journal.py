@@ -40,7 +40,7 @@ from ..cluster.names import (
     get_restore_journal_config_map_name,
 )
 from ..errors import Refused, end_sentence
-from ..untrusted import has_typed_keys, parse_json_object
+from ..untrusted import is_dict_with_value_types, parse_json_object
 
 # Marks an original volume that a restore has retained. The value says since when, and which PVC used it.
 RETAINED_ANNOTATION = f"{KEY_PREFIX}kept"
@@ -301,7 +301,7 @@ def parse_journal(config_map: Object) -> RestoreJournal:
         _validate_journal_fields(fields)
         original_pvcs = {}
         for ordinal, (pvc, volume) in fields.pop("old").items():
-            if not has_typed_keys(pvc, _ORIGINAL_PVC_FIELD_TYPES):
+            if not is_dict_with_value_types(pvc, _ORIGINAL_PVC_FIELD_TYPES):
                 raise ValueError(f"the original PVC of member {ordinal} (journal field 'old') is not valid")
             original_pvcs[int(ordinal)] = OriginalPvc(pvc, str(volume))
         restored_volumes = {int(ordinal): str(volume) for ordinal, volume in fields.pop("new").items()}
@@ -312,11 +312,11 @@ def parse_journal(config_map: Object) -> RestoreJournal:
 
 def _validate_journal_fields(fields: Object) -> None:
     """Raise ValueError if a key of the journal is missing, has the wrong type, or is out of range."""
-    if not has_typed_keys(fields, _JOURNAL_FIELD_TYPES):
+    if not is_dict_with_value_types(fields, _JOURNAL_FIELD_TYPES):
         invalid_keys = [
             key
             for key, key_type in _JOURNAL_FIELD_TYPES.items()
-            if not has_typed_keys(fields, {key: key_type})
+            if not is_dict_with_value_types(fields, {key: key_type})
         ]
         raise ValueError(f"these keys are missing or have the wrong type: {', '.join(invalid_keys)}")
 
@@ -327,5 +327,5 @@ def _validate_journal_fields(fields: Object) -> None:
         raise ValueError(f"the first ordinal or a replica count is not between 0 and {manifests.MAX_MEMBERS}")
     if not all(isinstance(index, int) for index in fields["newest"].values()):
         raise ValueError("a raft log index in the journal's field 'newest' is not an integer")
-    if not has_typed_keys(fields["like"], _PVC_SETTINGS_FIELD_TYPES):
+    if not is_dict_with_value_types(fields["like"], _PVC_SETTINGS_FIELD_TYPES):
         raise ValueError("the PVC settings in the journal's field 'like' are not valid")

@@ -16,7 +16,7 @@ from ..cluster import names
 from ..deploy import network
 from ..deploy.settings import ClusterSpec
 from ..errors import Refused
-from ..k8s.pod_references import find_config_references
+from ..k8s.pod_references import find_configmap_and_secret_references
 from ..nodes import spread
 from ..operation.client_access import build_patch_to_block_clients
 from .journal import RestoreJournal
@@ -67,7 +67,7 @@ def _is_well_formed_object(obj: t.Any) -> bool:
     try:
         if obj["kind"] == "StatefulSet":
             list_pod_privileges(obj["spec"]["template"])
-            find_config_references(obj["spec"]["template"])
+            find_configmap_and_secret_references(obj["spec"]["template"])
             list_container_images(obj)
         return isinstance(obj["metadata"], dict) and isinstance(obj.get("spec") or {}, dict)
     except (AttributeError, KeyError, TypeError):
@@ -88,7 +88,9 @@ def _list_allowed_object_names_by_kind(
         )
         if is_cluster_statefulset and "template" in spec:
             config_map_names |= {
-                name for kind, name in find_config_references(spec["template"]) if kind == "ConfigMap"
+                name
+                for kind, name in find_configmap_and_secret_references(spec["template"])
+                if kind == "ConfigMap"
             }
             service_names.add(str(spec.get("serviceName")))
 
@@ -198,7 +200,7 @@ def list_required_objects(manifest: t.Mapping[str, t.Any], current_statefulset: 
     saved_objects = index_objects_by_kind_and_name(manifest)
     if current_statefulset is None:
         return list(saved_objects)
-    references = find_config_references(current_statefulset["spec"]["template"])
+    references = find_configmap_and_secret_references(current_statefulset["spec"]["template"])
     return [
         kind_and_name
         for kind_and_name, obj in saved_objects.items()

@@ -20,7 +20,7 @@ from ..cluster.names import KEY_PREFIX, find_data_pvc_template
 from ..copies import isolation
 from ..errors import Refused
 from ..k8s.objects import DISABLED_DNS_SETTINGS
-from ..k8s.pod_references import find_config_references
+from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.quantities import parse_quantity
 from ..k8s.volume_specs import build_pvc
 from ..server.profiles import Profile
@@ -279,7 +279,7 @@ def list_referenced_secrets(template: Object) -> dict[str, bool]:
     pull_secrets = template["spec"].get("imagePullSecrets") or ()
     config_secrets = {
         name: is_required
-        for (kind, name), is_required in find_config_references(template).items()
+        for (kind, name), is_required in find_configmap_and_secret_references(template).items()
         if kind == "Secret"
     }
     return {secret["name"]: False for secret in pull_secrets} | config_secrets

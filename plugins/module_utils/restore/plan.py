@@ -20,13 +20,13 @@ from ..cluster.names import (
 )
 from ..cluster.views import find_server_container
 from ..errors import Refused, end_sentence
-from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
+from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.volume_commands import format_delete_pv_command
 from ..operation.model import Hold, Wait
 from ..reasons import get_rule
 from ..server import versions
 from ..server.profiles import PROFILES, Profile
-from ..untrusted import has_typed_keys
+from ..untrusted import is_dict_with_value_types
 from ..volumes.model import EBS_PROVISIONERS
 from . import manifest_objects, model, objects, verify
 from .journal import RestoreJournal
@@ -76,7 +76,9 @@ def resolve_server_profile(manifest: t.Mapping[str, t.Any], requested_name: str)
     name is unknown, return the default profile; a later check then rejects the backup.
     """
     cluster = manifest.get("cluster")
-    backup_profile_name = str(cluster["profile"]) if has_typed_keys(cluster, {"profile": str}) else ""
+    backup_profile_name = (
+        str(cluster["profile"]) if is_dict_with_value_types(cluster, {"profile": str}) else ""
+    )
     name = backup_profile_name if requested_name == AUTO_PROFILE else requested_name
     profile = PROFILES.get(name, PROFILES[DEFAULT_PROFILE])
     try:
@@ -220,7 +222,7 @@ def _check_statefulset_can_be_restored(
         )
 
     image = find_server_container(spec["template"]["spec"], options.profile.container_name)["image"]
-    yield from versions.check_data_version(options.profile, cluster["image"], image)
+    yield from versions.check_image_can_read_data(options.profile, cluster["image"], image)
     status = statefulset.get("status", {})
     if status.get("currentRevision") != status.get("updateRevision"):
         message = (
@@ -262,7 +264,7 @@ def _check_storage_class_and_quota(
             yield Refused("driver_differs", message)
 
     pvc_count = manifest["cluster"]["replicas"]
-    demand = compute_pvc_quota_demand(class_name, pvc_settings["size"], pvc_count)
+    demand = compute_quota_needed_for_pvcs(class_name, pvc_settings["size"], pvc_count)
     for shortage, _amount in find_exceeded_quotas(target.quotas, demand):
         message = (
             f"Cannot create the {pvc_count} additional PVCs of {pvc_settings['size']} that the restore needs:"

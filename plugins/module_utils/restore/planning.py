@@ -339,5 +339,5 @@ def build_restore_observer(ctx: ModuleContext, manifest: Object, signer: Journal
     profile = find_server_profile(ctx, manifest)
     kv_client = KeyValueClient(ctx.kube, ctx.namespace, profile)
     return RestoreObserver(
-        ctx.kube, ctx.new_observer(profile), ctx.health_limits(profile), kv_client, manifest, signer
+        ctx.kube, ctx.create_observer(profile), ctx.build_health_limits(profile), kv_client, manifest, signer
     )

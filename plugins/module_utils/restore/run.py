@@ -19,7 +19,7 @@ from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
-from ..timing import read_timing
+from ..timing import read_timing_options
 from ..volumes import data_annotations_act
 from . import backup_source
 from . import journal as restore_journal
@@ -148,7 +148,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
             self.add_concerns(_store_backup_manifest_in_namespace(ctx, self._plan))
             self.add_concerns(
                 data_annotations_act.try_annotate_new_pvcs(
-                    ctx.new_observer(find_server_profile(ctx, self._plan.manifest))
+                    ctx.create_observer(find_server_profile(ctx, self._plan.manifest))
                 )
             )
 
@@ -170,7 +170,7 @@ def _build_restore_operation(run: RunContext, plan: RestorePlan) -> RestoreOpera
         is_quorum_recovery=params["recovery"],
         start_first_ordinals=manifests.read_restore_layout(manifest).start_first,
         can_isolate_clients=api_server_cidrs is not None or bool(journal.policy),
-        **read_timing(params),
+        **read_timing_options(params),
     )
     executor = RestoreExecutor(kube, observer, volume_restorer, journal, api_server_cidrs or (), manifest)
     return RestoreOperation(

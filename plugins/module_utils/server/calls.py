@@ -27,13 +27,13 @@ from .content import (
     RecordHashes,
     RecordLists,
     RecordStreamDecoder,
-    build_member_comparisons,
+    build_comparison_result_per_member,
     count_records,
     deduplicate_hashes,
     diff_record_lists,
     hash_record,
-    intersect_differences,
-    merge_differences,
+    intersect_record_differences,
+    merge_record_differences,
 )
 from .metrics import ProbeResult, RaftGroupView
 from .profiles import ASCII_KEY_PREFIXES, INTERNAL_KEY_PREFIX, SNAPSHOT_KEEPS_DELETED, Profile
@@ -162,7 +162,7 @@ class KeyValueClient:
             for pod in pods:
                 try:
                     result = protocol.parse_write_reply(
-                        *self._call_kv_method(pod, "Set", protocol.encode_set_request(key, value))
+                        *self._call_kv_method(pod, "Set", protocol.encode_kv_set_request(key, value))
                     )
                 except PcError as exc:
                     last_error = str(exc)
@@ -178,7 +178,9 @@ class KeyValueClient:
         :raises PcError: the request failed.
         :raises MalformedReply: the reply is not valid.
         """
-        return protocol.parse_get_reply(*self._call_kv_method(pod, "Get", protocol.encode_key_request(key)))
+        return protocol.parse_kv_get_reply(
+            *self._call_kv_method(pod, "Get", protocol.encode_kv_get_or_delete_request(key))
+        )
 
     def read_record_hashes(self, pod: str, prefix: str, timeout_seconds: float) -> RecordHashes:
         """Return a hash of each value whose key starts with ``prefix`` on one member.
@@ -204,9 +206,11 @@ class KeyValueClient:
 
     def _read_hashes_by_prefix(self, pod: str, prefix: str, timeout_seconds: float) -> RecordHashes:
         path = f"{self.profile.kv_service}/GetPrefix"
-        return self.stream_record_list(pod, path, protocol.encode_string_request(prefix), timeout_seconds)
+        return self.fetch_and_decode_records(
+            pod, path, protocol.encode_request_with_string_fields(prefix), timeout_seconds
+        )
 
-    def stream_record_list(
+    def fetch_and_decode_records(
         self,
         pod: str,
         path: str,
@@ -259,7 +263,7 @@ AppliedIndexes: t.TypeAlias = t.Mapping[str, int]  # raft group -> index of the 
 DifferencesByList: t.TypeAlias = t.Mapping[str, RecordDifference]  # list name -> difference
 
 
-class LeaderContents(t.NamedTuple):
+class LeaderRecords(t.NamedTuple):
     """The records that were read from the leader, and its last applied index in each raft group.
 
     The other members are read afterwards and compared with these records.
@@ -302,8 +306,8 @@ class RecordComparer:
         kinds = records.list_record_kinds(self.profile)
 
         try:
-            comparer = self._with_consumer_groups_of(leader_pod) if kinds else self
-            record_count, results = comparer._compare_once(
+            comparer = self._copy_with_consumer_groups_from_pod(leader_pod) if kinds else self
+            record_count, results = comparer._compare_members_once(
                 leader_pod, other_pods, (*self.profile.compared_key_prefixes, *kinds)
             )
             suspected = {
@@ -317,26 +321,28 @@ class RecordComparer:
                     for result in suspected.values()
                     for name in result
                 }
-                _record_count, second_results = comparer._compare_once(
+                _record_count, second_results = comparer._compare_members_once(
                     leader_pod, {member_id: other_pods[member_id] for member_id in suspected}, names
                 )
                 for member_id, result in second_results.items():
                     results[member_id] = (
                         result
                         if isinstance(result, str)
-                        else _intersect_differences_by_list(suspected[member_id], result)
+                        else _keep_differences_found_twice(suspected[member_id], result)
                     )
         except (PcError, MalformedReply) as exc:
             return dict.fromkeys(pods, RecordComparison(error=str(exc)))
 
         merged = {
-            member_id: result if isinstance(result, str) else merge_differences(result)
+            member_id: result if isinstance(result, str) else merge_record_differences(result)
             for member_id, result in results.items()
         }
-        return build_member_comparisons(record_count, leader_id, merged, self.snapshots_keep_deleted_records)
+        return build_comparison_result_per_member(
+            record_count, leader_id, merged, self.can_deleted_records_survive_snapshot
+        )
 
     @property
-    def snapshots_keep_deleted_records(self) -> bool:
+    def can_deleted_records_survive_snapshot(self) -> bool:
         """Whether this server version fails to delete records when it installs a raft snapshot.
 
         If so, a member that catches up from a snapshot keeps records that were deleted while it was down.
@@ -352,13 +358,13 @@ class RecordComparer:
         except (PcError, MalformedReply) as exc:
             return RecordComparison(error=str(exc))
 
-    def _with_consumer_groups_of(self, pod: str) -> RecordComparer:
+    def _copy_with_consumer_groups_from_pod(self, pod: str) -> RecordComparer:
         """Return a copy of this comparer that uses the consumer groups found on ``pod`` for every member."""
         groups = self._find_consumer_groups(pod)
         selected_groups = tuple(itertools.islice(groups, MAX_CONSUMER_GROUPS))
         return replace(self, consumer_groups=selected_groups, has_subscriptions=groups.has_subscriptions)
 
-    def _compare_once(
+    def _compare_members_once(
         self, leader_pod: str, other_pods: t.Mapping[int, str], names: t.Collection[str]
     ) -> tuple[int, dict[int, DifferencesByList | str]]:
         """Compare each follower's records with the leader's, in a single pass.
@@ -369,11 +375,9 @@ class RecordComparer:
         leader_lists = self.read_record_lists(leader_pod, names)
         # A key that the leader is missing or has deleted can have any prefix. Skip the prefixes that are
         # empty on the leader only if neither case can cause a difference.
-        if self.leader_has_all_records and not self.snapshots_keep_deleted_records:
+        if self.leader_has_all_records and not self.can_deleted_records_survive_snapshot:
             names = [name for name in names if name in leader_lists or name in records.RECORD_KIND_NAMES]
-        leader = LeaderContents(
-            leader_pod, leader_lists, tuple(names), self._read_applied_indexes(leader_pod)
-        )
+        leader = LeaderRecords(leader_pod, leader_lists, tuple(names), self._read_applied_indexes(leader_pod))
 
         futures = {
             member_id: self.thread_pool.submit(self._compare_member_with_leader, leader, pod)
@@ -382,14 +386,14 @@ class RecordComparer:
         results = {member_id: future.result() for member_id, future in futures.items()}
         return count_records(leader_lists), results
 
-    def _compare_member_with_leader(self, leader: LeaderContents, pod: str) -> DifferencesByList | str:
+    def _compare_member_with_leader(self, leader: LeaderRecords, pod: str) -> DifferencesByList | str:
         """Return the member's missing and extra records, or the error text if a request failed.
 
         The leader's records are read both before and after the member's. A difference counts only if it
         appears against both reads, so concurrent writes are not reported as differences.
         """
         try:
-            self._wait_until_applied(pod, leader)
+            self._wait_until_member_caught_up(pod, leader)
             member_lists = self.read_record_lists(pod, leader.list_names)
             first_differences = diff_record_lists(
                 leader.records, member_lists, {*leader.records, *member_lists}
@@ -397,17 +401,17 @@ class RecordComparer:
             names = {name.removesuffix(VERSIONS_LIST_SUFFIX) for name in first_differences}
             if not names.isdisjoint(records.RECORD_KIND_NAMES):
                 # Another member may lead the raft groups of these records, and be ahead of this leader.
-                self._wait_until_applied(
+                self._wait_until_member_caught_up(
                     leader.pod, leader._replace(pod=pod, applied_indexes=self._read_applied_indexes(pod))
                 )
-            return _intersect_differences_by_list(
+            return _keep_differences_found_twice(
                 first_differences,
                 diff_record_lists(self.read_record_lists(leader.pod, names), member_lists, first_differences),
             )
         except (PcError, MalformedReply) as exc:
             return str(exc)
 
-    def _wait_until_applied(self, pod: str, target: LeaderContents) -> None:
+    def _wait_until_member_caught_up(self, pod: str, target: LeaderRecords) -> None:
         """Wait until the pod has applied at least the same raft entries as ``target``, in every raft group.
 
         :raises MalformedReply: the pod is still lagging after ``CATCH_UP_TIMEOUT_SECONDS``.
@@ -448,11 +452,13 @@ class RecordComparer:
         """
         names = list(names)
         single_request_names = [name for name in names if name not in (records.OFFSETS, APPLIED_ENTRIES_KEY)]
-        futures = [self.thread_pool.submit(self._read_list, pod, name) for name in single_request_names]
+        futures = [
+            self.thread_pool.submit(self._read_record_list, pod, name) for name in single_request_names
+        ]
         lists: dict[str, RecordHashes] = {}
         try:
             if records.OFFSETS in names:
-                lists |= self._read_offsets(pod)
+                lists |= self._read_consumer_group_offsets(pod)
             for future in futures:
                 lists |= future.result()
             if APPLIED_ENTRIES_KEY in names:
@@ -468,7 +474,7 @@ class RecordComparer:
     def _kv_client(self) -> KeyValueClient:
         return KeyValueClient(self.kube, self.namespace, self.profile)
 
-    def _read_list(self, pod: str, name: str) -> RecordLists:
+    def _read_record_list(self, pod: str, name: str) -> RecordLists:
         kind = records.RECORD_KINDS.get(name)
         if kind is None:
             hashes = self._kv_client.read_record_hashes(pod, name, self.list_timeout_seconds)
@@ -493,7 +499,7 @@ class RecordComparer:
 
     def _stream_records_of_kind(self, pod: str, kind_name: str, on_record: RecordCallback) -> None:
         with contextlib.suppress(NotImplementedByServer):  # a release without the call has no such records
-            self._kv_client.stream_record_list(
+            self._kv_client.fetch_and_decode_records(
                 pod,
                 records.RECORD_KINDS[kind_name].list_method_path,
                 EMPTY_GRPC_REQUEST,
@@ -507,17 +513,17 @@ class RecordComparer:
             self._stream_records_of_kind(pod, name, partial(groups.add_record, name))
         return groups
 
-    def _read_offsets(self, pod: str) -> RecordLists:
+    def _read_consumer_group_offsets(self, pod: str) -> RecordLists:
         def read_group_offsets(group: records.ConsumerGroup) -> list[tuple[bytes, bytes]]:
             offsets: list[bytes] = []
-            self._kv_client.stream_record_list(
+            self._kv_client.fetch_and_decode_records(
                 pod,
                 records.GET_OFFSETS_PATH,
                 group.build_offsets_request(),
                 self.list_timeout_seconds,
                 offsets.append,
             )
-            return [group.extract_identity_and_version(offset) for offset in offsets]
+            return [group.extract_offset_identity_and_content(offset) for offset in offsets]
 
         groups = self._find_consumer_groups(pod) if self.consumer_groups is None else self.consumer_groups
         identities: RecordHashes = array("Q")
@@ -567,7 +573,7 @@ def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile)
     chunk_sizes: list[int] = []
 
     def measure_bytes_under_prefix(prefix: str) -> None:
-        request_body = protocol.encode_string_request(prefix)
+        request_body = protocol.encode_request_with_string_fields(prefix)
         proxy_options: dict[str, t.Any] = {
             "max_bytes": MAX_RECORD_LIST_BYTES,
             "timeout_seconds": LONG_LIST_TIMEOUT_SECONDS,
@@ -583,7 +589,9 @@ def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile)
     return sum(chunk_sizes)
 
 
-def _intersect_differences_by_list(first: DifferencesByList, second: DifferencesByList) -> DifferencesByList:
+def _keep_differences_found_twice(first: DifferencesByList, second: DifferencesByList) -> DifferencesByList:
     """Return the record differences that both comparisons found, by list name. Omit lists without any."""
-    common = {name: intersect_differences(first[name], second[name]) for name in first.keys() & second.keys()}
+    common = {
+        name: intersect_record_differences(first[name], second[name]) for name in first.keys() & second.keys()
+    }
     return {name: difference for name, difference in common.items() if difference}

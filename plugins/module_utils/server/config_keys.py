@@ -133,7 +133,7 @@ _MQTT_TABLES: dict[str, t.Any] = {
 _TABLES_REORGANIZED_IN = (0, 4, 10)  # the release that introduced the current layout of the tables
 
 
-def _build_key_added_in(value_type: t.Any, patch_version: int) -> ConfigKey:
+def _build_key_added_in_patch_release(value_type: t.Any, patch_version: int) -> ConfigKey:
     return ConfigKey(value_type, added_in=(0, 4, patch_version))
 
 
@@ -152,16 +152,16 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
     "meta_addrs": FREE_FORM_TABLE,
     "broker_network": {
         **_NETWORK_THREAD_KEYS,
-        "tls_cert": _build_key_added_in(str, 10),
-        "tls_key": _build_key_added_in(str, 10),
+        "tls_cert": _build_key_added_in_patch_release(str, 10),
+        "tls_key": _build_key_added_in_patch_release(str, 10),
     },
     "log": {"log_config": str, "log_path": str},
     "runtime": {
         "server_worker_threads": int,
         "channels_per_address": int,
         "pprof_enable": bool,
-        "default_topic_partition_num": _build_key_added_in(int, 5),
-        "default_topic_replica_num": _build_key_added_in(int, 5),
+        "default_topic_partition_num": _build_key_added_in_patch_release(int, 5),
+        "default_topic_replica_num": _build_key_added_in_patch_release(int, 5),
         "runtime_worker_threads": _build_removed_key(int),
         "meta_worker_threads": _build_removed_key(int),
         "broker_worker_threads": _build_removed_key(int),
@@ -171,7 +171,7 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
     "cluster_limit": {
         "max_network_connection": int,
         "max_network_connection_rate": int,
-        "max_connection_per_ip": _build_key_added_in(int, 8),
+        "max_connection_per_ip": _build_key_added_in_patch_release(int, 8),
         "max_admin_http_uri_rate": int,
     },
     "admin": {"username": str, "password": str, "jwt_secret": str, "token_ttl_hours": int},
@@ -184,7 +184,9 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
         "embedding_model_path": str,
     },
     "delay_task": {"delay_task_queue_num": int, "delay_task_handler_concurrency": int},
-    "delay_message": _build_key_added_in({"max_retries": int, "initial_retry_delay_sec": int}, 8),
+    "delay_message": _build_key_added_in_patch_release(
+        {"max_retries": int, "initial_retry_delay_sec": int}, 8
+    ),
     "meta_runtime": {
         "heartbeat_timeout_ms": int,
         "heartbeat_check_time_ms": int,
@@ -192,9 +194,9 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
         "offset_raft_group_num": int,
         "data_raft_group_num": int,
         "group_offset_expire_sec": int,
-        "segment_leader_rebalance_interval_ms": _build_key_added_in(int, 5),
-        "segment_leader_rebalance_max_moves": _build_key_added_in(int, 5),
-        "meta_worker_threads": _build_key_added_in(int, 10),
+        "segment_leader_rebalance_interval_ms": _build_key_added_in_patch_release(int, 5),
+        "segment_leader_rebalance_max_moves": _build_key_added_in_patch_release(int, 5),
+        "meta_worker_threads": _build_key_added_in_patch_release(int, 10),
     },
     "storage_runtime": {
         "tcp_port": int,
@@ -203,13 +205,13 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
         "data_path": STRING_LIST,
         "offset_enable_cache": bool,
         "expire_scan_task_num": int,
-        "num_replica_fetchers": _build_key_added_in(int, 5),
-        "replica_fetch_min_bytes": _build_key_added_in(int, 5),
-        "replica_fetch_max_wait_ms": _build_key_added_in(int, 5),
-        "replica_fetch_backoff_ms": _build_key_added_in(int, 5),
-        "replica_lag_time_max_ms": _build_key_added_in(int, 5),
-        "metadata_reconcile_interval_ms": _build_key_added_in(int, 5),
-        "isr_maintain_interval_ms": _build_key_added_in(int, 5),
+        "num_replica_fetchers": _build_key_added_in_patch_release(int, 5),
+        "replica_fetch_min_bytes": _build_key_added_in_patch_release(int, 5),
+        "replica_fetch_max_wait_ms": _build_key_added_in_patch_release(int, 5),
+        "replica_fetch_backoff_ms": _build_key_added_in_patch_release(int, 5),
+        "replica_lag_time_max_ms": _build_key_added_in_patch_release(int, 5),
+        "metadata_reconcile_interval_ms": _build_key_added_in_patch_release(int, 5),
+        "isr_maintain_interval_ms": _build_key_added_in_patch_release(int, 5),
         "network": _build_removed_key(_NETWORK_THREAD_KEYS),
     },
     "mqtt_runtime": {
@@ -222,11 +224,11 @@ BROKER_SERVER_KEYS: dict[str, t.Any] = {
     **{f"mqtt_{part}": _build_removed_key(keys) for part, keys in _MQTT_TABLES.items()},
     "kafka_runtime": {
         "tcp_port": int,
-        "max_fetch_bytes": _build_key_added_in(int, 8),
-        "max_describe_topic_partitions": _build_key_added_in(int, 8),
-        "max_message_bytes": _build_key_added_in(int, 9),
+        "max_fetch_bytes": _build_key_added_in_patch_release(int, 8),
+        "max_describe_topic_partitions": _build_key_added_in_patch_release(int, 8),
+        "max_message_bytes": _build_key_added_in_patch_release(int, 9),
         "auto_create_topics_enable": ConfigKey(bool, added_in=_TABLES_REORGANIZED_IN),
-        "sasl": _build_key_added_in({"enabled": bool, "mechanisms": STRING_LIST}, 8),
+        "sasl": _build_key_added_in_patch_release({"enabled": bool, "mechanisms": STRING_LIST}, 8),
     },
     "kafka_dynamic": ConfigKey(
         {"auto_create_topics_enable": bool}, added_in=(0, 4, 8), removed_in=_TABLES_REORGANIZED_IN

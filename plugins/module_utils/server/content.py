@@ -200,7 +200,7 @@ def diff_hashes(expected: RecordHashes, actual: RecordHashes) -> RecordDifferenc
     missing: HashCounts = Counter()
     surplus: HashCounts = Counter()
     for expected_bucket, actual_bucket in zip(
-        *map(_split_into_buckets, _strip_common_prefix_and_suffix(expected, actual))
+        *map(_split_hashes_into_buckets, _strip_common_prefix_and_suffix(expected, actual))
     ):
         expected_counts, actual_counts = Counter(expected_bucket), Counter(actual_bucket)
         for record_hash, _count in expected_counts.items() ^ actual_counts.items():
@@ -223,7 +223,7 @@ def diff_record_lists(
     return {name: difference for name, difference in differences.items() if difference}
 
 
-def merge_differences(differences: t.Mapping[str, RecordDifference]) -> RecordDifference:
+def merge_record_differences(differences: t.Mapping[str, RecordDifference]) -> RecordDifference:
     """Combine the differences of several record lists into one RecordDifference.
 
     Missing and extra records take precedence. Records with outdated content are reported only if there are no
@@ -264,7 +264,7 @@ def _strip_common_prefix_and_suffix(
     return first, second
 
 
-def _split_into_buckets(hashes: RecordHashes) -> list[RecordHashes]:
+def _split_hashes_into_buckets(hashes: RecordHashes) -> list[RecordHashes]:
     buckets: list[RecordHashes] = [array("Q") for _index in range(HASH_BUCKET_COUNT)]
     for record_hash in hashes:
         buckets[record_hash % HASH_BUCKET_COUNT].append(record_hash)
@@ -277,7 +277,7 @@ def intersect_record_lists(first: RecordLists, second: RecordLists) -> dict[str,
     for name, hashes in first.items():
         common: RecordHashes = array("Q")
         for first_bucket, second_bucket in zip(
-            _split_into_buckets(hashes), _split_into_buckets(second.get(name, common))
+            _split_hashes_into_buckets(hashes), _split_hashes_into_buckets(second.get(name, common))
         ):
             common_counts = Counter(first_bucket) & Counter(second_bucket)
             common.extend(common_counts.elements())
@@ -376,7 +376,7 @@ def count_lost_broker_records(
     return lost
 
 
-def intersect_differences(first: RecordDifference, second: RecordDifference) -> RecordDifference:
+def intersect_record_differences(first: RecordDifference, second: RecordDifference) -> RecordDifference:
     """Return the differences that both comparisons found.
 
     A difference that only one comparison found was caused by a concurrent write.
@@ -404,7 +404,7 @@ class RecordComparison(t.NamedTuple):
     differing_record_kinds: tuple[str, ...] = ()  # the kinds of broker records that differ
 
 
-def build_member_comparisons(
+def build_comparison_result_per_member(
     record_count: int,
     leader_id: int,
     differences: t.Mapping[int, RecordDifference | str],
@@ -441,7 +441,7 @@ def build_member_comparisons(
         else frozenset()
     )
     comparisons = {
-        leader_id: _build_comparison(
+        leader_id: _build_record_comparison(
             record_count, RecordDifference(missing_on_leader, surplus_on_leader, is_stale, list_names)
         )
     }
@@ -452,11 +452,11 @@ def build_member_comparisons(
             member_difference = difference._replace(
                 missing=difference.missing - surplus_on_leader, surplus=difference.surplus - missing_on_leader
             )
-            comparisons[member_id] = _build_comparison(record_count, member_difference)
+            comparisons[member_id] = _build_record_comparison(record_count, member_difference)
     return comparisons
 
 
-def _build_comparison(record_count: int, difference: RecordDifference) -> RecordComparison:
+def _build_record_comparison(record_count: int, difference: RecordDifference) -> RecordComparison:
     missing = difference.missing.total()
     surplus = difference.surplus.total()
     names = sorted(difference.list_names) if difference else []

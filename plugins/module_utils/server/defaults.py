@@ -44,7 +44,7 @@ def build_new_cluster_settings(profile: Profile, user_config: Config | None = No
         return {}
     is_replicated = (
         user_config is not None
-        and read_explicit_settings(profile, user_config).get(TOPIC_REPLICAS_KEY, 1) > 1
+        and read_settings_from_config(profile, user_config).get(TOPIC_REPLICAS_KEY, 1) > 1
     )
     return {
         ENGINE_PORT_KEY: profile.engine_port,
@@ -55,7 +55,7 @@ def build_new_cluster_settings(profile: Profile, user_config: Config | None = No
     }
 
 
-def has_failover(settings: Settings) -> bool:
+def is_shard_failover_enabled(settings: Settings) -> bool:
     """Return whether the server removes a node that is down, and gives its shards to other replicas."""
     return settings.get(NODE_TIMEOUT_KEY, DEFAULT_NODE_TIMEOUT_MS) < DISABLED_NODE_TIMEOUT_MS
 
@@ -81,13 +81,13 @@ def resolve_effective_settings(
         elif version is not None and version < SINGLE_REPLICA_DEFAULT_MIN_VERSION:
             settings[TOPIC_REPLICAS_KEY] = 2
 
-    for path, value in read_explicit_settings(profile, config).items():
+    for path, value in read_settings_from_config(profile, config).items():
         override = parse_non_negative_int((env or {}).get(profile.build_env_var_name(path), ""))
         settings[path] = value if override is None else override
     return settings
 
 
-def read_explicit_settings(profile: Profile, config: Config) -> Settings:
+def read_settings_from_config(profile: Profile, config: Config) -> Settings:
     """Return the storage, topic and raft settings that are set in ``config``, without any defaults."""
     settings = {}
     for path in build_new_cluster_settings(profile):

@@ -124,10 +124,10 @@ def parse_raft_status_reply(
         payload = {profile.single_raft_group_name: payload}
     if not payload or not all(isinstance(metrics, dict) for metrics in payload.values()):
         raise MalformedReply("The member's reply contains no raft group.")
-    return {str(name): parse_group_metrics(metrics) for name, metrics in payload.items()}
+    return {str(name): parse_raft_group_metrics(metrics) for name, metrics in payload.items()}
 
 
-def parse_group_metrics(metrics: t.Mapping[str, t.Any]) -> RaftGroupView:
+def parse_raft_group_metrics(metrics: t.Mapping[str, t.Any]) -> RaftGroupView:
     """Parse the openraft 0.9 metrics of one raft group. A field of the wrong type counts as unknown."""
     config = _coerce_to_dict(metrics.get("membership_config"))
     membership = _coerce_to_dict(config.get("membership"))

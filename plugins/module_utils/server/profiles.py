@@ -145,14 +145,14 @@ class Profile:
         """The server's log directory. It is on the data volume, because other paths may be read-only."""
         return f"{self.data_dir}/logs"
 
-    def find_readiness_path(self, version: Version | None) -> str | None:
+    def get_readiness_probe_path(self, version: Version | None) -> str | None:
         """Return the HTTP path for this release's readiness probe, or None if only a TCP probe works."""
         if self.ready_path or self.versioned_readiness_path is None or version is None:
             return self.ready_path
         first_version, path = self.versioned_readiness_path
         return path if version >= first_version else None
 
-    def build_log_config(self) -> dict[str, t.Any]:
+    def build_log_config_section(self) -> dict[str, t.Any]:
         """Return the ``[log]`` section of the server's configuration.
 
         Without this section, the server fails to start as an unprivileged user. The result is empty if this
@@ -173,7 +173,7 @@ class Profile:
         """The environment variable that overrides ``advertised_address_key``."""
         return self.build_env_var_name(self.advertised_address_key)
 
-    def build_admin_config(self) -> dict[str, t.Any]:
+    def build_admin_config_section(self) -> dict[str, t.Any]:
         """Return the ``[admin]`` section of the server's configuration, with placeholder credentials.
 
         Environment variables override the placeholders with the real credentials. The placeholders are

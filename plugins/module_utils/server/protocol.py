@@ -36,7 +36,7 @@ class GrpcStatus(t.NamedTuple):
     message: str
 
 
-def encode_string_request(*strings: str) -> bytes:
+def encode_request_with_string_fields(*strings: str) -> bytes:
     """Return a framed protobuf message whose fields 1, 2, ... are these strings."""
     return encode_frame(b"".join(encode_string_field(field, value) for field, value in enumerate(strings, 1)))
 
@@ -159,14 +159,14 @@ class WriteResult(t.NamedTuple):
     message: str
 
 
-def encode_set_request(key: str, value: str) -> bytes:
+def encode_kv_set_request(key: str, value: str) -> bytes:
     """Return the body of a ``Set`` request."""
-    return encode_string_request(key, value)
+    return encode_request_with_string_fields(key, value)
 
 
-def encode_key_request(key: str) -> bytes:
+def encode_kv_get_or_delete_request(key: str) -> bytes:
     """Return the body of a ``Get`` or ``Delete`` request."""
-    return encode_string_request(key)
+    return encode_request_with_string_fields(key)
 
 
 def parse_write_reply(status: int, headers: t.Mapping[str, str], body: bytes) -> WriteResult:
@@ -182,7 +182,7 @@ def parse_write_reply(status: int, headers: t.Mapping[str, str], body: bytes) ->
     )
 
 
-def parse_get_reply(status: int, headers: t.Mapping[str, str], body: bytes) -> str:
+def parse_kv_get_reply(status: int, headers: t.Mapping[str, str], body: bytes) -> str:
     """Return the value in the reply to a ``Get``, or an empty string if the member does not have the key.
 
     :raises MalformedReply: the call failed, or the reply is not valid.
@@ -205,7 +205,7 @@ class GrpcCall(t.NamedTuple):
     body: bytes
 
 
-def build_leave_call(profile: Profile, member_id: int, voters: t.Iterable[int]) -> GrpcCall:
+def build_remove_member_request(profile: Profile, member_id: int, voters: t.Iterable[int]) -> GrpcCall:
     """Return the request that removes a member from the raft membership.
 
     :param voters: the current voters. Only RobustMQ 0.1, which has a single raft group, needs them.
@@ -219,7 +219,9 @@ def build_leave_call(profile: Profile, member_id: int, voters: t.Iterable[int]) 
     return GrpcCall(profile.leave_cluster_path, encode_frame(encode_uint_field(1, member_id)))
 
 
-def build_join_call(profile: Profile, member_id: int, address: str, voters: t.Iterable[int]) -> GrpcCall:
+def build_join_cluster_request(
+    profile: Profile, member_id: int, address: str, voters: t.Iterable[int]
+) -> GrpcCall:
     """Return the request that finishes adding a member to the cluster.
 
     At least one raft group must already list the member at ``address``. On RobustMQ 0.1, the request promotes
@@ -236,7 +238,7 @@ def build_join_call(profile: Profile, member_id: int, address: str, voters: t.It
     )
 
 
-def build_add_learner_call(profile: Profile, member_id: int, address: str) -> GrpcCall:
+def build_add_learner_request(profile: Profile, member_id: int, address: str) -> GrpcCall:
     """Return the request that adds a new member as a learner, which receives the data but does not vote.
 
     Some server versions need this request, because their new members do not ask to join on their own.

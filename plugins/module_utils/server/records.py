@@ -55,34 +55,34 @@ class _RecordReader:
         return self._record[: self._position]
 
 
-def _slice_leading_strings(record: bytes, count: int) -> bytes:
+def _extract_first_string_fields(record: bytes, count: int) -> bytes:
     reader = _RecordReader(record)
     reader.read_strings(count)
     return reader.get_consumed_bytes()
 
 
-def _identify_by_name(record: bytes) -> bytes:
+def _extract_tenant_and_name(record: bytes) -> bytes:
     """Return the record's tenant and name fields, which together identify the record."""
-    return _slice_leading_strings(record, 2)
+    return _extract_first_string_fields(record, 2)
 
 
-def _identify_by_id(record: bytes) -> bytes:
+def _extract_id_tenant_and_name(record: bytes) -> bytes:
     """Return the record's id, tenant and name fields, which together identify the record."""
-    return _slice_leading_strings(record, 3)
+    return _extract_first_string_fields(record, 3)
 
 
-def _identify_topic(record: bytes) -> bytes | None:
+def _extract_topic_identity(record: bytes) -> bytes | None:
     """Return the fields that identify a topic record, or None if the topic is marked for deletion."""
-    identity = _identify_by_id(record)
+    identity = _extract_id_tenant_and_name(record)
     return None if record[-_TIMESTAMP_BYTES - 1] else identity
 
 
-def _identify_subscription(record: bytes) -> bytes:
+def _extract_mqtt_subscription_identity(record: bytes) -> bytes:
     """Return the fields that identify an MQTT subscription: tenant, client id, filter and creation time."""
-    return _slice_leading_strings(record, 3) + record[-_TIMESTAMP_BYTES:]
+    return _extract_first_string_fields(record, 3) + record[-_TIMESTAMP_BYTES:]
 
 
-def _identify_session(record: bytes) -> bytes | None:
+def _extract_session_identity(record: bytes) -> bytes | None:
     """Return the session's tenant, name and creation time, or None for a transient session.
 
     Only some members have a transient session, and only in memory.
@@ -97,7 +97,7 @@ def _identify_session(record: bytes) -> bytes | None:
     return name + created_at if reader.read_bytes(1) != b"\0" else None
 
 
-def _identify_nats_subscription(record: bytes) -> bytes:
+def _extract_nats_subscription_identity(record: bytes) -> bytes:
     """Return the fields that identify a NATS subscription: broker, tenant, connection, id and subject."""
     reader = _RecordReader(record)
     reader.read_bytes(8)
@@ -126,16 +126,16 @@ class RecordKind(t.NamedTuple):
 
 # The names are keys in backup manifests. They are longer than one character, unlike the key prefixes.
 RECORD_KINDS: t.Mapping[str, RecordKind] = {
-    TOPICS: RecordKind(f"{_MQTT_SERVICE}/ListTopic", _identify_topic, _sort_bytes),
-    USERS: RecordKind(f"{_MQTT_SERVICE}/ListUser", _identify_by_name, bytes),
-    SUBSCRIPTIONS: RecordKind(f"{_MQTT_SERVICE}/ListSubscribe", _identify_subscription),
-    "connectors": RecordKind(f"{_MQTT_SERVICE}/ListConnectors", _identify_by_name),
-    "schemas": RecordKind(f"{_COMMON_SERVICE}/ListSchema", _identify_by_name),
-    "sessions": RecordKind(f"{_MQTT_SERVICE}/ListSession", _identify_session, bytes),
-    SHARE_GROUPS: RecordKind(f"{_COMMON_SERVICE}/ListShareGroup", _identify_by_id, bytes),
+    TOPICS: RecordKind(f"{_MQTT_SERVICE}/ListTopic", _extract_topic_identity, _sort_bytes),
+    USERS: RecordKind(f"{_MQTT_SERVICE}/ListUser", _extract_tenant_and_name, bytes),
+    SUBSCRIPTIONS: RecordKind(f"{_MQTT_SERVICE}/ListSubscribe", _extract_mqtt_subscription_identity),
+    "connectors": RecordKind(f"{_MQTT_SERVICE}/ListConnectors", _extract_tenant_and_name),
+    "schemas": RecordKind(f"{_COMMON_SERVICE}/ListSchema", _extract_tenant_and_name),
+    "sessions": RecordKind(f"{_MQTT_SERVICE}/ListSession", _extract_session_identity, bytes),
+    SHARE_GROUPS: RecordKind(f"{_COMMON_SERVICE}/ListShareGroup", _extract_id_tenant_and_name, bytes),
     "share_group_members": RecordKind(f"{_COMMON_SERVICE}/ListShareGroupMember", bytes),
     NATS_SUBSCRIPTIONS: RecordKind(
-        "/meta.service.nats.NatsService/ListNatsSubscribe", _identify_nats_subscription
+        "/meta.service.nats.NatsService/ListNatsSubscribe", _extract_nats_subscription_identity
     ),
     "mailboxes": RecordKind(f"{_MQ9_SERVICE}/ListMail", bytes),
     "agents": RecordKind(f"{_MQ9_SERVICE}/ListAgent", bytes),
@@ -170,7 +170,7 @@ class ConsumerGroup(t.NamedTuple):
             protocol.encode_message_field(1, self.tenant) + protocol.encode_message_field(2, self.name_prefix)
         )
 
-    def extract_identity_and_version(self, offset: bytes) -> tuple[bytes, bytes]:
+    def extract_offset_identity_and_content(self, offset: bytes) -> tuple[bytes, bytes]:
         """Return two byte strings for comparing one committed offset between members.
 
         The first identifies the offset by its group and shard. The second also contains the offset's value.
@@ -205,7 +205,7 @@ class ConsumerGroupCollector:
         if kind == TOPICS:
             self._first_topic_levels_by_tenant.setdefault(second, set()).add(third.partition(b"/")[0])
         elif kind == SHARE_GROUPS:
-            self._add_prefix(second, third, b"group " + first)
+            self._add_group_name_prefix(second, third, b"group " + first)
         else:
             self._add_subscription(first, second, third, b"subscription " + record[-_TIMESTAMP_BYTES:][::-1])
 
@@ -217,13 +217,13 @@ class ConsumerGroupCollector:
             return
         name = b"directly_sub_" + client_id + b"_" + topic_filter
         if b"/" in topic_filter:
-            self._add_prefix(tenant, name.rpartition(b"/")[0], owner_id)
+            self._add_group_name_prefix(tenant, name.rpartition(b"/")[0], owner_id)
         elif topic_filter in (b"#", b"+"):
             self._wildcard_groups.append(ConsumerGroup(tenant, name + b"_", owner_id))
         else:
-            self._add_prefix(tenant, name + b"_" + topic_filter, owner_id)
+            self._add_group_name_prefix(tenant, name + b"_" + topic_filter, owner_id)
 
-    def _add_prefix(self, tenant: bytes, prefix: bytes, owner_id: bytes) -> None:
+    def _add_group_name_prefix(self, tenant: bytes, prefix: bytes, owner_id: bytes) -> None:
         """Remember a consumer group name prefix and the subscription or share group that it belongs to.
 
         If several subscriptions share a prefix, the oldest is kept. The owner is part of each offset's

@@ -9,7 +9,7 @@ from ..k8s.client import Kube
 from . import shards
 from .profiles import Profile
 from .protocol import GRPC_WEB_HEADERS, GrpcCall, MalformedReply
-from .shards import Offsets, Shard
+from .shards import OffsetRange, Shard
 
 MAX_REPLY_BYTES = 1 << 27  # about half a million shards
 
@@ -19,7 +19,7 @@ def read_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[
 
     The member answers from its local data, so the caller should choose a member that has all raft records.
     """
-    if not shards.stores_messages(profile):
+    if not shards.has_message_storage(profile):
         return []
     try:
         segments = _call_streaming_method(kube, namespace, pod, profile, shards.LIST_SEGMENTS)
@@ -30,13 +30,15 @@ def read_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[
         return None
 
 
-def read_offsets(kube: Kube, namespace: str, pod: str, profile: Profile, shard: Shard) -> Offsets | None:
+def read_shard_offsets(
+    kube: Kube, namespace: str, pod: str, profile: Profile, shard: Shard
+) -> OffsetRange | None:
     """Return the offsets of this member's own copy of a shard, or None if the member has no record of it.
 
     :raises Forbidden, Unreachable, MalformedReply: the request failed, or the server does not have the call.
     """
     return shards.decode_offsets(
-        _call_streaming_method(kube, namespace, pod, profile, shards.build_offsets_call(shard))
+        _call_streaming_method(kube, namespace, pod, profile, shards.build_shard_offsets_request(shard))
     )
 
 
@@ -44,4 +46,4 @@ def _call_streaming_method(
     kube: Kube, namespace: str, pod: str, profile: Profile, call: GrpcCall
 ) -> list[bytes]:
     reply = kube.proxy(namespace, pod, profile.grpc_port, *call, GRPC_WEB_HEADERS, max_bytes=MAX_REPLY_BYTES)
-    return shards.split_stream(*reply)
+    return shards.split_grpc_reply_into_messages(*reply)

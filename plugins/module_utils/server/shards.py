@@ -55,14 +55,14 @@ class Shard(t.NamedTuple):
     updates_in_sync_replicas: bool = True
 
 
-class Offsets(t.NamedTuple):
+class OffsetRange(t.NamedTuple):
     """The range of message offsets in one node's copy of a shard. ``end`` is exclusive."""
 
     start: int
     end: int
 
 
-def stores_messages(profile: Profile) -> bool:
+def has_message_storage(profile: Profile) -> bool:
     """Return whether members of this profile store message shards in addition to raft data."""
     return profile.engine_port is not None
 
@@ -74,7 +74,7 @@ def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str
     return f"{shown} and {len(names) - limit} more" if len(names) > limit else shown
 
 
-def build_offsets_call(shard: Shard) -> protocol.GrpcCall:
+def build_shard_offsets_request(shard: Shard) -> protocol.GrpcCall:
     """Return the request that asks a node for the offset range of its copy of the shard.
 
     Servers before 0.4.5 reject this request.
@@ -83,7 +83,7 @@ def build_offsets_call(shard: Shard) -> protocol.GrpcCall:
     return protocol.GrpcCall("/broker.BrokerService/QueryReplicaLeo", protocol.encode_frame(message))
 
 
-def decode_offsets(messages: t.Sequence[bytes]) -> Offsets | None:
+def decode_offsets(messages: t.Sequence[bytes]) -> OffsetRange | None:
     """Return the offsets in a reply, or None if the node has no record of the shard.
 
     :raises MalformedReply: the reply is not a valid answer.
@@ -96,16 +96,16 @@ def decode_offsets(messages: t.Sequence[bytes]) -> Offsets | None:
     end, start, available = (fields.get(number, 0) for number in (1, 3, 4))
     if not isinstance(start, int) or not isinstance(end, int):
         raise MalformedReply("The member returned a shard offset that is not a number.")
-    return Offsets(start, end) if available == 1 else None
+    return OffsetRange(start, end) if available == 1 else None
 
 
-def build_unregister_call(node_id: int) -> protocol.GrpcCall:
+def build_unregister_node_request(node_id: int) -> protocol.GrpcCall:
     """Return the request that removes a node from the replicas of every shard."""
     path = "/meta.service.common.MetaServiceService/UnRegisterNode"
     return protocol.GrpcCall(path, protocol.encode_frame(protocol.encode_uint_field(3, node_id)))
 
 
-def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list[bytes]:
+def split_grpc_reply_into_messages(status: int, headers: t.Mapping[str, str], body: bytes) -> list[bytes]:
     """Return the messages of a gRPC-web reply.
 
     :raises MalformedReply: the call failed, or the reply is incomplete.
@@ -139,7 +139,7 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
     :raises MalformedReply: a record has no known layout.
     """
     segments = [_decode_segment(_extract_bincode_record(message)) for message in segment_messages]
-    has_topics = not any(segment.layout_reader is _read_layout_0_4_0 for segment in segments)
+    has_topics = not any(segment.layout_reader is _read_segment_state_v0_4_0 for segment in segments)
     details = dict(
         _decode_shard(_extract_bincode_record(message), has_topics) for message in shard_messages if segments
     )
@@ -235,7 +235,7 @@ class _Segment(t.NamedTuple):
     layout_reader: t.Callable[[_ByteReader], _SegmentState]
 
 
-def _read_layout_0_4_5(reader: _ByteReader) -> _SegmentState:
+def _read_segment_state_v0_4_5(reader: _ByteReader) -> _SegmentState:
     in_sync = reader.read_node_ids()
     reader.read_node_ids()  # the last known in-sync replicas
     reader.read_bytes(4)  # leader epoch
@@ -244,14 +244,14 @@ def _read_layout_0_4_5(reader: _ByteReader) -> _SegmentState:
     return _SegmentState(leader, in_sync, reader.read_integer(4))
 
 
-def _read_layout_0_4_4(reader: _ByteReader) -> _SegmentState:
-    state = _read_layout_0_4_0(reader)
+def _read_segment_state_v0_4_4(reader: _ByteReader) -> _SegmentState:
+    state = _read_segment_state_v0_4_0(reader)
     reader.read_bytes(4 + 8 + 8)  # segment epoch, the leader's broker epoch, first offset
     reader.read_node_ids()  # the last known in-sync replicas
     return state
 
 
-def _read_layout_0_4_0(reader: _ByteReader) -> _SegmentState:
+def _read_segment_state_v0_4_0(reader: _ByteReader) -> _SegmentState:
     reader.read_bytes(4)  # leader epoch
     return _SegmentState(reader.read_integer(8), reader.read_node_ids(), reader.read_integer(4))
 
@@ -266,7 +266,7 @@ def _decode_segment(record: bytes) -> _Segment:
         replicas.append(reader.read_integer(8))
         reader.read_string()  # data directory
 
-    for read_layout in (_read_layout_0_4_5, _read_layout_0_4_4, _read_layout_0_4_0):
+    for read_layout in (_read_segment_state_v0_4_5, _read_segment_state_v0_4_4, _read_segment_state_v0_4_0):
         state_reader = _ByteReader(record, reader.position)
         try:
             state = read_layout(state_reader)

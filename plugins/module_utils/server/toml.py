@@ -44,17 +44,17 @@ def _render_sections(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.I
     assignments = [
         f"{_format_key(key)} = {_format_value(value)}"
         for key, value in table.items()
-        if not _needs_own_section(value)
+        if not _needs_table_header(value)
     ]
     if assignments or not table:
         yield "\n".join([*header, *assignments])
 
     for key, value in table.items():
-        if _needs_own_section(value):
+        if _needs_table_header(value):
             yield from _render_sections(value, (*path, str(key)))
 
 
-def _needs_own_section(value: object) -> bool:
+def _needs_table_header(value: object) -> bool:
     """Return whether the value is a dict that is written under its own ``[header]``.
 
     A dict with numeric keys, such as the list of raft peers, is written as an inline table instead.

@@ -118,7 +118,7 @@ def check_version_change(
     return refusals
 
 
-def check_data_version(profile: Profile, data_image: str, server_image: str) -> list[Refused]:
+def check_image_can_read_data(profile: Profile, data_image: str, server_image: str) -> list[Refused]:
     """Check that ``server_image`` can start on data written by ``data_image``.
 
     Return the failed preconditions, or an empty list if there are none. Restores and recoveries use this

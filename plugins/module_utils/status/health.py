@@ -39,11 +39,11 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     _validate_params(params)
     configured_percent = params["min_free_percent"]
     min_free_percent = DEFAULT_MIN_FREE_PERCENT if configured_percent is None else configured_percent
-    observer = ctx.new_observer(
-        ctx.profile_for_statefulset(None),
+    observer = ctx.create_observer(
+        ctx.choose_server_profile(None),
         measure=min_free_percent > 0,
         content=params["content"],
-        profile_of=ctx.profile_for_statefulset,
+        profile_of=ctx.choose_server_profile,
     )
     progress, resource_version = ctx.progress, ""
 
@@ -89,7 +89,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     if not health.healthy:
         health = replace(health, reasons=(*_check_unfinished_restore(ctx), *health.reasons))
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) if observation.sts else None
-    observer = replace(observer, profile=ctx.profile_for_statefulset(statefulset))
+    observer = replace(observer, profile=ctx.choose_server_profile(statefulset))
     single_copies, warnings = (
         (None, []) if params["wait_timeout"] else _report_unreplicated_topics(observer, observation)
     )

@@ -54,10 +54,10 @@ def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
 
 def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[outage.OutageImpact], int]:
     """Return the impact of each outage in ``what_if``, and the estimated election time in milliseconds."""
-    profile = ctx.profile_for_statefulset(statefulset)
-    observer = ctx.new_observer(profile)
+    profile = ctx.choose_server_profile(statefulset)
+    observer = ctx.create_observer(profile)
     observation = observer.observe()
-    health = evaluate_health(observation, ctx.health_limits(profile))
+    health = evaluate_health(observation, ctx.build_health_limits(profile))
     layout = observe.read_node_layout(ctx.kube, statefulset, observation)
     costs = read_restart_costs(
         ctx.kube, ctx.namespace, observation, profile, observation.sts.config_map if observation.sts else ""

@@ -26,7 +26,7 @@ def list_revisions(ctx: ModuleContext) -> dict[str, t.Any]:
             statefulset,
             pods.result().items,
             revisions.result().items,
-            ctx.profile_for_statefulset(statefulset),
+            ctx.choose_server_profile(statefulset),
             ctx.kube.now(),
         ),
     }

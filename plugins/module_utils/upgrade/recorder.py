@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster.model import Health, Observation, Reason
-from ..errors import call_or_describe_error
+from ..errors import call_or_return_failure
 from ..operation import receipt, receipts_and_events
 from ..operation.receipt import Receipt
 from ..operation.reconcile import LoopResult
@@ -131,7 +131,7 @@ class UpgradeRecorder:
         """
         if loop_result.write_count:
             annotations = build_pvc_annotations_from_members(loop_result.state.observation)
-            outcome = call_or_describe_error(
+            outcome = call_or_return_failure(
                 Reason, write_data_annotations, self._ctx.kube, self._ctx.namespace, annotations
             )
             self._warnings += [outcome] if isinstance(outcome, Reason) else []
@@ -160,7 +160,7 @@ class UpgradeRecorder:
         if ctx.params["write_probe"]:
             pod_names = [f"{ctx.name}-{ordinal}" for ordinal in self._receipt.members]
             probe = WriteProbe(
-                ctx.new_client(), ctx.namespace, ctx.profile, pod_names, self._receipt.operation
+                ctx.create_api_client(), ctx.namespace, ctx.profile, pod_names, self._receipt.operation
             )
             self._write_probe = probe.start()
             self._run.callback(probe.stop)

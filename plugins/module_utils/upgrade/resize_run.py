@@ -11,7 +11,7 @@ from ..cluster import history, views
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..errors import PcError, Unreachable, end_sentence
-from ..k8s.objects import get_true_conditions
+from ..k8s.objects import get_true_condition_types
 from ..operation.pod_specs import REVISION_LABEL
 from ..operation.steps import Action, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
@@ -96,7 +96,7 @@ def _explain_why_pods_cannot_resize(ctx: ModuleContext, pods: t.Iterable[Object]
     and a missing permission. The result is then the API server's error message.
     """
     for pod in pods:
-        if "Ready" not in get_true_conditions(pod):
+        if "Ready" not in get_true_condition_types(pod):
             return f"pod {pod['metadata']['name']} is not Ready, and replacing the pod may fix that"
         try:
             _request_resize(ctx, pod, resize.get_member_resources(template), dry_run=True)

@@ -14,7 +14,7 @@ from ..cluster.model import Observation, Reason
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
 from ..deploy.active_config import close_unused_engine_ports
-from ..errors import BadInput, Refused, call_or_describe_error, raise_first
+from ..errors import BadInput, Refused, call_or_return_failure, raise_first
 from ..k8s.client import require_statefulset
 from ..operation import downtime_estimates, model, receipts_and_events
 from ..operation.model import Hold, Stability
@@ -22,7 +22,7 @@ from ..operation.receipt import Receipt
 from ..operation.reconcile import LoopResult
 from ..operation.run_context import WAIT_SPEC, RunContext
 from ..operation.runner import Ending, Plan, Procedure, build_stop_error, run_procedure
-from ..timing import read_timing
+from ..timing import read_timing_options
 from . import stage
 from .act import RollingUpdate
 from .decide import (
@@ -61,7 +61,7 @@ def build_upgrade_options(
         rest_partition=params["rest_partition"],
         is_rollback=is_rollback,
         max_write_pause_seconds=params["pause_writes"],
-        **read_timing(params),
+        **read_timing_options(params),
     )
 
 
@@ -97,7 +97,7 @@ def _adapt_options_to_cluster(
     downtime_ms = downtime_estimates.estimate_restart_downtime_ms(
         ctx.profile.restart_downtime_ms, [member.pod for member in observation.members]
     )
-    receipts_or_error = call_or_describe_error(
+    receipts_or_error = call_or_return_failure(
         Refused, receipts_and_events.list_stored_receipts, ctx.kube, ctx.namespace, ctx.name
     )
     receipts = [] if isinstance(receipts_or_error, Refused) else receipts_or_error
@@ -188,7 +188,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         if not ctx.check_mode:
             return Plan(False, {}, observation.evictions_blocked)
 
-        health = evaluation.evaluate_health(observation, ctx.health_limits())
+        health = evaluation.evaluate_health(observation, ctx.build_health_limits())
         options = _adapt_options_to_cluster(ctx, observation, self._build_options(observation))
         action = decide_next_upgrade_action(
             UpgradeState(
@@ -227,7 +227,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._rolling_update = RollingUpdate(
             ctx.kube,
             self._observer,
-            ctx.health_limits(),
+            ctx.build_health_limits(),
             options,
             self.run,
             self._recorder,
@@ -304,7 +304,7 @@ def restart_one_member(ctx: ModuleContext, ordinal: int) -> None:
     default_params = {name: option.get("default") for name, option in ROLLOUT_SPEC.items()}
     ctx = replace(ctx, params=default_params | ctx.params)
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    observation = ctx.new_observer(records_installs=True).observe()
+    observation = ctx.create_observer(records_installs=True).observe()
     raise_first(
         [
             *check_no_update_in_progress(observation),

@@ -20,9 +20,9 @@ from ..deploy.preserved_settings import MemberConfig
 from ..deploy.render import build_config_maps
 from ..deploy.settings import ClusterSpec
 from ..errors import Refused
-from ..k8s.client import Kube, check_references_exist
-from ..k8s.lookups import ignore_node_size_if_autoscaled
-from ..k8s.pod_references import find_config_references
+from ..k8s.client import Kube, check_configmaps_and_secrets_exist
+from ..k8s.lookups import drop_node_size_error_if_autoscaled
+from ..k8s.pod_references import find_configmap_and_secret_references
 from ..server import versions
 from ..server.profiles import Profile
 from ..volumes.pvc_record import can_problems_clear_by_themselves
@@ -127,7 +127,7 @@ def check_preconditions(
         *check_resource_requests_fit_on_a_node(requests, kube.list_objects("Node").items),
         *checks.check_cluster_health(observation, health, observation.members[-1:], staged.statefulset),
     ]
-    return ignore_node_size_if_autoscaled(kube, refusals)
+    return drop_node_size_error_if_autoscaled(kube, refusals)
 
 
 def check_pods_can_start(
@@ -142,8 +142,8 @@ def check_pods_can_start(
     :param template_description: how error messages refer to the template.
     """
     patched = staged.patched_statefulset
-    references = find_config_references(patched["spec"]["template"])
-    refusals = check_references_exist(
+    references = find_configmap_and_secret_references(patched["spec"]["template"])
+    refusals = check_configmaps_and_secrets_exist(
         kube, patched["metadata"]["namespace"], references, planned_config_maps, template_description
     )
     refusals += [
@@ -197,8 +197,8 @@ def observe_health_after_transient_problems(
     ctx: ModuleContext, records_installs: bool
 ) -> tuple[Observation, Health]:
     """Return an observation and its health, after waiting briefly for transient problems to clear."""
-    limits = ctx.health_limits()
-    observer = ctx.new_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
+    limits = ctx.build_health_limits()
+    observer = ctx.create_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
 
     def observe_health() -> tuple[Observation, Health]:
         observation = observer.observe()

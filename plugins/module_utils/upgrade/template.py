@@ -132,7 +132,7 @@ def build_config_maps(
     current = parse_server_config(spec, data)
 
     # Every configuration change also adds the profile's log settings. Existing values take precedence.
-    log_table = {**profile.build_log_config().get("log", {}), **current.get("log", {})}
+    log_table = {**profile.build_log_config_section().get("log", {}), **current.get("log", {})}
     if log_level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
         log_table["level"] = log_level
     if log_table:
@@ -161,7 +161,7 @@ def find_settings_to_preserve(
     parsed = parse_server_config(spec, current.files)
     before = defaults.resolve_effective_settings(profile, parsed, versions.parse_image_version(current.image))
     after = defaults.resolve_effective_settings(profile, {**dict.fromkeys(overrides), **parsed}, version)
-    overridden = defaults.read_explicit_settings(profile, overrides)
+    overridden = defaults.read_settings_from_config(profile, overrides)
     return {path: value for path, value in before.items() if after[path] != value and path not in overridden}
 
 

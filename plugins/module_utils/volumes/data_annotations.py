@@ -28,7 +28,7 @@ from ..k8s.objects import get_desired_ordinals
 from ..operation.state_annotations import MAX_PLAUSIBLE_MEMBERS
 from ..server import versions
 from ..server.profiles import Profile, find_server_container
-from ..untrusted import has_typed_keys, parse_json_object
+from ..untrusted import is_dict_with_value_types, parse_json_object
 
 DATA_ANNOTATION_KEY = f"{KEY_PREFIX}data"
 _IMAGE_NAME_PATTERN = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
@@ -50,9 +50,9 @@ def read_data_annotation(pvc: Object) -> DataAnnotation | None:
         values = parse_json_object((pvc["metadata"].get("annotations") or {}).get(DATA_ANNOTATION_KEY, ""))
     except ValueError:
         return None
-    is_valid = has_typed_keys(values, {"image": str, "members": int}) and _IMAGE_NAME_PATTERN.fullmatch(
-        values["image"]
-    )
+    is_valid = is_dict_with_value_types(
+        values, {"image": str, "members": int}
+    ) and _IMAGE_NAME_PATTERN.fullmatch(values["image"])
     return DataAnnotation(values["image"], values["members"]) if is_valid and values["members"] >= 0 else None
 
 

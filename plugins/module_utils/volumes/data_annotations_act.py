@@ -10,7 +10,7 @@ from ..cluster.evaluation import evaluate_health
 from ..cluster.model import Reason
 from ..cluster.observe import COMPARE_AUTO, Observer
 from ..cluster.raft import HealthLimits
-from ..errors import Refused, call_or_describe_error
+from ..errors import Refused, call_or_return_failure
 from . import data_annotations
 from .pvc_writes import PVC_KIND, write_data_annotations
 
@@ -41,7 +41,7 @@ def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], 
         return [], pending_names
 
     annotations = data_annotations.build_pvc_annotations_from_members(observation)
-    names_or_error = call_or_describe_error(
+    names_or_error = call_or_return_failure(
         Refused, write_data_annotations, kube, namespace, annotations, dry_run
     )
     # A failed write is not an error, because the members work without the annotation.
@@ -55,5 +55,5 @@ def try_annotate_new_pvcs(observer: Observer) -> list[Reason]:
     Return any error in a list instead of raising it, because the error must not fail an operation that has
     succeeded. If the cluster is not healthy right now, the next deployment annotates the PVCs.
     """
-    result_or_error = call_or_describe_error(Reason, annotate_member_pvcs, observer, False)
+    result_or_error = call_or_return_failure(Reason, annotate_member_pvcs, observer, False)
     return [result_or_error] if isinstance(result_or_error, Reason) else []

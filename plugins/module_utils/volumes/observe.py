@@ -23,7 +23,7 @@ from ..cluster.views import (
     parse_timestamp,
     parse_volume_stats,
 )
-from ..errors import call_or_describe_error
+from ..errors import call_or_return_failure
 from ..k8s.client import Kube
 from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..k8s.event_messages import find_relevant_event, format_relevant_event, get_event_timestamp
@@ -67,10 +67,10 @@ class StorageObserver:
     def _read_storage_objects(self, pool: ThreadPoolExecutor) -> StorageObservation:
         statefulset_future = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
         pods_future = pool.submit(
-            call_or_describe_error, Reason, lambda: self.kube.list_objects("Pod", self.namespace).items
+            call_or_return_failure, Reason, lambda: self.kube.list_objects("Pod", self.namespace).items
         )
         snapshot_drivers_future = pool.submit(
-            call_or_describe_error, Reason, self._read_snapshot_capable_drivers
+            call_or_return_failure, Reason, self._read_snapshot_capable_drivers
         )
         pvcs = self.kube.list_objects("PersistentVolumeClaim", self.namespace).items
 
@@ -109,7 +109,7 @@ class StorageObserver:
         ) -> dict[str, Future[T | Reason | None]]:
             return {
                 name: pool.submit(
-                    call_or_describe_error, Reason, self._read_and_parse_object, kind, name, parse
+                    call_or_return_failure, Reason, self._read_and_parse_object, kind, name, parse
                 )
                 for name in set(names)
                 if name
@@ -122,12 +122,12 @@ class StorageObserver:
         class_futures = submit_reads("StorageClass", class_names, parse_storage_class)
         nodes = {mount.node for pvc in pvcs for mount in pvc.mounts if mount.node}
         usage_futures = {
-            node: pool.submit(call_or_describe_error, Reason, self._read_volume_usage, node) for node in nodes
+            node: pool.submit(call_or_return_failure, Reason, self._read_volume_usage, node) for node in nodes
         }
 
         read_failures = observation.read_failures
         events = (
-            call_or_describe_error(Reason, self._list_pvc_events)
+            call_or_return_failure(Reason, self._list_pvc_events)
             if any(_is_unbound_or_resizing(pvc) for pvc in pvcs)
             else []
         )

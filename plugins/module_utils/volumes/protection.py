@@ -100,7 +100,7 @@ def require_admission_policy_api(kube: Kube, cluster_name: str) -> None:
 
     :raises Refused: the API server does not offer that kind.
     """
-    if not kube.has_kind(POLICY_KIND):
+    if not kube.is_kind_served(POLICY_KIND):
         raise Refused(
             "kubernetes_too_old",
             f"Cannot protect {cluster_name} from deletion: the API server does not offer {POLICY_KIND} in"

@@ -10,7 +10,7 @@ from ..cluster import evaluation, names, pvc_findings
 from ..cluster.model import Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
-from ..errors import Conflict, call_or_describe_error
+from ..errors import Conflict, call_or_return_failure
 from ..server.profiles import PROFILES
 from . import pvc_record
 from .observe import parse_statefulset_pvcs, parse_statefulset_storage
@@ -85,7 +85,7 @@ def _record_pvcs_if_member_data_matches(observer: Observer, check_mode: bool) ->
     The write fails if the StatefulSet has changed since it was observed. Return the reasons why the PVCs were
     not recorded, or an empty tuple on success.
     """
-    observation = call_or_describe_error(Reason, observer.observe)
+    observation = call_or_return_failure(Reason, observer.observe)
     if isinstance(observation, Reason):
         return (observation,)
     if observation.sts is None:
@@ -104,7 +104,7 @@ def _record_pvcs_if_member_data_matches(observer: Observer, check_mode: bool) ->
     annotations = pvc_findings.build_pvc_bindings_annotation(observation.sts.annotations, bindings)
     patch = {"metadata": {"resourceVersion": observation.sts.resource_version, "annotations": annotations}}
     kube, namespace, name = observer.kube, observer.namespace, observer.name
-    response_or_error = call_or_describe_error(
+    response_or_error = call_or_return_failure(
         Reason, kube.merge_patch, "StatefulSet", namespace, name, patch, check_mode
     )
     return (response_or_error,) if isinstance(response_or_error, Reason) else ()

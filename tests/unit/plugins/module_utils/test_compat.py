@@ -20,7 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import MissingLibrary
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import connections, transport
-from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import list_literals
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+    list_backticked_texts,
+)
 
 from tests.messages import mentions
 
@@ -70,7 +72,7 @@ def test_a_missing_library_is_reported_with_its_install_command(
     hide_module(name, monkeypatch)
     with pytest.raises(MissingLibrary) as caught:
         call()
-    assert list_literals(caught.value.hint)[0] == command.replace("PYTHON", sys.executable)
+    assert list_backticked_texts(caught.value.hint)[0] == command.replace("PYTHON", sys.executable)
 
 
 def test_missing_urllib3_is_fixed_by_installing_the_kubernetes_package(
@@ -111,7 +113,7 @@ def test_the_hint_for_an_externally_managed_python_creates_a_venv(
     monkeypatch.setattr(sys, "prefix", sys.base_prefix)
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
     assert (
-        list_literals(hint)[0].startswith(f"{sys.executable} -m venv ")
+        list_backticked_texts(hint)[0].startswith(f"{sys.executable} -m venv ")
         and "ansible_python_interpreter=" in hint
     )
 
@@ -119,15 +121,16 @@ def test_the_hint_for_an_externally_managed_python_creates_a_venv(
 def test_the_hint_for_a_python_without_pip_installs_pip_first(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(importlib.util, "find_spec", lambda _name: None)
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
-    assert f"{sys.executable} -m ensurepip && {sys.executable} -m pip install kubernetes" in list_literals(
-        hint
+    assert (
+        f"{sys.executable} -m ensurepip && {sys.executable} -m pip install kubernetes"
+        in list_backticked_texts(hint)
     )
 
 
 def test_a_python_path_with_a_space_is_quoted(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "executable", "/opt/my python/bin/python3")
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
-    assert list_literals(hint)[0].startswith("'/opt/my python/bin/python3' -m pip")
+    assert list_backticked_texts(hint)[0].startswith("'/opt/my python/bin/python3' -m pip")
 
 
 PRINT_COMPILATIONS = """

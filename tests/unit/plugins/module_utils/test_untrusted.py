@@ -32,7 +32,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import (
     MAX_NESTING_DEPTH,
-    has_typed_keys,
+    is_dict_with_value_types,
     parse_json,
     parse_json_object,
     parse_non_negative_int,
@@ -89,11 +89,11 @@ def test_only_plain_digits_parse_as_an_integer(text: object, number: int | None)
 
 
 def test_a_boolean_does_not_count_as_an_integer() -> None:
-    assert has_typed_keys({"a": 1, "b": True}, {"a": int, "b": bool})
+    assert is_dict_with_value_types({"a": 1, "b": True}, {"a": int, "b": bool})
     assert (
-        not has_typed_keys({"a": True}, {"a": int})
-        and not has_typed_keys([], {})
-        and not has_typed_keys({}, {"a": str})
+        not is_dict_with_value_types({"a": True}, {"a": int})
+        and not is_dict_with_value_types([], {})
+        and not is_dict_with_value_types({}, {"a": str})
     )
 
 
@@ -211,7 +211,7 @@ def decompress(content: bytes) -> None:
 
 def read_raft_status(content: bytes) -> None:
     """Parse the input as a member's raft status response, both bare and inside a gRPC frame."""
-    for body in (content, protocol.encode_string_request(content.decode(errors="replace"))):
+    for body in (content, protocol.encode_request_with_string_fields(content.decode(errors="replace"))):
         with contextlib.suppress(protocol.MalformedReply):
             metrics.parse_raft_status_reply(PROFILES["contract"], 200, {}, body)
 

@@ -16,7 +16,10 @@ TARGET = commands.Target({"pc_namespace": "ns"}, rerun_arguments=["-e", "@vars.y
 
 def derive(hint, target=TARGET):
     found = commands.derive_commands(
-        kubectl_commands.strip_markup(hint), kubectl_commands.list_literals(hint), target, "upgrade"
+        kubectl_commands.strip_backticks(hint),
+        kubectl_commands.list_backticked_texts(hint),
+        target,
+        "upgrade",
     )
     return [command.removeprefix("ansible-playbook robustmq.placement_center.") for command in found]
 

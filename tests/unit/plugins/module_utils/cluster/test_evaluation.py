@@ -126,7 +126,7 @@ def recorded(name: str) -> Observation:
     def one(i: str) -> Member:
         content = said[i].get("content")
         raft = (
-            {g: metrics.parse_group_metrics(m) for g, m in content.items()}
+            {g: metrics.parse_raft_group_metrics(m) for g, m in content.items()}
             if isinstance(content, dict)
             else None
         )

@@ -313,7 +313,7 @@ def test_a_module_asks_for_the_set_once_it_makes_something(
     )
     assert job.kube and not asked
     job.kube.create(pod())
-    job.new_client().create(pod())
+    job.create_api_client().create(pod())
     assert asked == ["StatefulSet/pc", "Service/pc", "LimitRange"] and sent[0] == sent[1]
     labels = sent[0]["metadata"]["labels"]
     assert labels["told"] == "1" and labels["owner"] == "a" and ("cost" in labels) is not may_see_all

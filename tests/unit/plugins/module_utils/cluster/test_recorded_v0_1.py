@@ -39,7 +39,9 @@ def recorded(name: str) -> Observation:
     def one(i: str) -> Member:
         content = said[i].get("content")
         raft = (
-            {str(PROFILE.single_raft_group_name): metrics.parse_group_metrics(content)} if content else None
+            {str(PROFILE.single_raft_group_name): metrics.parse_raft_group_metrics(content)}
+            if content
+            else None
         )
         return member(int(i), raft, ready=raft is not None)
 

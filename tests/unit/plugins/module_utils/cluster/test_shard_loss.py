@@ -13,7 +13,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     ShardPlacement,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Offsets, Shard
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
+    OffsetRange,
+    Shard,
+)
 
 from tests.messages import mentions
 
@@ -27,7 +30,7 @@ def shard(topic: str, *in_sync: int, **more: t.Any) -> Shard:
 
 def placed(one: Shard, ends: t.Mapping[int, int] | None = None) -> ShardPlacement:
     """Return a placement of one shard. :param ends: node id -> end offset."""
-    return ShardPlacement([one], {(node, one): Offsets(0, end) for node, end in (ends or {}).items()})
+    return ShardPlacement([one], {(node, one): OffsetRange(0, end) for node, end in (ends or {}).items()})
 
 
 NOTHING = MessageLoss()
@@ -37,7 +40,7 @@ REPLACEMENTS: dict[str, tuple[ShardPlacement | None, bool, MessageLoss]] = {
     "only copy": (placed(ONLY, {1: 3}), True, LOST),
     "only copy, offsets unknown": (placed(ONLY), True, LOST),
     "only copy, empty": (placed(ONLY, {1: 0}), True, NOTHING),
-    "only copy, expired": (ShardPlacement([ONLY], {(1, ONLY): Offsets(9, 9)}), True, NOTHING),
+    "only copy, expired": (ShardPlacement([ONLY], {(1, ONLY): OffsetRange(9, 9)}), True, NOTHING),
     "unavailable": (placed(ONLY._replace(in_sync_replicas=(), available=False)), True, LOST),
     "on another node": (placed(shard("a", 101)), True, NOTHING),
     "in-sync follower": (placed(shard("a", 1, 2), {1: 3, 2: 3}), True, NOTHING),

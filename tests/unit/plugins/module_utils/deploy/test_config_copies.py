@@ -9,7 +9,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_references import (
-    find_config_references,
+    find_configmap_and_secret_references,
 )
 
 NAMED: list[tuple[str, dict[str, t.Any], dict[tuple[str, str], bool]]] = [
@@ -53,12 +53,12 @@ NAMED: list[tuple[str, dict[str, t.Any], dict[tuple[str, str], bool]]] = [
 
 @pytest.mark.parametrize("spec, named", [c[1:] for c in NAMED], ids=[c[0] for c in NAMED])
 def test_named(spec: dict[str, t.Any], named: dict[tuple[str, str], bool]) -> None:
-    assert find_config_references({"spec": spec}) == named
+    assert find_configmap_and_secret_references({"spec": spec}) == named
 
 
 def test_one_that_is_named_twice_is_needed_if_either_needs_it() -> None:
     volumes = [{"configMap": {"name": "c", "optional": True}}, {"configMap": {"name": "c"}}]
-    assert find_config_references({"spec": {"volumes": volumes}}) == {("ConfigMap", "c"): True}
+    assert find_configmap_and_secret_references({"spec": {"volumes": volumes}}) == {("ConfigMap", "c"): True}
 
 
 def obj(kind: str, name: str) -> dict[str, t.Any]:

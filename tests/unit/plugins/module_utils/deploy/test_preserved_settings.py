@@ -104,7 +104,7 @@ def test_a_variable_overrides_only_a_key_that_the_file_has() -> None:
 
 
 def test_a_new_cluster_has_every_setting_in_its_file() -> None:
-    written = defaults.read_explicit_settings(PROFILE, toml.parse(deployed(NOTHING)["server.toml"]))
+    written = defaults.read_settings_from_config(PROFILE, toml.parse(deployed(NOTHING)["server.toml"]))
     assert written == defaults.build_new_cluster_settings(PROFILE) and triple(written) == (1779, 1, 1)
 
 
@@ -128,7 +128,11 @@ def test_deleted_config_maps_are_created_as_they_were(explicit: bool) -> None:
 def test_another_change_writes_the_current_values() -> None:
     before = implicit_files({"storage_runtime": {"tcp_port": 2000}})
     after = deployed(running(before, 6), {"runtime": {"pprof_enable": True}})
-    assert triple(defaults.read_explicit_settings(PROFILE, toml.parse(after["server.toml"]))) == (2000, 2, 1)
+    assert triple(defaults.read_settings_from_config(PROFILE, toml.parse(after["server.toml"]))) == (
+        2000,
+        2,
+        1,
+    )
 
 
 def address_of(files):

@@ -168,7 +168,7 @@ def test_both_ways_lead_to_the_same_place(
         kubernetes.config.kube_config, "KUBE_CONFIG_DEFAULT_LOCATION", env.get("KUBECONFIG", "")
     )
     mine, theirs = (
-        auth.read_simple_settings(options, os.environ),
+        auth.read_basic_connection_settings(options, os.environ),
         connections.connect_with_kubernetes_core(options),
     )
     assert mine is not None
@@ -228,7 +228,9 @@ OTHER: list[tuple[Map, Map]] = [
 
 @pytest.mark.parametrize("options, env", OTHER)
 def test_what_is_not_plain_is_left_to_kubernetes_core(here: pathlib.Path, options: Map, env: Map) -> None:
-    assert auth.read_simple_settings(at(here, options), {"HOME": str(here), **at(here, env)}) is None
+    assert (
+        auth.read_basic_connection_settings(at(here, options), {"HOME": str(here), **at(here, env)}) is None
+    )
 
 
 def test_the_secrets_of_a_kubeconfig_include_all_that_kubernetes_core_finds() -> None:

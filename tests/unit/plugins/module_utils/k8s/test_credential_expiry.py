@@ -35,12 +35,12 @@ def test_expired_is_told_by_its_day() -> None:
     end = datetime(2026, 1, 3, 4, tzinfo=UTC)
     pem = certificate(end).cert
     assert mentions(
-        credential_expiry.describe_expired(pem, "", end.timestamp() + 1),
+        credential_expiry.describe_expired_credentials(pem, "", end.timestamp() + 1),
         "certificate",
         "2026-01-03",
         "04:00 UTC",
     )
-    assert credential_expiry.describe_expired(pem, "", end.timestamp() - 1) == ""
+    assert credential_expiry.describe_expired_credentials(pem, "", end.timestamp() - 1) == ""
 
 
 GARBAGE = [b"", b"x", b"\x30", b"\x30\x82", b"\x30\x03abc", b"\x30\x80" * 9]
@@ -50,7 +50,7 @@ GARBAGE = [b"", b"x", b"\x30", b"\x30\x82", b"\x30\x03abc", b"\x30\x80" * 9]
 def test_garbage_has_no_end(der: bytes) -> None:
     pem = b"-----BEGIN CERTIFICATE-----\n" + base64.b64encode(der) + b"\n-----END CERTIFICATE-----"
     assert credential_expiry.read_certificate_expiry(pem) is None
-    assert credential_expiry.describe_expired(pem, "", 0) == ""
+    assert credential_expiry.describe_expired_credentials(pem, "", 0) == ""
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.namespace_limits import (
-    fit_to_limit_ranges,
+    fit_resources_to_limit_ranges,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from hypothesis import given
@@ -47,14 +47,17 @@ def amounts(resources: Object, name: str) -> tuple[object, object]:
 
 @pytest.mark.parametrize("item, wanted", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_a_container_fits_its_namespace(item: Object, wanted: Object) -> None:
-    found = fit_to_limit_ranges(LITTLE, ranges(item))
+    found = fit_resources_to_limit_ranges(LITTLE, ranges(item))
     for name, pair in wanted.items():
         assert amounts(found, name) == tuple(None if each is None else parse_quantity(each) for each in pair)
     assert LITTLE["limits"] == {"memory": "1Gi"}, "what it was made of stays"
 
 
 def test_without_a_range_nothing_changes() -> None:
-    assert fit_to_limit_ranges(LITTLE, []) == LITTLE and fit_to_limit_ranges(MEMORY, ranges({})) == MEMORY
+    assert (
+        fit_resources_to_limit_ranges(LITTLE, []) == LITTLE
+        and fit_resources_to_limit_ranges(MEMORY, ranges({})) == MEMORY
+    )
 
 
 @given(*[st.integers(1, 4000)] * 3, st.integers(1, 9), *[st.integers(1, 4000)] * 2)
@@ -64,6 +67,8 @@ def test_whatever_lets_in_anything_lets_it_in(
     least, most = sorted((one, two))
     item = {"min": f"{least}m", "max": f"{most}m", "default": f"{default}m", "maxLimitRequestRatio": ratio}
     resources = {"requests": {"cpu": f"{request}m"}, "limits": {"cpu": f"{limit}m"}}
-    found = fit_to_limit_ranges(resources, ranges({kind: {"cpu": value} for kind, value in item.items()}))
+    found = fit_resources_to_limit_ranges(
+        resources, ranges({kind: {"cpu": value} for kind, value in item.items()})
+    )
     asked, bound = (parse_quantity(found[kind]["cpu"]) * 1000 for kind in ("requests", "limits"))
     assert least <= asked <= bound <= most and bound <= asked * ratio

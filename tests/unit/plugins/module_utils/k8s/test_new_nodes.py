@@ -9,7 +9,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.lookups import (
-    ignore_node_size_if_autoscaled,
+    drop_node_size_error_if_autoscaled,
 )
 
 SMALL, FULL = Refused("node_too_small", "a member requests 8Gi"), Refused("quota_exceeded", "no room")
@@ -30,10 +30,10 @@ class Cluster:
 
 @pytest.mark.parametrize("group, grows", [("karpenter.sh", True), ("argoproj.io", False), (None, False)])
 def test_a_node_that_is_made_is_large_enough(group: str | None, grows: bool) -> None:
-    found = ignore_node_size_if_autoscaled(t.cast(t.Any, Cluster(group)), [SMALL, FULL])
+    found = drop_node_size_error_if_autoscaled(t.cast(t.Any, Cluster(group)), [SMALL, FULL])
     assert found == ([FULL] if grows else [SMALL, FULL])
 
 
 def test_nobody_is_asked_where_all_nodes_are_large_enough() -> None:
     cluster = Cluster("karpenter.sh")
-    assert ignore_node_size_if_autoscaled(t.cast(t.Any, cluster), [FULL]) == [FULL] and not cluster.asked
+    assert drop_node_size_error_if_autoscaled(t.cast(t.Any, cluster), [FULL]) == [FULL] and not cluster.asked

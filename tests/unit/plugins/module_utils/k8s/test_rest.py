@@ -81,12 +81,12 @@ PATHS = [
 
 @pytest.mark.parametrize("given, path", PATHS)
 def test_paths(given: tuple[str, ...], path: str) -> None:
-    assert rest.build_path(*given) == path
+    assert rest.build_api_path(*given) == path
 
 
 @pytest.mark.parametrize("kind, named", [("Pod", ("", "pods")), ("StatefulSet", ("apps", "statefulsets"))])
 def test_rbac_names(kind: str, named: tuple[str, str]) -> None:
-    assert rest.get_group_and_plural(kind) == named
+    assert rest.get_api_group_and_resource(kind) == named
 
 
 WORDS = [

@@ -73,10 +73,10 @@ def test_a_content_that_stands_for_another_snapshot_stays_as_it_is(ref: dict[str
 def test_no_manifest_is_written_beside_another_snapshot() -> None:
     kube = Contents(namespace="team-b")
     with pytest.raises(Refused) as refused:
-        snapshots(kube).annotate_content("snapcontent-1", "s1", {"a": "b"})
+        snapshots(kube).annotate_snapshot_content("snapcontent-1", "s1", {"a": "b"})
     assert refused.value.reason == "snapshot_gone" and kube.policies == []
 
 
 def test_a_content_that_never_holds_still_is_not_written_blindly() -> None:
     with pytest.raises(Conflict):
-        snapshots(Contents(busy=99)).delete_content("snapcontent-1", "s1")
+        snapshots(Contents(busy=99)).delete_snapshot_content("snapcontent-1", "s1")

@@ -10,14 +10,14 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volume_specs import (
-    build_delete_with_pvc_patch,
+    build_pv_deletion_patch,
     build_reclaim_policy_patch,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volumes import (
     ClaimRef,
     make_claim_ref_matcher,
-    patch_owned_pv,
-    set_pv_to_delete_with_pvc,
+    patch_pv_after_owner_check,
+    set_pv_reclaim_policy_to_delete,
 )
 
 from tests.messages import mentions
@@ -77,24 +77,24 @@ def test_a_volume_goes_with_the_claim_that_it_is_bound_to_and_no_other(
     found: Object, ref: Object | None, goes: bool
 ) -> None:
     kube = Volumes(ref)
-    set_pv_to_delete_with_pvc(t.cast(Kube, kube), found)
+    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), found)
     assert kube.patches == ([{"persistentVolumeReclaimPolicy": "Delete"}] if goes else [])
 
 
 def test_a_volume_that_changes_meanwhile_is_judged_again() -> None:
     kube = Volumes(REF, busy=3)
-    set_pv_to_delete_with_pvc(t.cast(Kube, kube), claim())
+    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), claim())
     assert len(kube.patches) == 1
     with pytest.raises(Conflict):
-        set_pv_to_delete_with_pvc(t.cast(Kube, Volumes(REF, busy=99)), claim())
+        set_pv_reclaim_policy_to_delete(t.cast(Kube, Volumes(REF, busy=99)), claim())
 
 
 def test_a_volume_that_is_gone_needs_nothing() -> None:
     kube = Volumes(REF)
     kube.live = None
-    set_pv_to_delete_with_pvc(t.cast(Kube, kube), claim())
+    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), claim())
     with pytest.raises(Conflict):
-        patch_owned_pv(
+        patch_pv_after_owner_check(
             t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain"), make_claim_ref_matcher(MINE)
         )
 
@@ -104,7 +104,7 @@ def test_another_claims_volume_is_refused_by_name() -> None:
     with pytest.raises(
         Refused, check=lambda error: mentions(error, "pv-1", "team-b/pc-b-1-source")
     ) as refused:
-        patch_owned_pv(
+        patch_pv_after_owner_check(
             t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain"), make_claim_ref_matcher(MINE)
         )
     assert refused.value.reason == "volume_foreign" and kube.patches == []
@@ -113,13 +113,13 @@ def test_another_claims_volume_is_refused_by_name() -> None:
 def test_a_patch_keeps_the_version_that_its_own_look_had() -> None:
     kube = Volumes(REF)
     with pytest.raises(Conflict):
-        patch_owned_pv(
+        patch_pv_after_owner_check(
             t.cast(Kube, kube),
             "pv-1",
             build_reclaim_policy_patch("Retain", "0"),
             make_claim_ref_matcher(MINE),
         )
-    patch_owned_pv(
+    patch_pv_after_owner_check(
         t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain", "1"), make_claim_ref_matcher(MINE)
     )
     assert kube.patches == [{"persistentVolumeReclaimPolicy": "Retain"}]
@@ -135,5 +135,5 @@ def test_whom_a_volume_is_for(uid: str, fits: bool) -> None:
 
 
 def test_a_volume_that_only_waits_for_a_claim_is_freed_before_it_goes() -> None:
-    assert "claimRef" not in build_delete_with_pvc_patch("1", "uid")["spec"]
-    assert build_delete_with_pvc_patch("1", "")["spec"]["claimRef"] == {"uid": "discarded"}
+    assert "claimRef" not in build_pv_deletion_patch("1", "uid")["spec"]
+    assert build_pv_deletion_patch("1", "")["spec"]["claimRef"] == {"uid": "discarded"}

@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
-    build_unregister_call,
+    build_unregister_node_request,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -53,7 +53,7 @@ def marked(i: int) -> list[Object]:
 
 SEEDED, LEAVES = noted(joining=4, seed="pv-4"), noted(leaving=5)
 JOIN_UNDONE = "Patch StatefulSet joining=-1 leaving=4 seed="
-UNREGISTERED = UnregisterStorageNode("", 1, build_unregister_call(5), 5, stopped=True)
+UNREGISTERED = UnregisterStorageNode("", 1, build_unregister_node_request(5), 5, stopped=True)
 NEXT: dict[str, tuple[StepState, int, str]] = {
     "it begins with a note": (look(), 5, "Patch StatefulSet joining=-1 leaving=-1 partition=5"),
     "not while one is ill": (look(instead=[silent(2)]), 5, "Wait pod_not_ready"),

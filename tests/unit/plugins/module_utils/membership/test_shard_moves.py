@@ -19,14 +19,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import Action, Ask
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
     Shard,
-    build_unregister_call,
+    build_unregister_node_request,
 )
 
 from ..cluster.test_shard_loss import shard
 from .looks import look
 from .test_scale import LEAVES, marked
 
-CALLED = (UnregisterStorageNode("", 1, build_unregister_call(5), 5, stopped=False),)
+CALLED = (UnregisterStorageNode("", 1, build_unregister_node_request(5), 5, stopped=False),)
 CATCHING_UP = shard("a", 5, replicas=(5, 2))
 # The shard (None: no listing), whether confirmed, whether already called, seconds waited, the next action.
 CASES: dict[str, tuple[Shard | None, bool, bool, float, type]] = {

@@ -27,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     Stop,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
-    build_member_comparisons,
+    build_comparison_result_per_member,
     diff_hashes,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
@@ -134,7 +134,7 @@ class Raft(Hollow):
         head = lists.pop(leader, None)
         found = {}
         if head is not None:
-            found = build_member_comparisons(
+            found = build_comparison_result_per_member(
                 len(head), leader, {i: diff_hashes(head, own) for i, own in lists.items()}
             )
 

@@ -14,9 +14,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
     RecordDifference,
     RecordHashes,
     RecordStreamDecoder,
-    build_member_comparisons,
+    build_comparison_result_per_member,
     diff_hashes,
-    intersect_differences,
+    intersect_record_differences,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import (
     MalformedReply,
@@ -112,7 +112,7 @@ def differs(missing: str = "", surplus: str = "") -> RecordDifference:
 
 
 def test_only_what_lasts_counts() -> None:
-    assert intersect_differences(differs("abc", "xy"), differs("bcd", "yz")) == differs("bc", "y")
+    assert intersect_record_differences(differs("abc", "xy"), differs("bcd", "yz")) == differs("bc", "y")
 
 
 # how the others differ from the leader, which has ten records -> what is said of each; the leader is 1
@@ -142,16 +142,16 @@ TOLD = [
 def test_no_side_is_right_by_its_rank(
     others: dict[int, RecordDifference], wanted: dict[int, tuple[int, int, int]]
 ) -> None:
-    assert build_member_comparisons(10, 1, others) == {
+    assert build_comparison_result_per_member(10, 1, others) == {
         member: RecordComparison(*told) for member, told in wanted.items()
     }
 
 
 def test_what_the_leader_alone_holds_was_deleted_where_snapshots_keep_that() -> None:
     two = {2: differs("abc"), 3: differs("abd")}
-    told = build_member_comparisons(10, 1, two, keeps_deleted=True)
+    told = build_comparison_result_per_member(10, 1, two, keeps_deleted=True)
     assert told == {1: RecordComparison(8, 0, 2), 2: RecordComparison(8, 1), 3: RecordComparison(8, 1)}
-    alone = build_member_comparisons(10, 1, {2: differs("ab"), 3: "HTTP 500"}, keeps_deleted=True)
+    alone = build_comparison_result_per_member(10, 1, {2: differs("ab"), 3: "HTTP 500"}, keeps_deleted=True)
     assert (alone[1], alone[2]) == (RecordComparison(10), RecordComparison(10, 2)), (
         "of two nobody is the odd one"
     )
@@ -159,16 +159,18 @@ def test_what_the_leader_alone_holds_was_deleted_where_snapshots_keep_that() -> 
 
 def test_another_version_of_a_record_is_neither_missing_nor_surplus() -> None:
     changed = differs("n", "o")._replace(stale=True)
-    assert build_member_comparisons(10, 1, {2: differs(), 3: changed})[3] == RecordComparison(10, stale=1)
-    odd = build_member_comparisons(10, 1, {2: changed, 3: changed})
+    assert build_comparison_result_per_member(10, 1, {2: differs(), 3: changed})[3] == RecordComparison(
+        10, stale=1
+    )
+    odd = build_comparison_result_per_member(10, 1, {2: changed, 3: changed})
     assert odd == {1: RecordComparison(10, stale=1), 2: RecordComparison(10), 3: RecordComparison(10)}, (
         "the leader is behind"
     )
-    assert not intersect_differences(changed, differs("n", "o")).stale
+    assert not intersect_record_differences(changed, differs("n", "o")).stale
 
 
 def test_who_could_not_be_read_is_told_beside_the_others() -> None:
-    assert build_member_comparisons(10, 1, {2: "HTTP 500", 3: differs()})[2] == RecordComparison(
+    assert build_comparison_result_per_member(10, 1, {2: "HTTP 500", 3: differs()})[2] == RecordComparison(
         error="HTTP 500"
     )
 

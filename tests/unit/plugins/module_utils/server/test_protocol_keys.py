@@ -22,8 +22,8 @@ NOBODY = "has to forward request to: None, None"
 
 
 def test_a_set_is_two_strings_in_a_frame() -> None:
-    assert protocol.encode_set_request("key", "12") == b"\0\0\0\0\x09\x0a\x03key\x12\x0212"
-    assert protocol.encode_key_request("k" * 200)[5:8] == b"\x0a\xc8\x01"
+    assert protocol.encode_kv_set_request("key", "12") == b"\0\0\0\0\x09\x0a\x03key\x12\x0212"
+    assert protocol.encode_kv_get_or_delete_request("k" * 200)[5:8] == b"\x0a\xc8\x01"
 
 
 WRITTEN: list[tuple[str, int, dict[str, str], bytes, protocol.WriteResult]] = [
@@ -83,8 +83,8 @@ def test_only_a_status_of_zero_acknowledges(
 
 
 def test_values() -> None:
-    assert protocol.parse_get_reply(200, {}, b"\0\0\0\0\x04\x0a\x0242" + OK) == "42"
-    assert protocol.parse_get_reply(200, {}, EMPTY + OK) == ""
+    assert protocol.parse_kv_get_reply(200, {}, b"\0\0\0\0\x04\x0a\x0242" + OK) == "42"
+    assert protocol.parse_kv_get_reply(200, {}, EMPTY + OK) == ""
 
 
 @pytest.mark.parametrize(
@@ -99,12 +99,15 @@ def test_values() -> None:
 )
 def test_no_value_is_never_an_empty_one(status: int, headers: dict[str, str], body: bytes) -> None:
     with pytest.raises(MalformedReply):
-        protocol.parse_get_reply(status, headers, body)
+        protocol.parse_kv_get_reply(status, headers, body)
 
 
 @given(st.text(max_size=300))
 def test_what_is_sent_can_be_read(text: str) -> None:
-    assert decode_first_string_field(extract_first_message(protocol.encode_key_request(text))) == text
+    assert (
+        decode_first_string_field(extract_first_message(protocol.encode_kv_get_or_delete_request(text)))
+        == text
+    )
 
 
 @given(st.binary(max_size=200), st.integers(0, 600))

@@ -8,9 +8,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import (
     GrpcCall,
-    build_add_learner_call,
-    build_join_call,
-    build_leave_call,
+    build_add_learner_request,
+    build_join_cluster_request,
+    build_remove_member_request,
 )
 
 META = "/meta.service.common.MetaServiceService"
@@ -20,20 +20,22 @@ OLD = "/placement.center.openraft.OpenRaftService/ChangeMembership"
 
 @pytest.mark.parametrize("profile", ["contract", "v0_4"])
 def test_the_newer_servers_are_told_who_leaves_or_joins(profile: str) -> None:
-    assert build_leave_call(PROFILES[profile], 2, {1, 2, 3}) == GrpcCall(
+    assert build_remove_member_request(PROFILES[profile], 2, {1, 2, 3}) == GrpcCall(
         f"{META}/LeaveCluster", b"\0\0\0\0\x02\x08\x02"
     )
-    assert build_leave_call(PROFILES[profile], 300, {1, 2, 3}).body == b"\0\0\0\0\x03\x08\xac\x02"
-    assert build_join_call(PROFILES[profile], 2, "a:1", {1, 3}) == GrpcCall(
+    assert build_remove_member_request(PROFILES[profile], 300, {1, 2, 3}).body == b"\0\0\0\0\x03\x08\xac\x02"
+    assert build_join_cluster_request(PROFILES[profile], 2, "a:1", {1, 3}) == GrpcCall(
         f"{META}/JoinCluster", b"\0\0\0\0\x07\x08\x02\x12\x03a:1"
     )
 
 
 def test_the_older_server_is_told_who_votes() -> None:
-    assert build_leave_call(PROFILES["v0_1"], 2, {1, 2, 3}) == GrpcCall(OLD, b"\0\0\0\0\x04\x0a\x02\x01\x03")
-    assert build_add_learner_call(PROFILES["v0_1"], 2, "a:1") == GrpcCall(
+    assert build_remove_member_request(PROFILES["v0_1"], 2, {1, 2, 3}) == GrpcCall(
+        OLD, b"\0\0\0\0\x04\x0a\x02\x01\x03"
+    )
+    assert build_add_learner_request(PROFILES["v0_1"], 2, "a:1") == GrpcCall(
         LEARNER, b"\0\0\0\0\x0d\x08\x02\x12\x07\x0a\x03a:1\x10\x02\x18\x00"
     )
-    assert build_join_call(PROFILES["v0_1"], 2, "a:1", {1, 3}) == GrpcCall(
+    assert build_join_cluster_request(PROFILES["v0_1"], 2, "a:1", {1, 3}) == GrpcCall(
         OLD, b"\0\0\0\0\x07\x0a\x03\x01\x02\x03\x10\x01"
     )

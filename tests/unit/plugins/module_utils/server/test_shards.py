@@ -10,7 +10,10 @@ import struct
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import protocol, shards
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import MalformedReply
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Offsets, Shard
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
+    OffsetRange,
+    Shard,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -96,18 +99,18 @@ def test_damage_raises_only_malformed_reply(position: int, junk: bytes) -> None:
 
 def test_a_stream_counts_only_if_it_ends_with_success() -> None:
     frames = protocol.encode_frame(b"a") + protocol.encode_frame(b"")
-    assert shards.split_stream(200, {}, frames + OK) == [b"a", b""]
+    assert shards.split_grpc_reply_into_messages(200, {}, frames + OK) == [b"a", b""]
     for status, body in [(200, frames), (200, frames + OK.replace(b":0", b":2")), (502, frames + OK)]:
         with pytest.raises(MalformedReply):
-            shards.split_stream(status, {}, body)
+            shards.split_grpc_reply_into_messages(status, {}, body)
 
 
 def test_offsets_count_only_if_the_node_knows_the_shard() -> None:
     known = protocol.encode_uint_field(4, 1)
-    assert shards.decode_offsets([known]) == Offsets(0, 0)
+    assert shards.decode_offsets([known]) == OffsetRange(0, 0)
     assert shards.decode_offsets(
         [protocol.encode_uint_field(1, 300) + protocol.encode_uint_field(3, 5) + known]
-    ) == Offsets(5, 300)
+    ) == OffsetRange(5, 300)
     assert shards.decode_offsets([b""]) is None
 
 

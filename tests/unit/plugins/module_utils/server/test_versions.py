@@ -45,5 +45,5 @@ def test_what_is_meant_is_allowed_but_never_a_move_of_the_format() -> None:
 
 @pytest.mark.parametrize("server_image, code", [("pc:0.2.0", "downgrade"), ("pc:latest", "version_unknown")])
 def test_the_hint_for_stored_data_names_its_image_and_no_variable_of_upgrade(server_image, code):
-    (refusal,) = versions.check_data_version(PROFILES["contract"], "pc:0.3.0", server_image)
+    (refusal,) = versions.check_image_can_read_data(PROFILES["contract"], "pc:0.3.0", server_image)
     assert refusal.reason == code and "pc:0.3.0" in refusal.hint and "pc_allow" not in refusal.hint
