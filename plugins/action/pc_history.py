@@ -23,7 +23,7 @@ class ActionModule(normal.ActionModule):
             for line in result.get("table", []):
                 terminal.print_line(line)
         if terminal.is_in_collection_role(self._task):
-            return terminal.shorten_failure(
+            return terminal.shorten_failure_output(
                 self._task, result, (task_vars or {}).get("inventory_hostname", "")
             )
         return result

@@ -41,26 +41,28 @@ class ActionModule(ActionBase):
         if options["fail"] is not None:
             reasons = (each.get("reason") for each in options["results"] if each.get("failed"))
             failure = {**result, "failed": True, "msg": options["fail"], "reason": next(reasons, None) or ""}
-            return terminal.shorten_failure(self._task, failure, host)
+            return terminal.shorten_failure_output(self._task, failure, host)
 
         # The outer role's summary includes the results of a role that it has included.
         parents = variables.get("ansible_parent_role_names") or ()
         if self._task.no_log or any(name.startswith(f"{commands.COLLECTION}.") for name in parents):
             return result
 
-        target = self._build_target(options, variables)
+        target = self._build_cluster_arguments(options, variables)
         check_mode = bool(self._task.check_mode)
-        run = run_summary.Run(options["operation"], options["results"], target, options["notes"], check_mode)
+        run = run_summary.PlaybookRun(
+            options["operation"], options["results"], target, options["notes"], check_mode
+        )
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))
         subject = " for ".join(filter(None, (options["operation"], cluster)))
-        terminal.print_summary(f"{subject} (host {host})", run_summary.build_rows(run))
+        terminal.print_summary(f"{subject} (host {host})", run_summary.build_summary_rows(run))
         if options["data"]:
             return {**result, **options["data"], "_ansible_verbose_always": True}
         return result
 
-    def _build_target(
+    def _build_cluster_arguments(
         self, options: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any]
-    ) -> commands.Target:
+    ) -> commands.ClusterArguments:
         connection = self._read_connection_options()
         kubeconfig = connection["kubeconfig"]
         if isinstance(kubeconfig, t.Mapping):
@@ -82,7 +84,7 @@ class ActionModule(ActionBase):
             "pc_context": connection["context"],
         }
         is_repeatable = not is_awx_job and self._is_playbook_run_directly(options["operation"])
-        return commands.Target(
+        return commands.ClusterArguments(
             variables={name: str(value) for name, value in values.items() if value},
             inventories=list(variables.get("ansible_inventory_sources") or ()) if uses_inventory else [],
             api_server=Redactor().redact_text(str(connection["host"] or "")),

@@ -62,23 +62,23 @@ class ActionModule(ActionBase):
         )
         # Use the raw values, because rendering their templates would run their lookups again.
         given = variable_checks.select_variables_to_check(task_vars or {}, known, options["own"])
-        places = {name: _find_origin(name, value) for name, value in given.items()}
+        places = {name: _find_variable_location(name, value) for name, value in given.items()}
         mapped = self._loader.load_from_file(str(PLAYBOOKS / "vars/names.yml"), cache="none")
         try:
             raise_first(
                 [
-                    *self._check_split_values(),
+                    *self._check_spaces_in_extra_vars(),
                     *variable_checks.check_names_and_values(given, known, places),
-                    *variable_checks.check_types(given, mapped, self._find_role_option, places),
-                    *_check_yaml_numbers(given),
-                    *variable_checks.check_command_line_numbers(
+                    *variable_checks.check_types(given, mapped, self._find_role_variable_spec, places),
+                    *_check_values_altered_by_yaml(given),
+                    *variable_checks.check_extra_vars_altered_by_yaml(
                         map(str, context.CLIARGS.get("extra_vars") or ()), given
                     ),
-                    *variable_checks.check_overrides(task_vars or {}, mapped),
+                    *variable_checks.check_overridden_role_variables(task_vars or {}, mapped),
                     *self._check_ignored_variables(task_vars or {}, known),
                 ]
             )
-            return {**result, "context": self._find_context(task_vars or {})}
+            return {**result, "context": self._find_kubeconfig_context(task_vars or {})}
         except Refused as exc:
             messages = strip_backticks({**exc.partial_result, "msg": exc.full_message, "hint": exc.hint})
             failure = {**result, **messages, "failed": True, "reason": exc.reason}
@@ -86,11 +86,11 @@ class ActionModule(ActionBase):
         # No role runs after this failure, so this task prints the summary.
         host = (task_vars or {}).get("inventory_hostname", "")
         if not self._task.no_log:
-            run = run_summary.Run("", [failure], commands.Target({}))
-            terminal.print_summary(f"the variable check (host {host})", run_summary.build_rows(run))
-        return terminal.shorten_failure(self._task, failure, host)
+            run = run_summary.PlaybookRun("", [failure], commands.ClusterArguments({}))
+            terminal.print_summary(f"the variable check (host {host})", run_summary.build_summary_rows(run))
+        return terminal.shorten_failure_output(self._task, failure, host)
 
-    def _check_split_values(self) -> list[Refused]:
+    def _check_spaces_in_extra_vars(self) -> list[Refused]:
         """Return an error if a ``-e key=value`` argument has a space at which Ansible cut the value off.
 
         The error does not show the value, because it may be a secret.
@@ -102,7 +102,7 @@ class ActionModule(ActionBase):
             Refused("bad_input", text, """Pass the value as JSON: -e '{"pc_env": {"A": "1", "B": "2"}}'""")
         ]
 
-    def _find_role_option(self, name: str) -> t.Mapping[str, t.Any] | None:
+    def _find_role_variable_spec(self, name: str) -> t.Mapping[str, t.Any] | None:
         """Return the argument spec of a role variable, or None if no role has it."""
         roles = [path.name for path in ROLES.iterdir() if name.startswith(f"{path.name}_")]
         if not roles:
@@ -112,7 +112,7 @@ class ActionModule(ActionBase):
         found: t.Mapping[str, t.Any] | None = specs["argument_specs"]["main"]["options"].get(name)
         return found
 
-    def _find_context(self, variables: t.Mapping[str, t.Any]) -> str:
+    def _find_kubeconfig_context(self, variables: t.Mapping[str, t.Any]) -> str:
         """Return the current kubeconfig context, so that all later tasks use the same cluster.
 
         The result is empty if the user has set ``pc_context``, or if no context can be determined.
@@ -134,14 +134,14 @@ class ActionModule(ActionBase):
         groups = variables.get("group_names") or ()
         unset = known.keys() - variables.keys()
         return [
-            *ignored_variables.check_host_selection(variables, early, waves),
-            *ignored_variables.check_working_directory(
+            *ignored_variables.check_host_selectors_in_inventory(variables, early, waves),
+            *ignored_variables.check_ignored_vars_files(
                 pathlib.Path.cwd(), str(variables.get("inventory_hostname", "")), groups, unset
             ),
         ]
 
 
-def _find_origin(name: str, value: t.Any) -> str:
+def _find_variable_location(name: str, value: t.Any) -> str:
     """Return the file and line that define a variable, or an empty string if they are unknown.
 
     Ansible tags most values with their origin, but not booleans. The tag on the variable's name is used as a
@@ -151,7 +151,7 @@ def _find_origin(name: str, value: t.Any) -> str:
     return next((str(origin) for origin in origins if origin and origin != Origin.UNKNOWN), "")
 
 
-def _check_yaml_numbers(given: t.Mapping[str, t.Any]) -> list[Refused]:
+def _check_values_altered_by_yaml(given: t.Mapping[str, t.Any]) -> list[Refused]:
     """Return an error for each unquoted value that YAML has altered, such as 1.10 read as 1.1.
 
     Only dictionaries whose values must be strings, such as ``pc_env``, are checked. The errors do not show

@@ -38,7 +38,7 @@ class CallbackModule(CallbackBase):
         super().__init__()
         self._tracked_hosts: list[str] = []  # the hosts of all plays that ran a module of this collection
         self._hosts: list[str] = []  # the hosts of the current play
-        self._lines: dict[str, fleet.Line] = {}
+        self._lines: dict[str, fleet.ClusterResultLine] = {}
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
         """Record all hosts of the play, before ``serial`` splits them into batches."""
@@ -58,10 +58,10 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
         """Record an unreachable host."""
-        if not self._track_if_ours(result):
+        if not self._track_hosts_if_collection_task(result):
             return
         host = result._host.get_name()
-        self._lines[host] = fleet.build_unreachable_line(host, str(result._result.get("msg", "")))
+        self._lines[host] = fleet.build_unreachable_host_line(host, str(result._result.get("msg", "")))
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Print the table of results, one line per cluster, if any module of this collection ran."""
@@ -71,17 +71,17 @@ class CallbackModule(CallbackBase):
         for line in fleet.format_table(self._lines.values(), self._tracked_hosts):
             self._display.display(line)
 
-    def _track_if_ours(self, result: t.Any) -> bool:
+    def _track_hosts_if_collection_task(self, result: t.Any) -> bool:
         ours = _get_action_name(result).startswith(fleet.COLLECTION_PREFIX)
         if ours:
             self._tracked_hosts += [host for host in self._hosts if host not in self._tracked_hosts]
         return ours
 
     def _record_result(self, result: t.Any, failed: bool) -> None:
-        if not self._track_if_ours(result):
+        if not self._track_hosts_if_collection_task(result):
             return
         host = result._host.get_name()
-        line = fleet.update_line(
+        line = fleet.update_cluster_line(
             host,
             _get_action_name(result),
             result._result,

@@ -52,4 +52,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         """Return a mapping from the filter name ``given`` to its function."""
-        return {"given": input_values.given}
+        return {"given": input_values.convert_to_string_or_bool}

@@ -47,7 +47,7 @@ import os
 import typing as t
 
 
-def kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:
+def resolve_kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:
     """Return the value for the modules' ``kubeconfig`` option, with relative paths made absolute.
 
     The result is empty if the modules can find the file themselves.
@@ -75,4 +75,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         """Return a mapping from the filter name ``kubeconfig`` to its function."""
-        return {"kubeconfig": kubeconfig}
+        return {"kubeconfig": resolve_kubeconfig}

@@ -65,4 +65,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         """Return a mapping from the filter name ``outcome`` to its function."""
-        return {"outcome": outcome.outcome}
+        return {"outcome": outcome.build_job_artifact}

@@ -51,4 +51,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         """Return a mapping from the filter name ``structured`` to its function."""
-        return {"structured": input_values.structured}
+        return {"structured": input_values.parse_list_or_dict}

@@ -59,7 +59,7 @@ class LookupModule(LookupBase):
 
         :raises AnsibleError: a pattern matches no host, or the tags exclude every task.
         """
-        _check_tags(variables or {})
+        _fail_if_tags_skip_all_tasks(variables or {})
         groups = (variables or {}).get("groups")
         if groups is None:  # no inventory is loaded
             return terms
@@ -85,7 +85,7 @@ COLLECTION_PREFIX = "robustmq.placement_center."
 UNTAGGED_SELECTORS = {"all", "untagged"}  # the tags that select untagged tasks
 
 
-def _check_tags(variables: t.Mapping[str, t.Any]) -> None:
+def _fail_if_tags_skip_all_tasks(variables: t.Mapping[str, t.Any]) -> None:
     """Raise AnsibleError if ``--tags`` or ``--skip-tags`` would skip every task.
 
     This applies only if the command line names a playbook of this collection.

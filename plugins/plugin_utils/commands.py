@@ -48,7 +48,7 @@ SHELL_SYNTAX = re.compile(r"""[;&|$`<>()\\"'\n]""")
 
 
 @dataclasses.dataclass(frozen=True)
-class Target:
+class ClusterArguments:
     """The ansible-playbook arguments that select one cluster and connect to it."""
 
     variables: t.Mapping[str, str]  # pc_namespace, pc_name and the connection
@@ -58,15 +58,18 @@ class Target:
     rerun_arguments: t.Sequence[str] | None = None
 
 
-def format_variable(name: str, value: str) -> str:
+def format_extra_var(name: str, value: str) -> str:
     """Return the argument of ``-e`` that sets the variable to exactly this string."""
     if PLAIN_VALUE.fullmatch(value):
         return f"{name}={value}"
     return json.dumps({name: {"__ansible_unsafe": value} if "{" in value else value})
 
 
-def build_command(
-    target: Target, playbook: str, settings: t.Mapping[str, str] | None = None, extra: t.Sequence[str] = ()
+def build_playbook_command(
+    target: ClusterArguments,
+    playbook: str,
+    settings: t.Mapping[str, str] | None = None,
+    extra: t.Sequence[str] = (),
 ) -> str:
     """Return an ansible-playbook command line that runs the playbook on the target cluster."""
     words = ["ansible-playbook", f"{COLLECTION}.{playbook}"]
@@ -74,19 +77,19 @@ def build_command(
         words += ["-i", inventory]
     words += extra
     for name, value in {**target.variables, **(settings or {})}.items():
-        words += ["-e", format_variable(name, value)]
+        words += ["-e", format_extra_var(name, value)]
     prefix = f"K8S_AUTH_HOST={shlex.quote(target.api_server)} " if target.api_server else ""
     return prefix + shlex.join(words)
 
 
-def build_rerun(target: Target, playbook: str, settings: t.Mapping[str, str]) -> str:
+def build_rerun_command(target: ClusterArguments, playbook: str, settings: t.Mapping[str, str]) -> str:
     """Return the command line that repeats the current run with ``settings`` as additional variables.
 
     If the run's own arguments are unknown or may contain a secret, return a sentence that says what to add.
     """
     if target.rerun_arguments is not None:
-        return build_command(target, playbook, settings, target.rerun_arguments)
-    added = shlex.join(word for item in settings.items() for word in ("-e", format_variable(*item)))
+        return build_playbook_command(target, playbook, settings, target.rerun_arguments)
+    added = shlex.join(word for item in settings.items() for word in ("-e", format_extra_var(*item)))
     return f"Repeat this run and add: {added}" if added else "Repeat this run."
 
 
@@ -103,7 +106,7 @@ def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) ->
         for name, value in entry.items():
             if name in TARGET_VARIABLES:
                 continue
-            text = format_variable(name, value) if isinstance(value, str) else json.dumps({name: value})
+            text = format_extra_var(name, value) if isinstance(value, str) else json.dumps({name: value})
             if (
                 not name.startswith("pc_")
                 or name in SENSITIVE_VARIABLES
@@ -114,7 +117,9 @@ def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) ->
     return words
 
 
-def derive_commands(hint: str, literals: t.Collection[str], target: Target, current: str) -> list[str]:
+def build_commands_from_hint(
+    hint: str, literals: t.Collection[str], target: ClusterArguments, current: str
+) -> list[str]:
     """Return ready-to-paste commands for the playbooks and kubectl calls in a hint, in the same order.
 
     A ``pc_x=value`` setting in the hint is passed to the last playbook named before it in the same sentence.
@@ -132,18 +137,20 @@ def derive_commands(hint: str, literals: t.Collection[str], target: Target, curr
             hint = hint.replace(literal, "#" * len(literal))  # keeps the positions
 
     for sentence in SENTENCE_END.split(hint):
-        for playbook, settings in _list_runs(sentence, literals, current):
+        for playbook, settings in _find_playbooks_in_sentence(sentence, literals, current):
             if playbook != current:
-                command = _build_other_run(target, playbook, settings)
+                command = _build_command_with_placeholders(target, playbook, settings)
             elif current != "status" or settings.keys() <= STATUS_VARIABLES:
-                command = build_rerun(target, playbook, settings)
+                command = build_rerun_command(target, playbook, settings)
             else:
                 continue  # the variable belongs to an operation that the finding would block
             positioned.append((hint.index(sentence) + len(sentence), command))
     return list(dict.fromkeys(command for _position, command in sorted(positioned, key=lambda item: item[0])))
 
 
-def _build_other_run(target: Target, playbook: str, settings: t.Mapping[str, str]) -> str:
+def _build_command_with_placeholders(
+    target: ClusterArguments, playbook: str, settings: t.Mapping[str, str]
+) -> str:
     """Return the command line for a playbook other than the running one.
 
     Required variables that are not in ``settings`` get placeholder values, such as ``ORDINAL``.
@@ -151,10 +158,12 @@ def _build_other_run(target: Target, playbook: str, settings: t.Mapping[str, str
     placeholders = {} if "pc_restore_rollback" in settings else PLACEHOLDERS.get(playbook, {})
     needs_variables = playbook == "deploy" and not target.inventories
     extra = ["-e", DEPLOY_VARIABLES_PLACEHOLDER] if needs_variables else []
-    return build_command(target, playbook, {**placeholders, **settings}, extra)
+    return build_playbook_command(target, playbook, {**placeholders, **settings}, extra)
 
 
-def _list_runs(sentence: str, literals: t.Collection[str], current: str) -> list[tuple[str, dict[str, str]]]:
+def _find_playbooks_in_sentence(
+    sentence: str, literals: t.Collection[str], current: str
+) -> list[tuple[str, dict[str, str]]]:
     """Return a (playbook, variables) pair for each playbook that one sentence of a hint says to run."""
     mentions = [
         match

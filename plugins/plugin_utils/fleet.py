@@ -15,7 +15,7 @@ MAX_WIDTH = 160
 NOT_REACHED = "not reached"
 
 
-class Line(t.NamedTuple):
+class ClusterResultLine(t.NamedTuple):
     """One cluster's line in the table of results. It shows the cluster's latest task result."""
 
     host: str
@@ -24,9 +24,9 @@ class Line(t.NamedTuple):
     text: str
 
 
-def update_line(
-    host: str, action: str, result: t.Mapping[str, t.Any], failed: bool, before: Line | None
-) -> Line | None:
+def update_cluster_line(
+    host: str, action: str, result: t.Mapping[str, t.Any], failed: bool, before: ClusterResultLine | None
+) -> ClusterResultLine | None:
     """Return the cluster's table line, updated with a new task result.
 
     A line that already shows a failure stays unchanged.
@@ -44,7 +44,7 @@ def update_line(
     if failed:
         reason = result.get("reason") or "failed"
         text = result.get("msg") or "no reason was given"
-        return Line(host, False, _to_one_line(reason), _to_one_line(text))
+        return ClusterResultLine(host, False, _to_one_line(reason), _to_one_line(text))
 
     good = bool(result.get("healthy", True))
     word = result.get("state")
@@ -54,15 +54,15 @@ def update_line(
 
     if before:
         word, text = word or before.word, text or before.text
-    return Line(host, good, _to_one_line(word or "ok"), _to_one_line(text or ""))
+    return ClusterResultLine(host, good, _to_one_line(word or "ok"), _to_one_line(text or ""))
 
 
-def build_unreachable_line(host: str, text: str) -> Line:
+def build_unreachable_host_line(host: str, text: str) -> ClusterResultLine:
     """Return the line for a host that Ansible could not reach."""
-    return Line(host, False, "unreachable", _to_one_line(text))
+    return ClusterResultLine(host, False, "unreachable", _to_one_line(text))
 
 
-def format_table(lines: t.Collection[Line], play_hosts: t.Collection[str]) -> list[str]:
+def format_table(lines: t.Collection[ClusterResultLine], play_hosts: t.Collection[str]) -> list[str]:
     """Return the table of results as lines of text, one per cluster, with failures first.
 
     :param play_hosts: all hosts of the play, including hosts that the play never reached.
@@ -71,7 +71,7 @@ def format_table(lines: t.Collection[Line], play_hosts: t.Collection[str]) -> li
     rows = list(lines)
     for name in play_hosts:
         if name not in reached:
-            rows.append(Line(name, False, NOT_REACHED, "the play ended before this cluster"))
+            rows.append(ClusterResultLine(name, False, NOT_REACHED, "the play ended before this cluster"))
 
     rows.sort(key=lambda line: (line.good, line.word == NOT_REACHED, line.host))
 

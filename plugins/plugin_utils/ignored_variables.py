@@ -16,7 +16,7 @@ ASSIGNMENT = re.compile(r"^(pc_\w+)\s*:", re.MULTILINE)
 SUFFIXES = ("", ".yml", ".yaml", ".json")
 
 
-def check_host_selection(
+def check_host_selectors_in_inventory(
     variables: t.Mapping[str, t.Any], early: t.Container[str], waves: bool
 ) -> list[Refused]:
     """Return an error if ``pc_hosts`` or ``pc_serial`` is set only in an inventory.
@@ -40,7 +40,7 @@ def check_host_selection(
     return errors
 
 
-def check_working_directory(
+def check_ignored_vars_files(
     folder: pathlib.Path, host: str, groups: t.Iterable[str], unset: t.Container[str]
 ) -> list[Refused]:
     """Return an error for each ``group_vars`` or ``host_vars`` file in ``folder`` that Ansible ignored.

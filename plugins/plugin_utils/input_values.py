@@ -18,7 +18,7 @@ TIMESTAMP_TAG = "tag:yaml.org,2002:timestamp"
 PLAIN_SCALAR = re.compile(r"[\w.+:-]+")
 
 
-def given(value: t.Any, otherwise: t.Any = "") -> t.Any:
+def convert_to_string_or_bool(value: t.Any, otherwise: t.Any = "") -> t.Any:
     """Convert a variable to a boolean or to a string without surrounding whitespace.
 
     The result is a boolean if the default, ``otherwise``, is a boolean.
@@ -37,7 +37,7 @@ def given(value: t.Any, otherwise: t.Any = "") -> t.Any:
     return str(value).strip()
 
 
-def structured(value: t.Any, otherwise: t.Any = "") -> t.Any:
+def parse_list_or_dict(value: t.Any, otherwise: t.Any = "") -> t.Any:
     """Parse a string that contains a YAML or JSON list or dictionary.
 
     Any other string is split at commas if ``otherwise`` is a list. All remaining values are returned

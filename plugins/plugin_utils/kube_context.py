@@ -35,7 +35,7 @@ def find_current_context(config: t.Any, env: t.Mapping[str, str]) -> str:
         return ""
 
     paths = str(named or env.get("KUBECONFIG") or "~/.kube/config").split(os.pathsep)
-    context_by_path = {path: _read_file_context(path) for path in paths if path}
+    context_by_path = {path: _read_current_context_from_file(path) for path in paths if path}
     found = list(dict.fromkeys(filter(None, context_by_path.values())))
     if len(found) > 1:
         listing = ", ".join(f"{context} ({path})" for path, context in context_by_path.items() if context)
@@ -48,7 +48,7 @@ def find_current_context(config: t.Any, env: t.Mapping[str, str]) -> str:
     return next(iter(found), "")
 
 
-def _read_file_context(path: str) -> str:
+def _read_current_context_from_file(path: str) -> str:
     """Return the current context of one kubeconfig file, or an empty string if it has none.
 
     An unreadable or invalid file also gives an empty string. The modules report that error later.

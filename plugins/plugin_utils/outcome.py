@@ -17,7 +17,7 @@ MAX_MESSAGE_LENGTH = 400  # characters of a message
 NO_RESULT: Result = {"failed": True, "msg": "The run ended before its first step. See the job output."}
 
 
-def outcome(
+def build_job_artifact(
     results: t.Iterable[Result],
     host: str,
     evidence: Result | None = None,
@@ -46,11 +46,11 @@ def outcome(
     return {
         "host": str(host),
         "state": _get_state(main_result) or _get_failure_state(main_result) or str(otherwise),
-        "reason": str(main_result.get("reason") or _get_first_reason(main_result)),
+        "reason": str(main_result.get("reason") or _get_first_reason_code(main_result)),
         "message": _to_one_line(main_result.get("msg") or main_result.get("summary") or ""),
         "healthy": health_values[-1] if health_values else None,
         "changed": any(result.get("changed") for result in everything),
-        "receipt": _get_receipt_name(main_result),
+        "receipt": _get_receipt_filename(main_result),
         "id": str(main_result.get("id") or ""),
         "way_back": str(rollback.get("state") or _get_failure_state(rollback)),
         "file": str((archive if failed else main_result).get("path") or ""),
@@ -69,14 +69,14 @@ def _get_state(result: Result) -> str:
     return "" if result.get("path") else str(result.get("state") or "")
 
 
-def _get_first_reason(result: Result) -> str:
+def _get_first_reason_code(result: Result) -> str:
     """Return the first reason code of an unhealthy result, or an empty string."""
     if result.get("healthy", True) or not result.get("reasons"):
         return ""
     return str(result["reasons"][0].get("code", ""))
 
 
-def _get_receipt_name(result: Result) -> str:
+def _get_receipt_filename(result: Result) -> str:
     """Return the file name of the receipt (operation record), which is also its key in the ConfigMap."""
     receipt = result.get("receipt") or {}
     started = receipt.get("started")

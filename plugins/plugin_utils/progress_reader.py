@@ -48,7 +48,7 @@ class ProgressAction(ActionBase):
                 ended.set()
                 reader.join()
         if terminal.is_in_collection_role(self._task):
-            return terminal.shorten_failure(
+            return terminal.shorten_failure_output(
                 self._task, result, (task_vars or {}).get("inventory_hostname", "")
             )
         return result

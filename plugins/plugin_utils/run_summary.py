@@ -42,7 +42,7 @@ NEEDS_NO_CHECK = ("destroy", "drill", "history", "pause", "status")
 READ_ONLY = ("history", "status")
 
 
-class Row(t.NamedTuple):
+class SummaryRow(t.NamedTuple):
     """One line of a summary. A row without a label continues the previous row."""
 
     label: str
@@ -50,43 +50,45 @@ class Row(t.NamedTuple):
 
 
 @dataclasses.dataclass(frozen=True)
-class Run:
+class PlaybookRun:
     """The input for a playbook's final summary: the task results of one role on one cluster."""
 
     operation: str  # the playbook's name; empty if it is unknown
     results: t.Sequence[Result]  # the registered results, with the main result last
-    target: commands.Target
+    target: commands.ClusterArguments
     notes: t.Sequence[str] = ()
     check_mode: bool = False
 
 
-def build_rows(run: Run) -> list[Row]:
+def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
     """Return the rows of a playbook's final summary: result, impact, warnings and next step."""
     results = [result for result in run.results if result and not result.get("skipped")] or [NO_RESULT]
     failure = next((result for result in results if result.get("failed")), None)
     warnings = list(dict.fromkeys(text for result in results for text in _list_warnings(result)))
 
     rows = _describe_failure(failure, results) if failure else _describe_success(run, results)
-    rows += [Row("Note", note) for note in run.notes if note]
+    rows += [SummaryRow("Note", note) for note in run.notes if note]
     for result in results:
-        rows += _describe_cost(result, is_plan=run.check_mode or result.get("state") == "planned")
-    rows += [Row("Warning", text) for text in warnings]
+        rows += _describe_duration_and_data_impact(
+            result, is_plan=run.check_mode or result.get("state") == "planned"
+        )
+    rows += [SummaryRow("Warning", text) for text in warnings]
 
     if failure:
-        advice, to_paste = _advise_after_failure(run, failure)
+        advice, to_paste = _suggest_next_step_after_failure(run, failure)
     else:
-        advice, to_paste = _advise_after_success(run, results[-1], bool(warnings))
-    rows += [Row("Next", advice), *(Row("", command) for command in to_paste)]
-    return [Row(label, sanitize_line(text)) for label, text in rows if text]
+        advice, to_paste = _suggest_next_step_after_success(run, results[-1], bool(warnings))
+    rows += [SummaryRow("Next", advice), *(SummaryRow("", command) for command in to_paste)]
+    return [SummaryRow(label, sanitize_line(text)) for label, text in rows if text]
 
 
-def format_row(row: Row) -> str:
+def format_row(row: SummaryRow) -> str:
     """Return the row as an indented line, with its text in the second column."""
     label = f"{row.label}:" if row.label else ""
     return f"  {label:<11}{row.text}"
 
 
-def _describe_success(run: Run, results: t.Sequence[Result]) -> list[Row]:
+def _describe_success(run: PlaybookRun, results: t.Sequence[Result]) -> list[SummaryRow]:
     last = results[-1]
     if run.check_mode and run.operation not in READ_ONLY:
         outcome = "check mode, nothing was changed"
@@ -98,14 +100,14 @@ def _describe_success(run: Run, results: t.Sequence[Result]) -> list[Row]:
         state = last.get("state") if last.get("state") in ("canary", "paused", "rolled_back") else "done"
         outcome = f"{state}, {'changed' if _has_changed(results) else 'nothing was changed'}"
 
-    rows = [Row("Result", outcome)]
+    rows = [SummaryRow("Result", outcome)]
     for result in results:
         summary = result.get("summary") or []
-        rows += [Row("", line) for line in ([summary] if isinstance(summary, str) else summary)]
-    return [*dict.fromkeys(rows), Row("File", "" if run.check_mode else last.get("path") or "")]
+        rows += [SummaryRow("", line) for line in ([summary] if isinstance(summary, str) else summary)]
+    return [*dict.fromkeys(rows), SummaryRow("File", "" if run.check_mode else last.get("path") or "")]
 
 
-def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[Row]:
+def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[SummaryRow]:
     outcome = "FAILED"
     if failure.get("reason"):
         outcome += f" with reason code {failure['reason']}"
@@ -119,11 +121,15 @@ def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[Row]
     if refusals and message.startswith(refusals[0]["message"]):
         message = refusals[0]["message"]  # without the reference to the other refusals, which follow
 
-    rows = [Row("Result", outcome), Row("Error", message)]
+    rows = [SummaryRow("Result", outcome), SummaryRow("Error", message)]
     for problem in [*refusals, *(failure.get("reasons") or [])]:
         if isinstance(problem, t.Mapping) and problem.get("message", "") not in message:
             hint = problem.get("hint") or ""
-            rows.append(Row("Also", _format_finding(problem, "" if hint == failure.get("hint") else hint)))
+            rows.append(
+                SummaryRow(
+                    "Also", _format_warning_or_error(problem, "" if hint == failure.get("hint") else hint)
+                )
+            )
     return rows
 
 
@@ -131,7 +137,7 @@ def _has_changed(results: t.Iterable[Result]) -> bool:
     return any(result.get("changed") for result in results)
 
 
-def _format_finding(finding: str | Result, hint: str = "") -> str:
+def _format_warning_or_error(finding: str | Result, hint: str = "") -> str:
     if not isinstance(finding, t.Mapping):
         return str(finding).strip()
     text = ": ".join(filter(None, (finding.get("code") or finding.get("reason"), finding.get("message"))))
@@ -141,14 +147,14 @@ def _format_finding(finding: str | Result, hint: str = "") -> str:
 def _list_warnings(result: Result) -> list[str]:
     receipt = result.get("receipt") or {}
     findings = [finding for each in (result, receipt) for finding in each.get("concerns") or ()]
-    warnings = [_format_finding(finding) for finding in [*findings, *(result.get("warnings") or ())]]
+    warnings = [_format_warning_or_error(finding) for finding in [*findings, *(result.get("warnings") or ())]]
     is_new_backup = result.get("id") and result.get("state") == "done"
     if is_new_backup and result.get("level") in WARNING_BY_BACKUP_LEVEL:
         warnings.insert(0, WARNING_BY_BACKUP_LEVEL[result["level"]])
     return warnings
 
 
-def _describe_cost(result: Result, is_plan: bool) -> list[Row]:
+def _describe_duration_and_data_impact(result: Result, is_plan: bool) -> list[SummaryRow]:
     receipt = result.get("receipt") or {}
     seconds = result.get("seconds") or receipt.get("seconds")
     if isinstance(seconds, t.Mapping):
@@ -158,21 +164,25 @@ def _describe_cost(result: Result, is_plan: bool) -> list[Row]:
 
     rows = []
     if seconds:
-        rows.append(Row("Duration", f"{seconds:.1f} s"))
+        rows.append(SummaryRow("Duration", f"{seconds:.1f} s"))
     if gap_ms is not None:
-        rows.append(Row("Write gap", f"{gap_ms:.0f} ms at most"))
+        rows.append(SummaryRow("Write gap", f"{gap_ms:.0f} ms at most"))
     if lost_writes is not None:
-        rows.append(Row("Data lost", f"{lost_writes or 'none'} of the acknowledged test writes"))
+        rows.append(SummaryRow("Data lost", f"{lost_writes or 'none'} of the acknowledged test writes"))
     if result.get("lost"):
-        rows.append(Row("Would lose" if is_plan else "Data lost", _format_lost_entries(result["lost"])))
+        rows.append(
+            SummaryRow("Would lose" if is_plan else "Data lost", _format_lost_raft_entries(result["lost"]))
+        )
 
     volumes = [kept.get("volume") or kept.get("claim") for kept in result.get("kept") or ()]
     if volumes:
-        rows.append(Row("Would keep" if is_plan else "Kept", f"volumes {', '.join(map(str, volumes))}"))
-    return [*rows, Row("Receipt", result.get("receipt_path") or "")]
+        rows.append(
+            SummaryRow("Would keep" if is_plan else "Kept", f"volumes {', '.join(map(str, volumes))}")
+        )
+    return [*rows, SummaryRow("Receipt", result.get("receipt_path") or "")]
 
 
-def _format_lost_entries(groups: t.Iterable[Result]) -> str:
+def _format_lost_raft_entries(groups: t.Iterable[Result]) -> str:
     losses = [
         f"{group['entries'] or 'an unknown number of'} raft log entries of {group['group']}"
         for group in groups
@@ -181,23 +191,27 @@ def _format_lost_entries(groups: t.Iterable[Result]) -> str:
     return ", ".join(losses) or "no raft log entries"
 
 
-def _advise_after_failure(run: Run, failure: Result) -> tuple[str, list[str]]:
+def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple[str, list[str]]:
     """Return advice on what to do after a failed run, and the commands to paste for it."""
     hint, reason = failure.get("hint") or "", failure.get("reason")
     if reason in NO_CONNECTION or not run.operation:
         return hint or "Correct the error and run the playbook again.", []
 
-    named = commands.derive_commands(hint, failure.get("hint_literals") or (), run.target, run.operation)
+    named = commands.build_commands_from_hint(
+        hint, failure.get("hint_literals") or (), run.target, run.operation
+    )
     is_bad_request = reason in BAD_REQUEST or str(failure.get("msg")).startswith("Invalid value ")
     if named or not reason or is_bad_request or run.operation == "evidence":
         return hint or "Correct the error and run the playbook again.", named
 
     playbook = "evidence" if run.operation == "status" else "status"
     purpose = "To collect a support bundle:" if playbook == "evidence" else "To check the cluster:"
-    return f"{end_sentence(hint)} {purpose}".strip(), [commands.build_command(run.target, playbook)]
+    return f"{end_sentence(hint)} {purpose}".strip(), [commands.build_playbook_command(run.target, playbook)]
 
 
-def _advise_after_success(run: Run, result: Result, has_warnings: bool) -> tuple[str, list[str]]:
+def _suggest_next_step_after_success(
+    run: PlaybookRun, result: Result, has_warnings: bool
+) -> tuple[str, list[str]]:
     """Return advice on what to do after a successful run, and the commands to paste for it."""
     state = result.get("state")
     if run.check_mode and run.operation not in READ_ONLY:
@@ -207,7 +221,7 @@ def _advise_after_success(run: Run, result: Result, has_warnings: bool) -> tuple
         confirmation = {"pc_confirm": run.target.variables.get("pc_name", "")}
         if backup_id:
             confirmation |= {"pc_backup_id": backup_id, "pc_confirm_backup": backup_id}
-        rerun = commands.build_rerun(run.target, run.operation, confirmation)
+        rerun = commands.build_rerun_command(run.target, run.operation, confirmation)
         return "Review the plan above. To confirm and apply the plan, run:", [rerun]
 
     if result.get("healthy") is False:
@@ -221,4 +235,4 @@ def _advise_after_success(run: Run, result: Result, has_warnings: bool) -> tuple
         advice = "Review the warnings." if has_warnings else "No action is needed."
     else:
         advice = NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the status playbook.")
-    return advice, commands.derive_commands(advice, (), run.target, run.operation)
+    return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)

@@ -38,7 +38,7 @@ def print_line(line: str, color: str | None = None) -> None:
     Display().display(text, color=color, stderr=get_stdout_callback() in JSON_CALLBACKS)
 
 
-def print_summary(subject: str, rows: t.Iterable[run_summary.Row]) -> None:
+def print_summary(subject: str, rows: t.Iterable[run_summary.SummaryRow]) -> None:
     """Print a summary in one call, so that the summaries of several hosts do not mix."""
     lines = [sanitize_line(f"Summary of {subject}")]
     for row in rows:
@@ -52,7 +52,7 @@ def is_in_collection_role(task: t.Any) -> bool:
     return task._role is not None and task._role.get_name().startswith(f"{COLLECTION}.")
 
 
-def shorten_failure(task: t.Any, result: dict[str, t.Any], host: str) -> dict[str, t.Any]:
+def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> dict[str, t.Any]:
     """Return a failed task result, changed so that Ansible prints only a short notice for it.
 
     The role's final summary shows the full message. Ansible's default callback would print it twice more, as

@@ -65,7 +65,9 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
         label = f"{name} ({origins[name]})" if origins.get(name) else name
         if name not in known:
             unknown.append(
-                Refused("variable_unknown", f"Unknown variable {label}.{_suggest_name(name, known)}")
+                Refused(
+                    "variable_unknown", f"Unknown variable {label}.{_suggest_similar_variable(name, known)}"
+                )
             )
         elif _has_carriage_return(given[name]):
             text = f"Variable {label} contains a carriage return, because its file has Windows line endings."
@@ -76,7 +78,7 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
     return [*unknown, *invalid]
 
 
-def check_command_line_numbers(typed: t.Iterable[str], given: Values) -> list[Refused]:
+def check_extra_vars_altered_by_yaml(typed: t.Iterable[str], given: Values) -> list[Refused]:
     """Return an error for each unquoted value in a ``-e`` argument that YAML alters, such as ``0022``.
 
     Only dictionaries whose values must be strings, such as ``pc_env``, are checked.
@@ -84,7 +86,7 @@ def check_command_line_numbers(typed: t.Iterable[str], given: Values) -> list[Re
     :param typed: the raw ``-e`` arguments.
     """
     found = []
-    for parsed in map(input_values.structured, typed):
+    for parsed in map(input_values.parse_list_or_dict, typed):
         for name in STRING_MAPS:
             written = parsed.get(name) if isinstance(parsed, dict) else None
             read = given.get(name)
@@ -118,7 +120,7 @@ def check_types(
     role_variables: dict[str, str] = {}
     for name, expression in mapped.items():
         if isinstance(expression, str) and not name.startswith(("ansible_", INTERNAL_PREFIX)):
-            sources = _find_source_variables(expression, mapped)
+            sources = _find_variables_in_expression(expression, mapped)
             if len(sources) == 1:
                 role_variables.setdefault(sources.pop(), name)
 
@@ -143,16 +145,16 @@ def check_types(
 def _list_type_errors(name: str, spec: dict[str, t.Any], value: t.Any) -> list[str]:
     try:
         if spec["type"] in ("dict", "list", "raw"):
-            parsed = input_values.structured(value, [] if spec["type"] == "list" else "")
+            parsed = input_values.parse_list_or_dict(value, [] if spec["type"] == "list" else "")
         else:
-            parsed = input_values.given(value)
+            parsed = input_values.convert_to_string_or_bool(value)
     except ValueError:  # check_names_and_values reports this
         return []
     problems: list[str] = ArgumentSpecValidator({name: spec}).validate({name: parsed}).error_messages
     return problems
 
 
-def check_overrides(variables: Values, mapped: Values) -> list[Refused]:
+def check_overridden_role_variables(variables: Values, mapped: Values) -> list[Refused]:
     """Return an error for each role variable that an extra variable or a fact overrides.
 
     Such a value takes precedence over the ``pc_`` variable. For example, a ``backup_keep_last`` that is meant
@@ -166,10 +168,10 @@ def check_overrides(variables: Values, mapped: Values) -> list[Refused]:
         if (
             not isinstance(expression, str)
             or name.startswith(("ansible_", INTERNAL_PREFIX))
-            or _is_playbook_template(value)
+            or _is_template_with_pc_variable(value)
         ):
             continue
-        sources = " and ".join(sorted(_find_source_variables(expression, mapped)))
+        sources = " and ".join(sorted(_find_variables_in_expression(expression, mapped)))
         text = (
             f"Role variable {name} is set directly, by an extra variable or a fact,"
             f" so {sources} would be ignored."
@@ -178,7 +180,7 @@ def check_overrides(variables: Values, mapped: Values) -> list[Refused]:
     return found
 
 
-def _is_playbook_template(value: object) -> bool:
+def _is_template_with_pc_variable(value: object) -> bool:
     """Return whether the value is a Jinja template that refers to a ``pc_`` variable.
 
     The playbooks set role variables with such templates. The check is loose, because the template may come
@@ -187,12 +189,12 @@ def _is_playbook_template(value: object) -> bool:
     return isinstance(value, str) and "{{" in value and bool(NAME.search(value))
 
 
-def _find_source_variables(expression: str, mapped: Values) -> set[str]:
+def _find_variables_in_expression(expression: str, mapped: Values) -> set[str]:
     """Return the ``pc_`` variables that a Jinja expression reads, directly or via internal variables."""
     found: set[str] = set()
     for name in NAME.findall(expression):
         found |= (
-            _find_source_variables(str(mapped.get(name, "")), mapped)
+            _find_variables_in_expression(str(mapped.get(name, "")), mapped)
             if name.startswith(INTERNAL_PREFIX)
             else {name}
         )
@@ -205,7 +207,7 @@ def _describe_invalid_value(value: object, is_flag: bool) -> str:
         return ""
     try:
         if is_flag:
-            input_values.given(value, False)
+            input_values.convert_to_string_or_bool(value, False)
         else:
             input_values.reject_boolean(value)
     except ValueError as exc:
@@ -213,7 +215,7 @@ def _describe_invalid_value(value: object, is_flag: bool) -> str:
     return ""
 
 
-def _suggest_name(name: str, known: t.Iterable[str]) -> str:
+def _suggest_similar_variable(name: str, known: t.Iterable[str]) -> str:
     settable = sorted(item for item in known if not item.startswith(INTERNAL_PREFIX))
     near = difflib.get_close_matches(name, settable, n=1, cutoff=0.7)
     return f" Did you mean {near[0]}?" if near else ""

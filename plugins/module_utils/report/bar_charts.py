@@ -18,9 +18,9 @@ from .shapes import (
     Shape,
     draw_line,
     draw_truncated_label,
-    ellipsize,
     estimate_text_width,
-    translate_shapes,
+    move_shapes,
+    truncate_with_ellipsis,
 )
 
 ROW_HEIGHT = 22.0
@@ -42,8 +42,8 @@ def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) 
     """
     shapes: list[Shape] = [draw_truncated_label(0, y + 15, heading, NORMAL_FONT_SIZE, "strong", width)]
     y += 24
-    names = [ellipsize(bar.name, SMALL_FONT_SIZE, width - 8) for bar in bars]
-    value_texts = [ellipsize(bar.value_text, SMALL_FONT_SIZE, width / 2) for bar in bars]
+    names = [truncate_with_ellipsis(bar.name, SMALL_FONT_SIZE, width - 8) for bar in bars]
+    value_texts = [truncate_with_ellipsis(bar.value_text, SMALL_FONT_SIZE, width / 2) for bar in bars]
 
     left = max(60.0, *map(estimate_text_width, names)) + 12
     is_stacked = left > width / 3  # long names go above their bars
@@ -70,7 +70,7 @@ def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) 
     return shapes, y + 10
 
 
-def draw_forecast_comparison(operation: OperationReport, width: float) -> Picture | None:
+def draw_forecast_vs_measured_chart(operation: OperationReport, width: float) -> Picture | None:
     """Return a bar chart that compares the predicted write downtime and elections with the measured ones.
 
     Return None if all values are zero or unknown.
@@ -94,7 +94,7 @@ def draw_forecast_comparison(operation: OperationReport, width: float) -> Pictur
         ]
 
         group_shapes, group_bottom = draw_bar_group(comparison.name, bars, group_width, y)
-        shapes += translate_shapes(group_shapes, x, 0.0)
+        shapes += move_shapes(group_shapes, x, 0.0)
         bottom = max(bottom, group_bottom)
         if is_side_by_side:
             x += group_width + 40
@@ -103,14 +103,18 @@ def draw_forecast_comparison(operation: OperationReport, width: float) -> Pictur
     return Picture(width, bottom, tuple(shapes), "Forecast and measured values", "; ".join(descriptions))
 
 
-def draw_pvc_expansion(operation: OperationReport, width: float) -> Picture:
+def draw_pvc_expansion_chart(operation: OperationReport, width: float) -> Picture:
     """Return a chart of how long each PVC's expansion took."""
     bars = [_build_pvc_bar(pvc) for pvc in operation.pvcs]
 
     shapes, bottom = draw_bar_group("Time from resize request to new size", bars, width, 0.0)
     description = "; ".join(f"{bar.name}: {bar.value_text}" for bar in bars)
     return Picture(
-        width, bottom, tuple(shapes), f"{formatting.format_title(operation)}: time for each PVC", description
+        width,
+        bottom,
+        tuple(shapes),
+        f"{formatting.format_operation_title(operation)}: time for each PVC",
+        description,
     )
 
 

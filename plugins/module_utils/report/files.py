@@ -33,7 +33,7 @@ def read_stored_receipts(
     :raises Refused: a requested receipt does not exist.
     """
     stored = [
-        (report, _list_receipt_aliases(receipt))
+        (report, _list_receipt_identifiers(receipt))
         for receipt in receipts_and_events.list_stored_receipts(kube, namespace, name)
         if (report := parse_receipt(receipt)) is not None
     ]
@@ -49,7 +49,7 @@ def read_stored_receipts(
     return [report for report, aliases in stored if not requested or aliases.intersection(requested)]
 
 
-def _list_receipt_aliases(receipt: t.Mapping[str, t.Any]) -> set[str]:
+def _list_receipt_identifiers(receipt: t.Mapping[str, t.Any]) -> set[str]:
     operation = str(receipt.get("operation"))
     key = format_receipt_filename(str(receipt.get("started")), operation)
     return {operation, key, key.removesuffix(".json")}

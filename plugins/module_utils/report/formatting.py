@@ -9,7 +9,7 @@ from datetime import datetime
 
 from ..compat import UTC
 from ..reasons import get_rule
-from .model import BackupSummary, MemberStep, OperationReport
+from .model import BackupSummary, MemberRestart, OperationReport
 from .parse import LeadershipPeriod
 
 OPERATION_TITLES = {
@@ -90,7 +90,7 @@ def get_state_badge(operation: OperationReport) -> tuple[str, str]:
     return STATE_BADGES.get(operation.state, (operation.state, "note"))
 
 
-def format_title(operation: OperationReport) -> str:
+def format_operation_title(operation: OperationReport) -> str:
     """Return a title such as "Update 0.3.0 → 0.4.0" or "Volume expansion to 40Gi"."""
     kind = OPERATION_TITLES.get(operation.kind, operation.kind)
     if operation.pvcs:
@@ -112,12 +112,12 @@ def _format_versions(versions: t.Iterable[str]) -> str:
     return ", ".join(sorted({version for version in versions if version}))
 
 
-def format_headline(operation: OperationReport) -> str:
+def format_operation_result(operation: OperationReport) -> str:
     """Return a short text that says how the operation ended."""
     if operation.state == "done" and operation.pvcs:
         return f"Every PVC now has a size of {operation.pvcs[0].size_after}."
     if operation.target_name or operation.pvcs:
-        return _format_single_target_headline(operation)
+        return _format_non_rolling_operation_result(operation)
 
     restarted_members = format_count(operation.completed_member_count, "member")
     if operation.state == "done":
@@ -143,7 +143,7 @@ def format_headline(operation: OperationReport) -> str:
     return f"{stopped} No other member was changed." if unfinished_step else stopped
 
 
-def _format_single_target_headline(operation: OperationReport) -> str:
+def _format_non_rolling_operation_result(operation: OperationReport) -> str:
     """Return how an operation ended that did not restart members one by one, such as a restore."""
     if operation.state == "done":
         return COMPLETION_MESSAGES.get(operation.kind, "The operation on {} is complete.").format(
@@ -155,7 +155,7 @@ def _format_single_target_headline(operation: OperationReport) -> str:
     return f"The operation stopped (reason: {operation.reason or 'not recorded'})."
 
 
-def get_hint(code: str) -> str:
+def get_hint_for_reason_code(code: str) -> str:
     """Return the hint for a reason code as plain text, or "" if the code has no hint."""
     return get_rule(code).hint.replace("``", "")
 
@@ -221,7 +221,9 @@ class ForecastComparison(t.NamedTuple):
     @property
     def formatted_values(self) -> tuple[str, str]:
         """The forecast and the measured value as text."""
-        return _format_amount(self.forecast, self.unit), _format_amount(self.measured, self.unit)
+        return _format_duration_or_count(self.forecast, self.unit), _format_duration_or_count(
+            self.measured, self.unit
+        )
 
 
 def list_forecast_comparisons(operation: OperationReport) -> list[ForecastComparison]:
@@ -239,7 +241,7 @@ def list_forecast_comparisons(operation: OperationReport) -> list[ForecastCompar
     return comparisons
 
 
-def _format_amount(value: float | None, unit: str) -> str:
+def _format_duration_or_count(value: float | None, unit: str) -> str:
     """Return the number with its unit, or "unknown" for None."""
     return format_duration(value) if value is None or unit == "s" else f"{value:g}"
 
@@ -254,18 +256,18 @@ def format_latency(latency_ms: t.Mapping[str, float]) -> str:
     return ", ".join(parts) or "unknown"
 
 
-def format_leadership(period: LeadershipPeriod) -> str:
+def format_raft_leader_label(period: LeadershipPeriod) -> str:
     """Return a label such as "leads metadata_0 (term 4)"."""
     groups = [f"{group} (term {'?' if term is None else term})" for group, term in period.groups]
     return f"leads {', '.join(groups)}"
 
 
-def format_version_change(step: MemberStep) -> str:
+def format_version_change(step: MemberRestart) -> str:
     """Return a label such as "0.3.0 → 0.4.0", with "?" for an unknown version."""
     return _use_nonbreaking_spaces(f"{step.version_before or '?'} → {step.version_after or '?'}")
 
 
-def format_downtime(step: MemberStep) -> str:
+def format_downtime(step: MemberRestart) -> str:
     """Return a label that says how long the member was out of its raft groups."""
     return (
         "did not rejoin" if step.downtime_ms is None else f"down for {format_milliseconds(step.downtime_ms)}"

@@ -11,7 +11,7 @@ from ..aliases import ReadOnlyDict
 from ..server.versions import parse_image_tag
 from .parse import (
     LeadershipPeriod,
-    Phase,
+    RestartPhase,
     build_leadership_periods,
     parse_dict,
     parse_dict_list,
@@ -23,11 +23,11 @@ from .parse import (
     parse_phase_end_times,
     parse_text,
     parse_timestamp,
-    split_into_phases,
+    split_restart_into_phases,
 )
 
 
-class HoldReason(t.NamedTuple):
+class StopReason(t.NamedTuple):
     """A reason why the operation stopped while it was restarting a member."""
 
     code: str
@@ -65,7 +65,7 @@ class BackupSummary(t.NamedTuple):
 
 
 @dataclass(frozen=True)
-class MemberStep:
+class MemberRestart:
     """The restart of one member, which is one step of a rolling operation.
 
     Start and end are in seconds since the operation started.
@@ -74,11 +74,11 @@ class MemberStep:
     ordinal: int
     start_seconds: float
     end_seconds: float
-    phases: tuple[Phase, ...]
+    phases: tuple[RestartPhase, ...]
     version_before: str
     version_after: str
     lag_samples: tuple[tuple[float, int | None], ...] = ()
-    hold_reasons: tuple[HoldReason, ...] = ()
+    hold_reasons: tuple[StopReason, ...] = ()
     groups_led_before: tuple[str, ...] = ()
     elections: int | None = None
     downtime_ms: float | None = None
@@ -112,7 +112,7 @@ class OperationReport:
     started_at: float
     duration_seconds: float | None
     member_ordinals: tuple[int, ...] = ()
-    steps: tuple[MemberStep, ...] = ()
+    steps: tuple[MemberRestart, ...] = ()
     leadership_periods: tuple[LeadershipPeriod, ...] = ()
     write_gaps: tuple[tuple[float, float], ...] = ()  # (start, duration) in seconds
     write_probe_stats: t.Mapping[str, float] = field(default_factory=dict)
@@ -141,7 +141,7 @@ class OperationReport:
         return len({step.ordinal for step in self.steps if step.is_done})
 
     @property
-    def hold_reasons(self) -> tuple[HoldReason, ...]:
+    def hold_reasons(self) -> tuple[StopReason, ...]:
         """The reasons why the operation stopped, from all member restarts in order."""
         return tuple(hold for step in self.steps for hold in step.hold_reasons)
 
@@ -160,7 +160,7 @@ def parse_receipt(value: t.Any) -> OperationReport | None:
     raw_steps = [
         step for step in parse_dict_list(receipt.get("steps")) if (parse_int(step.get("ordinal")) or 0) >= 0
     ]
-    steps = tuple(_parse_step(step, started_at, duration_seconds) for step in raw_steps)
+    steps = tuple(_parse_member_restart(step, started_at, duration_seconds) for step in raw_steps)
     leader_changes = [
         change
         for raw_step, step in zip(raw_steps, steps)
@@ -198,7 +198,7 @@ def parse_receipt(value: t.Any) -> OperationReport | None:
 
 
 def _collect_member_ordinals(
-    receipt: ReadOnlyDict, steps: t.Sequence[MemberStep], periods: t.Sequence[LeadershipPeriod]
+    receipt: ReadOnlyDict, steps: t.Sequence[MemberRestart], periods: t.Sequence[LeadershipPeriod]
 ) -> tuple[int, ...]:
     """Return the sorted ordinals of all members that the receipt (operation record) mentions.
 
@@ -227,9 +227,9 @@ def _parse_write_gaps(
     return tuple(gaps)
 
 
-def _parse_step(
+def _parse_member_restart(
     raw_step: ReadOnlyDict, operation_started_at: float, operation_seconds: float | None
-) -> MemberStep:
+) -> MemberRestart:
     """Parse the record of one member restart.
 
     An unfinished restart is treated as lasting until the end of the operation.
@@ -248,15 +248,15 @@ def _parse_step(
     before = parse_dict(raw_step.get("before"))
     after = parse_dict(raw_step.get("after"))
 
-    return MemberStep(
+    return MemberRestart(
         ordinal=parse_int(raw_step.get("ordinal")) or 0,
         start_seconds=start,
         end_seconds=end,
-        phases=split_into_phases(start, end, phase_ends),
+        phases=split_restart_into_phases(start, end, phase_ends),
         version_before=parse_image_tag(parse_text(before.get("image"))),
         version_after=parse_image_tag(parse_text(after.get("image"))),
         lag_samples=_parse_lag_samples(raw_step, start),
-        hold_reasons=tuple(map(_parse_hold_reason, parse_dict_list(raw_step.get("holds")))),
+        hold_reasons=tuple(map(_parse_stop_reason, parse_dict_list(raw_step.get("holds")))),
         groups_led_before=tuple(map(parse_text, parse_list(raw_step.get("led")))),
         elections=sum(elections) if elections else None,
         downtime_ms=parse_number(raw_step.get("away_ms")),
@@ -282,10 +282,10 @@ def _parse_lag_samples(raw_step: ReadOnlyDict, step_start: float) -> tuple[tuple
     return tuple(samples)
 
 
-def _parse_hold_reason(hold: ReadOnlyDict) -> HoldReason:
+def _parse_stop_reason(hold: ReadOnlyDict) -> StopReason:
     code = parse_text(hold.get("code"))
     message = parse_text(hold.get("message"))
-    return HoldReason(code, message, parse_int(hold.get("member")))
+    return StopReason(code, message, parse_int(hold.get("member")))
 
 
 def _parse_pvc_expansions(facts: ReadOnlyDict) -> tuple[PvcExpansion, ...]:

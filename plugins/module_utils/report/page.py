@@ -10,7 +10,7 @@ from .. import compat
 from ..aliases import Object
 from ..errors import end_sentence
 from . import formatting, tables
-from .bar_charts import draw_forecast_comparison, draw_pvc_expansion
+from .bar_charts import draw_forecast_vs_measured_chart, draw_pvc_expansion_chart
 from .model import BackupSummary, OperationReport
 from .shapes import Picture
 from .style import PAGE_CSS
@@ -178,11 +178,11 @@ def render_page(content: ReportContent) -> str:
             "is_too_wide": tables.Table("", ("", "", *OVERVIEW_COLUMNS), tuple(full_rows)).is_too_wide,
         },
         backups=_build_backups_section(content),
-        footer=f"{_format_omitted_notice(content.omitted_receipt_count)}{FOOTER_TEXT}",
+        footer=f"{_format_omitted_receipts_notice(content.omitted_receipt_count)}{FOOTER_TEXT}",
     )
 
 
-def _format_omitted_notice(count: int) -> str:
+def _format_omitted_receipts_notice(count: int) -> str:
     receipts = formatting.format_count(count, "older receipt")
     return f"This page omits {receipts} to stay within its size limit. " if count else ""
 
@@ -208,12 +208,12 @@ def _build_operation_section(
 
     return {
         "id": f"operation-{number}",
-        "title": formatting.format_title(operation),
+        "title": formatting.format_operation_title(operation),
         "badge": (label, severity, formatting.SEVERITY_SYMBOLS[severity]),
         "subtitle": subtitle if cluster == content.title else f"{cluster}: {subtitle}",
-        "headline": formatting.format_headline(operation),
+        "headline": formatting.format_operation_result(operation),
         "hold_reasons": operation.hold_reasons,
-        "hint": formatting.get_hint(operation.reason),
+        "hint": formatting.get_hint_for_reason_code(operation.reason),
         "metrics": formatting.list_key_metrics(operation),
         "notes": [end_sentence(note) for note in operation.notes],
         "charts": [
@@ -240,11 +240,11 @@ def _list_chart_builders(operation: OperationReport) -> list[t.Callable[[float],
 
     builders: list[t.Callable[[float], Picture]] = [
         lambda width: (
-            draw_pvc_expansion(operation, width) if operation.pvcs else draw_timeline(operation, width)
+            draw_pvc_expansion_chart(operation, width) if operation.pvcs else draw_timeline(operation, width)
         )
     ]
-    if draw_forecast_comparison(operation, DESKTOP_CHART_WIDTH) is not None:
-        builders.append(lambda width: t.cast(Picture, draw_forecast_comparison(operation, width)))
+    if draw_forecast_vs_measured_chart(operation, DESKTOP_CHART_WIDTH) is not None:
+        builders.append(lambda width: t.cast(Picture, draw_forecast_vs_measured_chart(operation, width)))
     return builders
 
 

@@ -82,7 +82,7 @@ NEVER_REACHED = float("inf")
 PHASE_ORDER = ("gate", "gone", "created", "joined", "caught_up", "ready", "stable")
 
 
-class Phase(t.NamedTuple):
+class RestartPhase(t.NamedTuple):
     """One phase of a member's restart. It is named after the event that ends it, such as ``joined``.
 
     ``kind`` selects the style in the chart:
@@ -155,7 +155,9 @@ def _derive_end_times_from_durations(step: ReadOnlyDict) -> dict[str, float]:
     return end_times
 
 
-def split_into_phases(start: float, end: float, phase_ends: t.Mapping[str, float]) -> tuple[Phase, ...]:
+def split_restart_into_phases(
+    start: float, end: float, phase_ends: t.Mapping[str, float]
+) -> tuple[RestartPhase, ...]:
     """Split a member's restart into consecutive phases.
 
     If the restart did not finish, the last phase has the kind ``stuck``.
@@ -173,12 +175,12 @@ def split_into_phases(start: float, end: float, phase_ends: t.Mapping[str, float
         kind = "away" if phase_end <= joined_at else "back"
         if name == "stable":
             kind = "proof"
-        phases.append(Phase(name, kind, phase_start, phase_end))
+        phases.append(RestartPhase(name, kind, phase_start, phase_end))
         phase_start = phase_end
 
     if "stable" not in phase_ends and end > phase_start:
         pending_phase = next(name for name in PHASE_ORDER if name not in phase_ends)
-        phases.append(Phase(pending_phase, "stuck", phase_start, end))
+        phases.append(RestartPhase(pending_phase, "stuck", phase_start, end))
     return tuple(phases)
 
 
@@ -189,7 +191,10 @@ def parse_leader_changes(step: ReadOnlyDict, start: float, end: float) -> list[L
     """
     raw_changes = parse_dict_list(step.get("leaders"))
     if not raw_changes:
-        return [*_parse_legacy_leaders(step, "before", start), *_parse_legacy_leaders(step, "after", end)]
+        return [
+            *_parse_leaders_in_old_format(step, "before", start),
+            *_parse_leaders_in_old_format(step, "after", end),
+        ]
 
     changes = []
     for change in raw_changes:
@@ -201,7 +206,9 @@ def parse_leader_changes(step: ReadOnlyDict, start: float, end: float) -> list[L
     return changes
 
 
-def _parse_legacy_leaders(step: ReadOnlyDict, side: str, at_seconds: float) -> t.Iterator[LeaderChange]:
+def _parse_leaders_in_old_format(
+    step: ReadOnlyDict, side: str, at_seconds: float
+) -> t.Iterator[LeaderChange]:
     """Yield each raft group's leader from a receipt (operation record) in the older format.
 
     That format identifies a leader by its raft ID, which is its ordinal + 1.
@@ -217,7 +224,7 @@ def _parse_legacy_leaders(step: ReadOnlyDict, side: str, at_seconds: float) -> t
         yield LeaderChange(at_seconds, parse_text(group), member, term)
 
 
-class GroupLeadership(t.NamedTuple):
+class SingleGroupLeadershipPeriod(t.NamedTuple):
     """A period in which a member leads one raft group in one term."""
 
     start_seconds: float
@@ -230,23 +237,25 @@ def build_leadership_periods(changes: t.Iterable[LeaderChange], end: float) -> t
 
     A new span starts whenever the groups that the member leads, or their raft terms, change.
     """
-    leaderships_by_member: dict[int, list[GroupLeadership]] = {}
+    leaderships_by_member: dict[int, list[SingleGroupLeadershipPeriod]] = {}
     ordered = sorted(changes, key=lambda change: (change.group, change.at_seconds))
     for change, next_change in zip(ordered, [*ordered[1:], None]):
         until = end
         if next_change and next_change.group == change.group:
             until = next_change.at_seconds
         if change.member is not None and until > change.at_seconds:
-            leadership = GroupLeadership(change.at_seconds, until, (change.group, change.term))
+            leadership = SingleGroupLeadershipPeriod(change.at_seconds, until, (change.group, change.term))
             leaderships_by_member.setdefault(change.member, []).append(leadership)
 
     periods: list[LeadershipPeriod] = []
     for member in sorted(leaderships_by_member):
-        periods += _merge_group_leaderships(member, leaderships_by_member[member])
+        periods += _merge_leadership_periods(member, leaderships_by_member[member])
     return tuple(periods)
 
 
-def _merge_group_leaderships(member: int, leaderships: t.Sequence[GroupLeadership]) -> list[LeadershipPeriod]:
+def _merge_leadership_periods(
+    member: int, leaderships: t.Sequence[SingleGroupLeadershipPeriod]
+) -> list[LeadershipPeriod]:
     """Merge one member's leadership spans, which are per raft group, into a single timeline.
 
     A new period starts whenever the groups that the member leads, or their raft terms, change.

@@ -12,7 +12,7 @@ from .. import local_files
 from ..context import ModuleContext
 from ..errors import BadInput
 from . import files
-from .formatting import format_timestamp, format_title, get_state_badge
+from .formatting import format_operation_title, format_timestamp, get_state_badge
 from .model import OperationReport, parse_backup
 from .page import ReportContent
 from .parse import parse_text
@@ -52,7 +52,7 @@ def write_report(ctx: ModuleContext) -> dict[str, t.Any]:
         "operations": [operation.id for operation in operations],
         "summary": [
             *(
-                f"{format_timestamp(operation.started_at)}  {format_title(operation)}:"
+                f"{format_timestamp(operation.started_at)}  {format_operation_title(operation)}:"
                 f" {get_state_badge(operation)[0]}"
                 for operation in operations
             ),

@@ -97,7 +97,7 @@ def _get_char_width_em(char: str) -> float:
     return CJK_CHAR_WIDTH_EM if char >= "\u2e80" else DEFAULT_CHAR_WIDTH_EM
 
 
-def ellipsize(text: str, font_size: float, max_width: float) -> str:
+def truncate_with_ellipsis(text: str, font_size: float, max_width: float) -> str:
     """Return the text, shortened with "…" if it is wider than ``max_width``.
 
     Return "" if fewer than four characters would fit.
@@ -122,7 +122,9 @@ def draw_truncated_label(
 ) -> Label:
     """Return a one-line label that is shortened to fit ``max_width``."""
     effective_size = font_size * BOLD_WIDTH_FACTOR if css_class in BOLD_CSS_CLASSES else font_size
-    return Label(x, y, ellipsize(text, effective_size, max_width), font_size, css_class, anchor, tooltip)
+    return Label(
+        x, y, truncate_with_ellipsis(text, effective_size, max_width), font_size, css_class, anchor, tooltip
+    )
 
 
 def wrap_text(text: str, font_size: float, max_width: float, max_lines: int) -> list[str]:
@@ -138,13 +140,13 @@ def wrap_text(text: str, font_size: float, max_width: float, max_lines: int) -> 
             word_count += 1
         if len(lines) == max_lines - 1:
             word_count = len(remaining_words)
-        lines.append(ellipsize(" ".join(remaining_words[:word_count]), font_size, max_width))
+        lines.append(truncate_with_ellipsis(" ".join(remaining_words[:word_count]), font_size, max_width))
         remaining_words = remaining_words[word_count:]
 
     return lines
 
 
-def translate_shapes(shapes: t.Iterable[Shape], dx: float, dy: float) -> list[Shape]:
+def move_shapes(shapes: t.Iterable[Shape], dx: float, dy: float) -> list[Shape]:
     """Return the shapes moved right by ``dx`` and down by ``dy``."""
     moved_shapes: list[Shape] = []
     for shape in shapes:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from . import formatting
-from .bar_charts import draw_forecast_comparison, draw_pvc_expansion
+from .bar_charts import draw_forecast_vs_measured_chart, draw_pvc_expansion_chart
 from .model import BackupSummary, OperationReport
 from .shapes import (
     BOLD_WIDTH_FACTOR,
@@ -20,7 +20,7 @@ from .shapes import (
     Shape,
     draw_line,
     draw_truncated_label,
-    translate_shapes,
+    move_shapes,
     wrap_text,
 )
 from .timeline import draw_timeline
@@ -59,7 +59,7 @@ def draw_summary_image(
         y += 44
 
     background = Box(0, 0, IMAGE_WIDTH, y + 20, "sheet")
-    description = formatting.format_headline(operations[0]) if operations else ""
+    description = formatting.format_operation_result(operations[0]) if operations else ""
     return Picture(IMAGE_WIDTH, y + 20, (background, *shapes), title, description)
 
 
@@ -68,7 +68,7 @@ def _draw_newest_operation(operation: OperationReport, y: float) -> tuple[list[S
     subtitle = f"Operation {operation.id}, started {formatting.format_timestamp(operation.started_at)}"
     shapes: list[Shape] = [
         draw_truncated_label(
-            MARGIN, y + 26, formatting.format_title(operation), 18, "strong", CONTENT_WIDTH - 260
+            MARGIN, y + 26, formatting.format_operation_title(operation), 18, "strong", CONTENT_WIDTH - 260
         ),
         draw_truncated_label(
             IMAGE_WIDTH - MARGIN,
@@ -84,7 +84,7 @@ def _draw_newest_operation(operation: OperationReport, y: float) -> tuple[list[S
 
     y += 54
 
-    for text in wrap_text(formatting.format_headline(operation), 15, CONTENT_WIDTH, 2):
+    for text in wrap_text(formatting.format_operation_result(operation), 15, CONTENT_WIDTH, 2):
         y += 21
         shapes.append(Label(MARGIN, y, text, 15, "lead-in"))
 
@@ -94,7 +94,7 @@ def _draw_newest_operation(operation: OperationReport, y: float) -> tuple[list[S
             y += 20
             shapes.append(Label(MARGIN + 14, y, text, 13, "plain"))
 
-    if hint := formatting.get_hint(operation.reason):
+    if hint := formatting.get_hint_for_reason_code(operation.reason):
         for text in wrap_text(f"What to do: {hint}", 13 * BOLD_WIDTH_FACTOR, CONTENT_WIDTH, MAX_HINT_LINES):
             y += 20
             shapes.append(Label(MARGIN, y, text, 13, "strong"))
@@ -102,14 +102,14 @@ def _draw_newest_operation(operation: OperationReport, y: float) -> tuple[list[S
     metric_shapes, y = _draw_key_metrics(operation, y + 16)
     shapes += metric_shapes
     main_chart = (
-        draw_pvc_expansion(operation, CONTENT_WIDTH)
+        draw_pvc_expansion_chart(operation, CONTENT_WIDTH)
         if operation.pvcs
         else draw_timeline(operation, CONTENT_WIDTH)
     )
 
-    for chart in (main_chart, draw_forecast_comparison(operation, CONTENT_WIDTH)):
+    for chart in (main_chart, draw_forecast_vs_measured_chart(operation, CONTENT_WIDTH)):
         if chart is not None:
-            shapes += translate_shapes(chart.shapes, MARGIN, y)
+            shapes += move_shapes(chart.shapes, MARGIN, y)
             y += chart.height + 16
     return shapes, y
 
@@ -150,7 +150,9 @@ def _draw_earlier_operations(operations: t.Sequence[OperationReport], y: float) 
         )
         shapes += [
             Label(MARGIN, y, formatting.format_timestamp(operation.started_at), 13, "soft"),
-            draw_truncated_label(MARGIN + 200, y, formatting.format_title(operation), 13, "plain", 480),
+            draw_truncated_label(
+                MARGIN + 200, y, formatting.format_operation_title(operation), 13, "plain", 480
+            ),
             draw_truncated_label(
                 MARGIN + 700, y, f"{formatting.SEVERITY_SYMBOLS[severity]} {state_label}", 13, severity, 200
             ),

@@ -43,7 +43,7 @@ def render_svg(picture: Picture, css_class: str = "", style: str = "") -> str:
 
     drawing.append(drawsvg.Title(picture.title))
     if picture.description:
-        drawing.append(_build_desc_element(drawsvg, picture.description))
+        drawing.append(_build_description_element(drawsvg, picture.description))
     if style:
         drawing.append_css(style)
     for shape in picture.shapes:
@@ -51,7 +51,7 @@ def render_svg(picture: Picture, css_class: str = "", style: str = "") -> str:
     return str(drawing.as_svg(header=""))
 
 
-def _build_desc_element(drawsvg: t.Any, description: str) -> t.Any:
+def _build_description_element(drawsvg: t.Any, description: str) -> t.Any:
     element = drawsvg.Title(description)
     element.TAG_NAME = "desc"
     return element

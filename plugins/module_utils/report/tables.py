@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from . import formatting
-from .model import BackupSummary, MemberStep, OperationReport
+from .model import BackupSummary, MemberRestart, OperationReport
 from .parse import PHASE_ORDER, LeadershipPeriod
 
 # The width of a table on the narrowest screen that does not stack a row's cells vertically.
@@ -85,7 +85,7 @@ def _build_pvc_table(operation: OperationReport) -> Table:
 
 def _build_leader_row(operation: OperationReport, period: LeadershipPeriod) -> tuple[str, ...]:
     name = f"{operation.cluster_name}-{period.member}"
-    groups = formatting.format_leadership(period).removeprefix("leads ")
+    groups = formatting.format_raft_leader_label(period).removeprefix("leads ")
     start = formatting.format_duration(period.start_seconds)
     end = formatting.format_duration(period.end_seconds)
     return name, groups, start, end
@@ -132,7 +132,7 @@ def _build_phases_table(operation: OperationReport) -> Table:
     return Table("Time in each phase", tuple(columns), tuple(rows))
 
 
-def _build_member_row(operation: OperationReport, step: MemberStep) -> tuple[str, ...]:
+def _build_member_row(operation: OperationReport, step: MemberRestart) -> tuple[str, ...]:
     peak_lag = step.max_lag_entries
     return (
         f"{operation.cluster_name}-{step.ordinal}",
@@ -194,7 +194,7 @@ def build_overview_rows(operations: t.Sequence[OperationReport]) -> list[tuple[s
         (
             formatting.format_timestamp(operation.started_at),
             formatting.format_duration(operation.duration_seconds),
-            *_format_impact_cells(operation),
+            *_format_client_impact_cells(operation),
         )
         for operation in operations
     ]
@@ -221,7 +221,7 @@ def build_overview_rows(operations: t.Sequence[OperationReport]) -> list[tuple[s
     return [*rows, totals_row]
 
 
-def _format_impact_cells(operation: OperationReport) -> tuple[str, str, str]:
+def _format_client_impact_cells(operation: OperationReport) -> tuple[str, str, str]:
     elections = operation.measured.get("elections")
     return (
         formatting.format_milliseconds(operation.write_probe_stats.get("longest_gap_ms")),

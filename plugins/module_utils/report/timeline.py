@@ -8,8 +8,8 @@ import typing as t
 from dataclasses import dataclass
 
 from . import formatting
-from .model import MemberStep, OperationReport
-from .parse import Phase
+from .model import MemberRestart, OperationReport
+from .parse import RestartPhase
 from .shapes import (
     BOLD_WIDTH_FACTOR,
     HATCH_SPACING,
@@ -27,8 +27,8 @@ from .shapes import (
     draw_legend,
     draw_line,
     draw_truncated_label,
-    ellipsize,
     estimate_text_width,
+    truncate_with_ellipsis,
 )
 
 LABEL_COLUMN_WIDTH = 172.0
@@ -89,7 +89,7 @@ class TimeAxis:
         return draw_line(0, y, self.width, y, "edge")
 
 
-def choose_tick_seconds(total_seconds: float, max_intervals: int) -> list[float]:
+def choose_axis_tick_times(total_seconds: float, max_intervals: int) -> list[float]:
     """Return round tick times that divide the axis into at most ``max_intervals`` intervals."""
     usable_intervals = (
         interval for interval in TICK_INTERVALS_SECONDS if total_seconds / interval <= max_intervals
@@ -122,19 +122,19 @@ def draw_timeline(operation: OperationReport, width: float) -> Picture:
         lanes += [*shapes, axis.draw_separator(y)]
         y = bottom
     if operation.write_probe_stats:
-        shapes, bottom = _draw_writes_lane(operation, axis, y)
+        shapes, bottom = _draw_write_probe_lane(operation, axis, y)
         lanes += [*shapes, axis.draw_separator(y)]
         y = bottom
     lanes.append(axis.draw_separator(y))
 
     legend, bottom = draw_legend(_list_legend_symbols(operation), width, y + 12)
-    title = formatting.format_title(operation)
+    title = formatting.format_operation_title(operation)
     return Picture(
         width=width,
         height=bottom,
         shapes=(*_draw_time_axis(axis, top, y), *lanes, *legend),
         title=f"{title}: timeline for each member",
-        description=f"{title}. {formatting.format_headline(operation)} The tables below show the same data.",
+        description=f"{title}. {formatting.format_operation_result(operation)} The tables below show the same data.",
     )
 
 
@@ -150,7 +150,7 @@ def _list_legend_symbols(operation: OperationReport) -> list[str]:
 
 def _draw_time_axis(axis: TimeAxis, top: float, bottom: float) -> t.Iterator[Shape]:
     max_intervals = 4 if axis.is_narrow else 8
-    for tick_seconds in choose_tick_seconds(axis.total_seconds, max_intervals):
+    for tick_seconds in choose_axis_tick_times(axis.total_seconds, max_intervals):
         x = axis.seconds_to_x(tick_seconds)
         text = format_tick_label(tick_seconds, axis.total_seconds)
         half_width = estimate_text_width(text) / 2
@@ -177,7 +177,7 @@ def _draw_member_lane(
         f"{operation.cluster_name}-{ordinal}", _format_member_subtitle(steps, axis), axis, y
     )
 
-    leadership_shapes = list(_draw_leadership(operation, ordinal, axis, y))
+    leadership_shapes = list(_draw_leadership_periods(operation, ordinal, axis, y))
     shapes += leadership_shapes
     y += LEADER_ROW_HEIGHT + 4 if leadership_shapes or not axis.is_narrow else 2
 
@@ -187,7 +187,7 @@ def _draw_member_lane(
         middle = y + BAR_HEIGHT / 2
         shapes.append(draw_line(axis.left_x, middle, axis.right_x, middle, "rest"))
     for step in steps:
-        shapes += _draw_step_bar(operation, step, axis, y)
+        shapes += _draw_restart_bar(operation, step, axis, y)
     y += BAR_HEIGHT + 6
 
     peak_lag = max((step.max_lag_entries or 0 for step in steps), default=0)
@@ -198,7 +198,7 @@ def _draw_member_lane(
     return shapes, y + LAG_CURVE_HEIGHT + 10
 
 
-def _format_member_subtitle(steps: t.Sequence[MemberStep], axis: TimeAxis) -> list[str]:
+def _format_member_subtitle(steps: t.Sequence[MemberRestart], axis: TimeAxis) -> list[str]:
     """Return the lines below a member's name: its version change and its downtime."""
     if not steps:
         return ["not restarted"]
@@ -226,7 +226,9 @@ def _draw_lane_heading(
     return labels, y + 4
 
 
-def _draw_leadership(operation: OperationReport, ordinal: int, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_leadership_periods(
+    operation: OperationReport, ordinal: int, axis: TimeAxis, y: float
+) -> t.Iterator[Shape]:
     """Yield a line, a marker and a label for each period in which the member was a raft leader.
 
     The label normally goes to the right of the marker. It goes to the left if only that side has enough
@@ -237,7 +239,7 @@ def _draw_leadership(operation: OperationReport, ordinal: int, axis: TimeAxis, y
     line_y = y + LEADER_ROW_HEIGHT - 3
     occupied_x = axis.left_x  # the right edge of the labels drawn so far
     for period, x, next_x in zip(periods, start_xs, [*start_xs[1:], axis.right_x]):
-        text = formatting.format_leadership(period)
+        text = formatting.format_raft_leader_label(period)
         yield draw_line(x, line_y, axis.seconds_to_x(period.end_seconds), line_y, "lead", text)
         yield draw_diamond(x, line_y, text)
 
@@ -248,24 +250,24 @@ def _draw_leadership(operation: OperationReport, ordinal: int, axis: TimeAxis, y
             occupied_x = x
             continue
 
-        fitted_text = ellipsize(text, SMALL_FONT_SIZE, space_right)
+        fitted_text = truncate_with_ellipsis(text, SMALL_FONT_SIZE, space_right)
         if fitted_text:
             yield Label(x + 9, line_y - 5, fitted_text, SMALL_FONT_SIZE, "led", tooltip=text)
             occupied_x = x + 9 + estimate_text_width(fitted_text)
 
 
-def _draw_step_bar(
-    operation: OperationReport, step: MemberStep, axis: TimeAxis, y: float
+def _draw_restart_bar(
+    operation: OperationReport, step: MemberRestart, axis: TimeAxis, y: float
 ) -> t.Iterator[Shape]:
     """Yield the bar for one member's restart: a box for each phase, and a label.
 
     The label shows the duration of a finished restart, or the reason why the operation stopped.
     """
     for phase in step.phases:
-        yield from _draw_phase(phase, axis, y)
+        yield from _draw_phase_box(phase, axis, y)
     if step.is_done:
         duration = formatting.format_duration(step.end_seconds - step.start_seconds)
-        yield from _draw_label_next_to_step(duration, "soft", step, axis, y + 16)
+        yield from _draw_label_next_to_bar(duration, "soft", step, axis, y + 16)
         return
 
     text = f"! {operation.reason or 'not finished'}"
@@ -276,10 +278,10 @@ def _draw_step_bar(
         middle = (start_x + end_x) / 2
         yield Label(middle, y + 16, text, SMALL_FONT_SIZE, "on stuck", "middle")
     else:
-        yield from _draw_label_next_to_step(text, "bad", step, axis, y + 16)
+        yield from _draw_label_next_to_bar(text, "bad", step, axis, y + 16)
 
 
-def _draw_phase(phase: Phase, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_phase_box(phase: RestartPhase, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
     text = formatting.PHASE_LABELS[phase.name]
     tooltip = f"{text}: {formatting.format_duration(phase.end_seconds - phase.start_seconds)}"
     if phase.kind == "stuck":
@@ -298,15 +300,15 @@ def _draw_phase(phase: Phase, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
         yield Label(middle, y + 16, text, SMALL_FONT_SIZE, f"on {phase.kind}", "middle")
 
 
-def _draw_label_next_to_step(
-    text: str, css_class: str, step: MemberStep, axis: TimeAxis, y: float
+def _draw_label_next_to_bar(
+    text: str, css_class: str, step: MemberRestart, axis: TimeAxis, y: float
 ) -> t.Iterator[Shape]:
     """Yield a label to the right of a restart's bar, or to the left if it does not fit on the right."""
     start_x = axis.seconds_to_x(step.start_seconds)
     end_x = axis.seconds_to_x(step.end_seconds)
     space_right = axis.right_x - end_x - 8
     space_left = start_x - axis.left_x - 8
-    text = ellipsize(text, SMALL_FONT_SIZE, max(space_right, space_left))
+    text = truncate_with_ellipsis(text, SMALL_FONT_SIZE, max(space_right, space_left))
     if not text:
         return
 
@@ -316,7 +318,7 @@ def _draw_label_next_to_step(
         yield Label(start_x - 7, y, text, SMALL_FONT_SIZE, css_class, "end")
 
 
-def _draw_lag_curve(step: MemberStep, peak_lag: int, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_lag_curve(step: MemberRestart, peak_lag: int, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
     """Yield the member's raft lag over time. The curve has a gap wherever the member did not answer."""
     baseline_y = y + LAG_CURVE_HEIGHT
     segments: list[list[tuple[float, float]]] = [[]]
@@ -346,7 +348,7 @@ def _draw_lag_curve(step: MemberStep, peak_lag: int, axis: TimeAxis, y: float) -
     yield from _draw_peak_lag_label(step, axis, baseline_y - 7)
 
 
-def _draw_peak_lag_label(step: MemberStep, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_peak_lag_label(step: MemberRestart, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
     """Yield a label with the member's peak raft lag, placed after the peak, where the curve is low."""
     samples = [(seconds, entries) for seconds, entries in step.lag_samples if entries is not None]
     peak_seconds, peak_lag = max(samples, key=lambda point: point[1], default=(0.0, 0))
@@ -362,10 +364,10 @@ def _draw_peak_lag_label(step: MemberStep, axis: TimeAxis, y: float) -> t.Iterat
     if estimate_text_width(text) + 8 <= axis.right_x - x:
         yield Label(x + 8, y, text, SMALL_FONT_SIZE, "soft")
     else:
-        yield from _draw_label_next_to_step(text, "soft", step, axis, y)
+        yield from _draw_label_next_to_bar(text, "soft", step, axis, y)
 
 
-def _draw_writes_lane(operation: OperationReport, axis: TimeAxis, y: float) -> tuple[list[Shape], float]:
+def _draw_write_probe_lane(operation: OperationReport, axis: TimeAxis, y: float) -> tuple[list[Shape], float]:
     """Draw the timeline lane for the test writes, with their interruptions and latencies.
 
     Return the shapes and the y coordinate of their bottom edge.
@@ -405,7 +407,7 @@ def _draw_write_gaps(operation: OperationReport, axis: TimeAxis, y: float) -> t.
             next_free_x = middle + half_width + 8
 
 
-def _draw_latency_label(step: MemberStep, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_latency_label(step: MemberRestart, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
     """Yield a label with the median write latency during one member's restart, and the p99 if it fits."""
     if "median" not in step.write_latency_ms:
         return

@@ -13,7 +13,7 @@ import typing as t
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.robustmq.placement_center.plugins.filter.kubeconfig import kubeconfig
+from ansible_collections.robustmq.placement_center.plugins.filter.kubeconfig import resolve_kubeconfig
 
 from tests.messages import mentions
 from tests.unit.plugins.failures import find_failures
@@ -182,4 +182,4 @@ CONFIGS: list[tuple[t.Any, str, t.Any]] = [
 
 @pytest.mark.parametrize("given, environment, meant", CONFIGS)
 def test_which_kubeconfig_is_meant(given: t.Any, environment: str, meant: t.Any) -> None:
-    assert kubeconfig(given, environment, "/here") == meant
+    assert resolve_kubeconfig(given, environment, "/here") == meant

@@ -11,11 +11,11 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import kubectl_commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
-TARGET = commands.Target({"pc_namespace": "ns"}, rerun_arguments=["-e", "@vars.yml"])
+TARGET = commands.ClusterArguments({"pc_namespace": "ns"}, rerun_arguments=["-e", "@vars.yml"])
 
 
 def derive(hint, target=TARGET):
-    found = commands.derive_commands(
+    found = commands.build_commands_from_hint(
         kubectl_commands.strip_backticks(hint),
         kubectl_commands.list_backticked_texts(hint),
         target,
@@ -60,12 +60,21 @@ def test_a_hint_yields_the_commands_that_it_names(hint, expected):
 
 @pytest.mark.parametrize("setting, count", [("pc_gather=true", 0), ("pc_min_free_percent=0", 1)])
 def test_status_is_repeated_only_with_a_variable_that_it_reads(setting, count):
-    assert len(commands.derive_commands(f"Set {setting}.", [setting], commands.Target({}), "status")) == count
+    assert (
+        len(
+            commands.build_commands_from_hint(
+                f"Set {setting}.", [setting], commands.ClusterArguments({}), "status"
+            )
+        )
+        == count
+    )
 
 
 def test_a_value_is_neither_shell_syntax_nor_a_template():
-    target = commands.Target({"pc_context": "a b;'c", "pc_name": "{{ x }}"}, inventories=["my hosts"])
-    assert shlex.split(commands.build_command(target, "status"))[2:] == [
+    target = commands.ClusterArguments(
+        {"pc_context": "a b;'c", "pc_name": "{{ x }}"}, inventories=["my hosts"]
+    )
+    assert shlex.split(commands.build_playbook_command(target, "status"))[2:] == [
         *("-i", "my hosts", "-e", """{"pc_context": "a b;'c"}"""),
         *("-e", '{"pc_name": {"__ansible_unsafe": "{{ x }}"}}'),
     ]
@@ -80,6 +89,6 @@ def test_arguments_that_may_contain_a_secret_are_not_repeated(given):
 
 
 def test_without_the_arguments_a_rerun_is_an_instruction():
-    assert derive("Set ``pc_force=true``.", commands.Target({})) == [
+    assert derive("Set ``pc_force=true``.", commands.ClusterArguments({})) == [
         "Repeat this run and add: -e pc_force=true"
     ]

@@ -29,7 +29,8 @@ def test_host_selection_in_an_inventory_is_rejected(
     variables: dict[str, t.Any], early: set[str], waves: bool, expected: list[str]
 ) -> None:
     assert [
-        str(each).split()[0] for each in ignored_variables.check_host_selection(variables, early, waves)
+        str(each).split()[0]
+        for each in ignored_variables.check_host_selectors_in_inventory(variables, early, waves)
     ] == expected
 
 
@@ -49,7 +50,7 @@ def test_ignored_variable_files_are_reported(tmp_path: pathlib.Path, name: str, 
     file = tmp_path / name
     file.parent.mkdir(parents=True)
     file.write_text("pc_namespace: mq\npc_ticket: 7\nother:\n  pc_name: x\npc_image: a:1\n")
-    found = ignored_variables.check_working_directory(
+    found = ignored_variables.check_ignored_vars_files(
         tmp_path, "c01", ["europe"], {"pc_namespace", "pc_name"}
     )
     assert [mentions(each, file, "pc_namespace") for each in found] == ([True] if expected else [])

@@ -9,9 +9,9 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
-    given,
+    convert_to_string_or_bool,
     is_changed_by_yaml,
-    structured,
+    parse_list_or_dict,
 )
 
 ANSWERS: list[tuple[str, t.Any, t.Any, t.Any]] = [
@@ -31,14 +31,14 @@ ANSWERS: list[tuple[str, t.Any, t.Any, t.Any]] = [
 
 @pytest.mark.parametrize("value, otherwise, meant", [a[1:] for a in ANSWERS], ids=[a[0] for a in ANSWERS])
 def test_a_scalar_is_converted(value: t.Any, otherwise: t.Any, meant: t.Any) -> None:
-    found = given(value, otherwise)
+    found = convert_to_string_or_bool(value, otherwise)
     assert found == meant and type(found) is type(meant)
 
 
 @pytest.mark.parametrize("value, otherwise", [("ture", False), ("2", True), ([], False), (False, "usual")])
 def test_an_invalid_scalar_is_rejected(value: t.Any, otherwise: t.Any) -> None:
     with pytest.raises(ValueError):
-        given(value, otherwise)
+        convert_to_string_or_bool(value, otherwise)
 
 
 STRUCTURES: list[tuple[str, t.Any, t.Any, t.Any]] = [
@@ -63,12 +63,12 @@ STRUCTURES: list[tuple[str, t.Any, t.Any, t.Any]] = [
     "value, otherwise, meant", [s[1:] for s in STRUCTURES], ids=[s[0] for s in STRUCTURES]
 )
 def test_a_list_or_dictionary_is_parsed(value: t.Any, otherwise: t.Any, meant: t.Any) -> None:
-    assert structured(value, otherwise) == meant
+    assert parse_list_or_dict(value, otherwise) == meant
 
 
 def test_a_boolean_is_rejected_as_a_structure() -> None:
     with pytest.raises(ValueError):
-        structured(False, [])
+        parse_list_or_dict(False, [])
 
 
 PLACES: list[tuple[str, t.Any, bool]] = [

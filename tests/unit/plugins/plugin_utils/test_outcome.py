@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.outcome import (
     MAX_MESSAGE_LENGTH,
     NO_RESULT,
-    outcome,
+    build_job_artifact,
 )
 
 Object = dict[str, t.Any]
@@ -118,17 +118,19 @@ CASES: list[tuple[str, Object, Object]] = [
 
 @pytest.mark.parametrize("given, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_the_outcome_reports_the_first_failure_or_last_result(given: Object, expected: Object) -> None:
-    found = outcome(host="a", **given)
+    found = build_job_artifact(host="a", **given)
     assert {name: found[name] for name in expected} == expected and found["host"] == "a"
 
 
 def test_the_receipt_name_is_its_configmap_key() -> None:
     receipt = Receipt("update-1a2b3c", "placement-center", "robustmq", 1767225600.25, 1767225700.0, "done")
-    assert outcome([{**DONE, "receipt": operation_receipt.convert_receipt_to_dict(receipt)}], "a")[
+    assert build_job_artifact([{**DONE, "receipt": operation_receipt.convert_receipt_to_dict(receipt)}], "a")[
         "receipt"
     ] == operation_receipt.get_receipt_filename(receipt)
 
 
 def test_the_outcome_is_small_and_printable() -> None:
-    found = outcome([{**HELD, "msg": "x" * 9999, "receipt": {**RECEIPT, "steps": ["y" * 9999]}}], "a")
+    found = build_job_artifact(
+        [{**HELD, "msg": "x" * 9999, "receipt": {**RECEIPT, "steps": ["y" * 9999]}}], "a"
+    )
     assert len(json.dumps(found)) < MAX_MESSAGE_LENGTH + 400

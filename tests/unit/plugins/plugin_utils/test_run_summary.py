@@ -7,11 +7,11 @@ from __future__ import annotations
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, run_summary
 
-TARGET = commands.Target({"pc_name": "pc"}, rerun_arguments=[])
+TARGET = commands.ClusterArguments({"pc_name": "pc"}, rerun_arguments=[])
 
 
 def summarize(operation, *results, **options):
-    return run_summary.build_rows(run_summary.Run(operation, results, TARGET, **options))
+    return run_summary.build_summary_rows(run_summary.PlaybookRun(operation, results, TARGET, **options))
 
 
 def texts(rows, label):

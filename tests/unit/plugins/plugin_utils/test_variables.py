@@ -128,7 +128,7 @@ OVERRULED: list[tuple[str, dict[str, t.Any], list[str]]] = [
 
 @pytest.mark.parametrize("variables, meant", [o[1:] for o in OVERRULED], ids=[o[0] for o in OVERRULED])
 def test_an_overridden_role_variable_is_rejected(variables: dict[str, t.Any], meant: list[str]) -> None:
-    found = variable_checks.check_overrides(variables, MAPPED)
+    found = variable_checks.check_overridden_role_variables(variables, MAPPED)
     assert all(mentions(refusal.hint, name) for refusal, name in zip(found, meant, strict=True))
 
 
@@ -190,4 +190,6 @@ def test_own_variables_of_the_operator_and_of_other_hosts_pass(tmp_path: pathlib
     ],
 )
 def test_a_number_on_the_command_line_is_what_was_typed(typed: str, read: t.Any, lost: bool) -> None:
-    assert bool(variable_checks.check_command_line_numbers([typed], {"pc_env": {"UMASK": read}})) is lost
+    assert (
+        bool(variable_checks.check_extra_vars_altered_by_yaml([typed], {"pc_env": {"UMASK": read}})) is lost
+    )

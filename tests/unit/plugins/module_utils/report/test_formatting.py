@@ -69,7 +69,7 @@ HEADLINES = [
 
 def test_headlines() -> None:
     lines = [
-        formatting.format_headline(dataclasses.replace(drawn(name), state=state))
+        formatting.format_operation_result(dataclasses.replace(drawn(name), state=state))
         for name, state, _facts in HEADLINES
     ]
     for line, (_name, _state, facts) in zip(lines, HEADLINES, strict=True):
@@ -86,7 +86,7 @@ def test_titles() -> None:
     ]
     for name, (kind, change) in zip(ALL, wanted, strict=True):
         assert mentions(
-            formatting.format_title(drawn(name)).replace("\u00a0", " "),
+            formatting.format_operation_title(drawn(name)).replace("\u00a0", " "),
             formatting.OPERATION_TITLES[kind],
             change,
         )
@@ -109,10 +109,10 @@ def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
 
 def test_advice_is_plain_text() -> None:
     assert (
-        formatting.get_hint("pod_crashing") == RULES["pod_crashing"].hint
-        and formatting.get_hint("unheard_of") == ""
+        formatting.get_hint_for_reason_code("pod_crashing") == RULES["pod_crashing"].hint
+        and formatting.get_hint_for_reason_code("unheard_of") == ""
     )
-    assert "`" not in formatting.get_hint("claim_lost")
+    assert "`" not in formatting.get_hint_for_reason_code("claim_lost")
 
 
 def test_the_newest_backup_that_counts_is_told() -> None:
@@ -181,6 +181,8 @@ ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subjec
 def test_what_is_about_one_thing_is_told_as_that(paper: dict[str, t.Any], subject: str, fact: str) -> None:
     op = parse_receipt({"started": "2026-01-01T00:00:00Z", "ended": "2026-01-01T00:01:00Z", **paper})
     assert op is not None
-    assert mentions(formatting.format_title(op), formatting.OPERATION_TITLES[paper["operation"]], subject)
-    assert mentions(formatting.format_headline(op), fact)
+    assert mentions(
+        formatting.format_operation_title(op), formatting.OPERATION_TITLES[paper["operation"]], subject
+    )
+    assert mentions(formatting.format_operation_result(op), fact)
     assert [value for _name, value in formatting.list_key_metrics(op)] == [formatting.format_duration(60)]

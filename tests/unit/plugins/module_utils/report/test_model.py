@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.p
     MAX_TEXT_CHARS,
     LeaderChange,
     LeadershipPeriod,
-    Phase,
+    RestartPhase,
     build_leadership_periods,
     parse_dict,
     parse_dict_list,
@@ -33,7 +33,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.p
     parse_number_dict,
     parse_text,
     parse_timestamp,
-    split_into_phases,
+    split_restart_into_phases,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -99,17 +99,17 @@ def test_a_step_is_cut_at_the_ends_of_its_phases() -> None:
         "caught_up": 17.0,
         "stable": 70.0,
     }
-    assert split_into_phases(10.0, 70.0, ends) == (
-        Phase("gone", "away", 10.0, 13.0),
-        Phase("created", "away", 13.0, 13.5),
-        Phase("joined", "away", 13.5, 17.0),
-        Phase("ready", "back", 17.0, 60.0),
-        Phase("stable", "proof", 60.0, 70.0),
+    assert split_restart_into_phases(10.0, 70.0, ends) == (
+        RestartPhase("gone", "away", 10.0, 13.0),
+        RestartPhase("created", "away", 13.0, 13.5),
+        RestartPhase("joined", "away", 13.5, 17.0),
+        RestartPhase("ready", "back", 17.0, 60.0),
+        RestartPhase("stable", "proof", 60.0, 70.0),
     )
-    assert split_into_phases(10.0, 40.0, {"gate": 10.0, "gone": 13.0})[-1] == Phase(
+    assert split_restart_into_phases(10.0, 40.0, {"gate": 10.0, "gone": 13.0})[-1] == RestartPhase(
         "created", "stuck", 13.0, 40.0
     )
-    assert split_into_phases(10.0, 10.0, {}) == ()
+    assert split_restart_into_phases(10.0, 10.0, {}) == ()
 
 
 def test_leads_are_spans_with_the_same_groups() -> None:

@@ -127,7 +127,7 @@ def test_the_newest_comes_first_and_each_is_a_section() -> None:
         "update-b07d42"
     ) < text.index("update-3f9a1c")
     assert (
-        str(markupsafe.escape(formatting.get_hint("pod_crashing"))) in text
+        str(markupsafe.escape(formatting.get_hint_for_reason_code("pod_crashing"))) in text
         and "<code>pod_crashing</code>" in text
     )
 

@@ -11,10 +11,12 @@ import xml.etree.ElementTree as ET
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.bar_charts import (
-    draw_forecast_comparison,
-    draw_pvc_expansion,
+    draw_forecast_vs_measured_chart,
+    draw_pvc_expansion_chart,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.formatting import get_hint
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.formatting import (
+    get_hint_for_reason_code,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
     OperationReport,
     parse_receipt,
@@ -29,8 +31,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.s
     Label,
     Picture,
     draw_hatching,
-    ellipsize,
     estimate_text_width,
+    truncate_with_ellipsis,
     wrap_text,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.style import (
@@ -44,7 +46,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import render_svg
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.timeline import (
     TimeAxis,
-    choose_tick_seconds,
+    choose_axis_tick_times,
     draw_timeline,
 )
 from hypothesis import given
@@ -93,8 +95,8 @@ def test_a_picture_keeps_to_its_frame(name: str, across: float) -> None:
     op = drawn(name)
     for picture in (
         draw_timeline(op, across),
-        draw_pvc_expansion(op, across) if op.pvcs else None,
-        draw_forecast_comparison(op, across),
+        draw_pvc_expansion_chart(op, across) if op.pvcs else None,
+        draw_forecast_vs_measured_chart(op, across),
     ):
         if picture is not None:
             check(picture)
@@ -107,9 +109,9 @@ def test_so_does_the_picture_for_chats(name: str) -> None:
 
 
 def test_summary_image_shows_the_longest_hint_in_full() -> None:
-    code = max(RULES, key=lambda code: len(get_hint(code)))
+    code = max(RULES, key=lambda code: len(get_hint_for_reason_code(code)))
     picture = draw_summary_image("pc", [dataclasses.replace(drawn("hold"), reason=code)], None, 0.0)
-    assert get_hint(code) in " ".join(list_texts(picture))
+    assert get_hint_for_reason_code(code) in " ".join(list_texts(picture))
     check(picture)
 
 
@@ -171,7 +173,7 @@ def test_no_lane_for_writes_where_nobody_wrote() -> None:
 
 @given(st.floats(0.01, 1e15), st.integers(2, 12))
 def test_a_scale_has_few_round_ticks(seconds: float, most: int) -> None:
-    found = choose_tick_seconds(seconds, most)
+    found = choose_axis_tick_times(seconds, most)
     assert 1 <= len(found) <= most + 1 and found[0] == 0 and found[-1] <= seconds * 1.0001
 
 
@@ -189,7 +191,7 @@ def test_slanted_lines_stay_in_their_box(across: float, high: float, gap: float)
 
 @given(st.text(), st.floats(0, 300))
 def test_fitted_words_fit(words: str, room: float) -> None:
-    assert estimate_text_width(ellipsize(words, 12, room), 12) <= max(room, 0) + 0.01
+    assert estimate_text_width(truncate_with_ellipsis(words, 12, room), 12) <= max(room, 0) + 0.01
     assert (
         all(estimate_text_width(line, 12) <= room + 0.01 for line in wrap_text(words, 12, room, 3))
         and len(wrap_text(words, 12, room, 3)) <= 3
