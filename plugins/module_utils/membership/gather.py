@@ -46,7 +46,7 @@ class GatherLeadersOptions(t.NamedTuple):
 
 
 @dataclass(frozen=True)
-class Reseed(Done):
+class RequestVolumeClone(Done):
     """A final action that asks the caller to replace a leader's volume with a clone of a healthy volume.
 
     It is used when the leader cannot simply be stopped, because the member would then miss more entries than
@@ -279,7 +279,7 @@ def decide_next_election_action(state: StepState, options: GatherLeadersOptions)
     if blockers := tuple(_check_leader_can_stop(state, options, leader)):
         return Hold(blockers)
     if _needs_cloned_volume_if_stopped(state, options, leader):
-        return Reseed(
+        return RequestVolumeClone(
             f"round {_get_election_round_number(state, options)}: {_describe_write_outage(state, options, leader)};"
             " the member's volume is replaced with a copy",
             leader.ordinal,

@@ -22,7 +22,7 @@ from ..replace.act import find_message_loss
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_SEED
 from . import gather
-from .gather import GatherLeadersOptions, Reseed
+from .gather import GatherLeadersOptions, RequestVolumeClone
 
 GATHER_SPEC: dict[str, t.Any] = {
     "gather": {"type": "bool", "default": False},
@@ -42,7 +42,7 @@ class GatherLeadersOperation(StepwiseOperation):
     ignored_reason_codes = ("scale_unfinished", "replacement_unfinished", "membership_differs")
     required_permissions = (("create", "Pod"), ("delete", "Pod"))
     gather_options: GatherLeadersOptions
-    pending_reseed: Reseed | None = None
+    pending_reseed: RequestVolumeClone | None = None
     message_loss = MessageLoss()
 
     def execute(self, non_leader_ordinals: t.Iterable[int], completed_rounds: int) -> Object:
@@ -102,7 +102,7 @@ class GatherLeadersOperation(StepwiseOperation):
         An action that asks for a member's volume to be replaced is also stored in ``pending_reseed``.
         """
         action = gather.decide_next_election_action(state, self.gather_options)
-        self.pending_reseed = action if isinstance(action, Reseed) else None
+        self.pending_reseed = action if isinstance(action, RequestVolumeClone) else None
         return action
 
 

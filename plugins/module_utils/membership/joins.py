@@ -25,7 +25,7 @@ from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold
 from ..operation.raft_membership import JOIN_OUTSIDE_CLUSTER, JOIN_STALLED, RaftMembership
 from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
-from ..operation.steps import Action, Ask, Create, Patch, StepState, WriteAction
+from ..operation.steps import Action, ChangeVoters, Create, Patch, StepState, WriteAction
 from ..server import protocol
 from ..volumes.model import parse_persistent_volume
 from . import shard_moves
@@ -43,7 +43,7 @@ class ScaleOptions(t.NamedTuple):
 
 
 @dataclass(frozen=True)
-class MakeSeed(WriteAction):
+class CloneVolumeForNewMember(WriteAction):
     """The action that clones a healthy member's volume for a new member.
 
     It also verifies the clone and records it on the StatefulSet, so it takes several API writes.
@@ -54,7 +54,7 @@ class MakeSeed(WriteAction):
 
 
 @dataclass(frozen=True)
-class HandOverSeed(WriteAction):
+class ReserveVolumeForNewMember(WriteAction):
     """The action that reserves the cloned volume for the new member's PVC."""
 
     record: ScalingRecord
@@ -137,7 +137,7 @@ def _check_groups_have_leaders(state: StepState) -> list[Reason]:
 def _request_membership_change(state: StepState, description: str, call: protocol.GrpcCall) -> Action:
     if blockers := list(check_one_staying_member_leads_all_groups(state)):
         return steps.decide_wait_or_stop(state, *blockers)
-    return Ask(description, _find_metadata_leader(state), call)
+    return ChangeVoters(description, _find_metadata_leader(state), call)
 
 
 def _find_metadata_leader(state: StepState) -> int:
@@ -221,7 +221,7 @@ def _choose_action_to_clone_volume(state: StepState, record: ScalingRecord) -> A
     many attempts.
     """
     copy_count = sum(
-        isinstance(write, MakeSeed) and write.record.joining == record.joining
+        isinstance(write, CloneVolumeForNewMember) and write.record.joining == record.joining
         for write in state.completed_writes
     )
     if copy_count >= MAX_SEEDS_PER_RUN:
@@ -238,7 +238,7 @@ def _choose_action_to_clone_volume(state: StepState, record: ScalingRecord) -> A
         f"{state.get_pod_name(record.joining)}  copying the volume of member {source.ordinal}"
         f" (attempt {copy_count + 1})"
     )
-    return steps.check_health_before_next_step(state) or MakeSeed(description, source, record)
+    return steps.check_health_before_next_step(state) or CloneVolumeForNewMember(description, source, record)
 
 
 def _bind_cloned_volume_to_pvc(state: StepState, record: ScalingRecord) -> Action:
@@ -252,7 +252,7 @@ def _bind_cloned_volume_to_pvc(state: StepState, record: ScalingRecord) -> Actio
     volume = parse_persistent_volume(pv)
     expected_pvc_ref = state.namespace, state.sts.pvc_name(record.joining)
     if (volume.pvc_namespace, volume.pvc) != expected_pvc_ref:
-        return HandOverSeed(
+        return ReserveVolumeForNewMember(
             f"{state.get_pod_name(record.joining)}  reserving the copied volume for the member's PVC", record
         )
     if volume.pvc_uid:

@@ -23,7 +23,7 @@ from ..operation.steps import Action, Patch, StepState
 
 
 @dataclass(frozen=True)
-class Configure(Patch):
+class ApplyPeerConfig(Patch):
     """The action that applies these ConfigMaps and then patches the pod template to mount one of them."""
 
     config_maps: t.Sequence[Object]
@@ -101,7 +101,9 @@ def choose_action_to_update_peer_list(state: StepState, replicas: int) -> Action
     return None
 
 
-def _build_config_update(state: StepState, config_data: t.Mapping[str, str], replicas: int) -> Configure:
+def _build_config_update(
+    state: StepState, config_data: t.Mapping[str, str], replicas: int
+) -> ApplyPeerConfig:
     sts = state.sts
     cluster = ClusterSpec(state.namespace, sts.name, replicas, "", state.profile)
     config_maps = render.build_config_maps(
@@ -119,7 +121,7 @@ def _build_config_update(state: StepState, config_data: t.Mapping[str, str], rep
         )
     )
     patch = {"metadata": {"annotations": cleared_upgrade_annotations}, "spec": spec}
-    return Configure(
+    return ApplyPeerConfig(
         f"updating the server configuration to list {replicas} members", state.statefulset, patch, config_maps
     )
 

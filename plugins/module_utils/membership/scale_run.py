@@ -31,8 +31,8 @@ from ..operation.stepwise import StepwiseOperation
 from ..server.profiles import SNAPSHOT_EMPTY
 from . import joins, scale
 from .gather_run import run_after_moving_leaders_if_needed
-from .joins import HandOverSeed, MakeSeed, ScaleOptions
-from .peers import Configure
+from .joins import CloneVolumeForNewMember, ReserveVolumeForNewMember, ScaleOptions
+from .peers import ApplyPeerConfig
 from .shard_moves import ShardState
 
 UNREPLICATED_SHARDS_MESSAGE = (
@@ -218,16 +218,16 @@ class ScaleOperation(StepwiseOperation):
 
     def apply_write(self, action: WriteAction, state: StepState) -> None:
         """Carry out a write, including the actions that clone or reserve a volume or apply ConfigMaps."""
-        if isinstance(action, MakeSeed):
+        if isinstance(action, CloneVolumeForNewMember):
             clone = self._build_volume_copier(state).clone_running_member(
                 action.source, state, ReplacementRecord(action.record.joining)
             )
             retry_on_conflict(lambda: self._save_cloned_volume_name(action.record, clone.volume))
-        elif isinstance(action, HandOverSeed):
+        elif isinstance(action, ReserveVolumeForNewMember):
             self._build_volume_copier(state).reserve_volume_for_pvc(
                 action.record.seed, state.sts.pvc_name(action.record.joining)
             )
-        elif isinstance(action, Configure):
+        elif isinstance(action, ApplyPeerConfig):
             for config_map in action.config_maps:
                 self.ctx.kube.apply(config_map)
         super().apply_write(action, state)

@@ -21,7 +21,7 @@ from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..errors import end_sentence
 from ..operation import steps
 from ..operation.model import Hold, Wait
-from ..operation.steps import Action, Ask, StepState
+from ..operation.steps import Action, ChangeVoters, StepState
 from ..server import shards
 
 # If the user has confirmed message loss, wait this long for a new replica to catch up, then accept the loss.
@@ -39,7 +39,7 @@ NOTHING_TO_MOVE = ShardState()
 
 
 @dataclass(frozen=True)
-class UnregisterStorageNode(Ask):
+class UnregisterStorageNode(ChangeVoters):
     """The request that removes a member from the server's list of storage nodes."""
 
     ordinal: int

@@ -67,7 +67,7 @@ class Delete(WriteAction):
 
 
 @dataclass(frozen=True)
-class MakePod(WriteAction):
+class CreateMemberPod(WriteAction):
     """A request to create a member's pod without waiting for the StatefulSet controller.
 
     The controller would not create the pod while a pod with a lower ordinal is not Ready.
@@ -77,7 +77,7 @@ class MakePod(WriteAction):
 
 
 @dataclass(frozen=True)
-class Ask(WriteAction):
+class ChangeVoters(WriteAction):
     """A request to the raft leader to change which members are voters."""
 
     leader_ordinal: int
@@ -291,7 +291,7 @@ def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> Write
     """
     for ordinal in ordinals if state.sts.generation_observed else ():
         if state.find_pod(ordinal) is None and (pvc := state.find_pvc(ordinal)) and not is_terminating(pvc):
-            return MakePod(f"{state.get_pod_name(ordinal)}  creating the member's pod", ordinal)
+            return CreateMemberPod(f"{state.get_pod_name(ordinal)}  creating the member's pod", ordinal)
     return None
 
 

@@ -38,11 +38,11 @@ from .steps import (
     PV_KIND,
     PVC_KIND,
     Action,
-    Ask,
+    ChangeVoters,
     Create,
+    CreateMemberPod,
     Delete,
     Done,
-    MakePod,
     Patch,
     StepOptions,
     StepState,
@@ -273,7 +273,7 @@ class StepwiseOperation(Operation[StepState]):
 
     def act(self, action: WriteAction, state: StepState) -> bool:
         """Carry out one API write or one request to the raft leader. Return False if the request failed."""
-        if not isinstance(action, Ask):
+        if not isinstance(action, ChangeVoters):
             self.apply_write(action, state)
         elif error_text := self._request_membership_change(action, state):
             self.progress.log_changes(
@@ -283,7 +283,7 @@ class StepwiseOperation(Operation[StepState]):
         self.completed_writes.append(action)
         return True
 
-    def _request_membership_change(self, action: Ask, state: StepState) -> str:
+    def _request_membership_change(self, action: ChangeVoters, state: StepState) -> str:
         """Send the request to the raft leader. Return the error text, or an empty string on success."""
         ctx = self.ctx
         try:
@@ -306,7 +306,7 @@ class StepwiseOperation(Operation[StepState]):
             kube.create(action.desired)
         elif isinstance(action, Delete):
             kube.delete(action.target)
-        elif isinstance(action, MakePod):
+        elif isinstance(action, CreateMemberPod):
             kube.create(
                 build_member_pod_at_expected_revision(kube, state.statefulset, state.profile, action.ordinal)
             )

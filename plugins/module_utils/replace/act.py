@@ -45,21 +45,21 @@ from .model import (
     CopyVolume,
     CreatePod,
     CreatePvc,
-    DeleteClaim,
+    DeleteMemberPvc,
     DiscardCopy,
     Done,
-    EndHold,
-    HandOver,
     JoinRaftGroups,
     LeaveRaftGroups,
     LiftFence,
     RemoveFinalizer,
     ReplaceOptions,
     ReplaceState,
+    ReserveClonedVolume,
     RetainVolume,
     RunHistory,
-    Stop,
-    WriteNote,
+    SaveReplacementRecord,
+    StopMember,
+    UnblockMembers,
 )
 from .progress import LoggedProgress, build_progress_lines
 
@@ -229,12 +229,14 @@ class VolumeReplacement(Operation[ReplaceState]):
 
     def act(self, action: Action, state: ReplaceState) -> bool:
         """Carry out one write or one request to the raft leader. Return False if the request failed."""
-        if isinstance(action, (WriteNote, DiscardCopy)) and _is_start_of_new_attempt(action.record, state):
+        if isinstance(action, (SaveReplacementRecord, DiscardCopy)) and _is_start_of_new_attempt(
+            action.record, state
+        ):
             self._check_message_loss(state)
         try:
             if isinstance(action, (LeaveRaftGroups, JoinRaftGroups)):
                 return self._send_membership_change(action, state)
-            if isinstance(action, (CopyVolume, HandOver, DiscardCopy)):
+            if isinstance(action, (CopyVolume, ReserveClonedVolume, DiscardCopy)):
                 self._apply_volume_clone_action(action, state)
                 return True
             self._write_to_kubernetes(action, state, dry_run=False)
@@ -254,11 +256,11 @@ class VolumeReplacement(Operation[ReplaceState]):
         raise_first([Refused(reason.code, reason.message) for reason in refusals])
 
     def _apply_volume_clone_action(
-        self, action: CopyVolume | HandOver | DiscardCopy, state: ReplaceState
+        self, action: CopyVolume | ReserveClonedVolume | DiscardCopy, state: ReplaceState
     ) -> None:
         if isinstance(action, CopyVolume):
             self._clone_healthy_volume(action, state)
-        elif isinstance(action, HandOver):
+        elif isinstance(action, ReserveClonedVolume):
             self.copier.reserve_volume_for_pvc(action.volume_name, action.pvc)
         else:
             self.copier.delete_unused_clone(action.volume_name, action.pvc)
@@ -367,7 +369,7 @@ class VolumeReplacement(Operation[ReplaceState]):
         namespace = self.observer.namespace
         sts = state.observation.sts
 
-        if isinstance(action, WriteNote) and sts is not None:
+        if isinstance(action, SaveReplacementRecord) and sts is not None:
             patch = steps.build_progress_annotation_patch(sts, action.record, state.observation.members)
             kube.merge_patch("StatefulSet", namespace, sts.name, patch, dry_run)
         elif isinstance(action, RetainVolume):
@@ -379,15 +381,15 @@ class VolumeReplacement(Operation[ReplaceState]):
             should_add = isinstance(action, AddFinalizer)
             patch = _build_finalizer_patch(action.pvc, should_add)
             kube.merge_patch("PersistentVolumeClaim", namespace, action.pvc.name, patch, dry_run)
-        elif isinstance(action, DeleteClaim):
+        elif isinstance(action, DeleteMemberPvc):
             pvc_reference = _build_object_reference(
                 "PersistentVolumeClaim", namespace, action.pvc.name, action.pvc.uid
             )
             kube.delete(pvc_reference, dry_run)
-        elif isinstance(action, Stop):
+        elif isinstance(action, StopMember):
             pod_reference = _build_object_reference("Pod", namespace, action.pod.name, action.pod.uid)
             kube.delete(pod_reference, dry_run)
-        elif isinstance(action, EndHold):
+        elif isinstance(action, UnblockMembers):
             self.pod_blocker.unblock_pod_scheduling(action.source_ordinal)
         elif isinstance(action, LiftFence):
             self.pod_blocker.unfence_replaced_member()
@@ -438,7 +440,7 @@ class VolumeReplacement(Operation[ReplaceState]):
         is_old_pvc_released = target.record is not None and target.record.phase == PHASE_RELEASED
 
         initial_record = steps.build_initial_replacement_record(member, state, self.options)
-        actions: list[Action] = [WriteNote(initial_record)]
+        actions: list[Action] = [SaveReplacementRecord(initial_record)]
         pvc = member.pvc
         volume = state.volume
         if pvc and not is_old_pvc_released:
@@ -446,9 +448,9 @@ class VolumeReplacement(Operation[ReplaceState]):
                 actions.append(RetainVolume(pvc.volume, volume))
             if not pvc.terminating:
                 actions.append(AddFinalizer(pvc))
-                actions.append(DeleteClaim(pvc))
+                actions.append(DeleteMemberPvc(pvc))
             if member.pod:
-                actions.append(Stop(member.pod))
+                actions.append(StopMember(member.pod))
 
         refusals = [
             _catch_dry_run_error(self._write_to_kubernetes, action, state, True) for action in actions

@@ -41,7 +41,6 @@ from .model import (
     CreatePod,
     CreatePvc,
     Done,
-    EndHold,
     JoinRaftGroups,
     LeaveRaftGroups,
     LiftFence,
@@ -49,7 +48,8 @@ from .model import (
     ReplaceOptions,
     ReplaceState,
     RunHistory,
-    WriteNote,
+    SaveReplacementRecord,
+    UnblockMembers,
 )
 from .steps import (
     build_initial_replacement_record,
@@ -168,7 +168,7 @@ def _cancel_if_member_recovered(membership: RaftMembership, record: ReplacementR
     pvc = membership.member.pvc
     if pvc is None or pvc.uid != record.claim or pvc.terminating or not membership.is_serving:
         return None
-    return RemoveFinalizer(pvc) if REPLACING_FINALIZER in pvc.finalizers else WriteNote(None)
+    return RemoveFinalizer(pvc) if REPLACING_FINALIZER in pvc.finalizers else SaveReplacementRecord(None)
 
 
 def is_already_replaced(membership: RaftMembership, record: ReplacementRecord | None) -> bool:
@@ -195,7 +195,7 @@ def _start_or_finish_replacement(
         return Hold(blockers)
     if options.use_seed and (wait := seed.wait_for_write_rate_measurement(state)):
         return wait
-    return WriteNote(build_initial_replacement_record(membership.member, state, options))
+    return SaveReplacementRecord(build_initial_replacement_record(membership.member, state, options))
 
 
 def list_reasons_replacement_cannot_start(
@@ -288,7 +288,7 @@ def _choose_action_to_remove_member(
         return wait
     if membership.voter_in_groups:
         return seed.choose_action_to_clone_volume(state, options, pvc, record)
-    return WriteNote(record._replace(phase=PHASE_LEFT))
+    return SaveReplacementRecord(record._replace(phase=PHASE_LEFT))
 
 
 def _choose_action_during_write_pause(
@@ -308,7 +308,7 @@ def _choose_action_during_write_pause(
         None,
     )
     if source is None:
-        return WriteNote(record._replace(source=None))
+        return SaveReplacementRecord(record._replace(source=None))
     if source.pod is None:
         return CreatePod(source.ordinal)
 
@@ -324,7 +324,7 @@ def _choose_action_during_write_pause(
         if start_action and (is_source_blocked or not isinstance(start_action, Wait)):
             return start_action
     if state.blocker_pod is not None and not state.blocker_pod.terminating:
-        return EndHold(source.ordinal)
+        return UnblockMembers(source.ordinal)
 
     blockers = raft_membership.find_replacement_blockers(
         membership, state.observation, state.health, options.health_limits, keeps_vote=True
@@ -338,7 +338,7 @@ def _choose_action_during_write_pause(
         return wait_or_time_out(
             state, options, Reason("not_caught_up", message, source.ordinal), *source_reasons, *blockers
         )
-    return WriteNote(record._replace(source=None))
+    return SaveReplacementRecord(record._replace(source=None))
 
 
 def _ensure_pvc_and_pod(state: ReplaceState, options: ReplaceOptions, member: Member) -> Action | None:
@@ -384,13 +384,15 @@ def _choose_action_to_delete_old_pvc(
     pod = membership.member.pod
 
     if pvc is not None and pvc.uid != record.claim:
-        return WriteNote(record._replace(phase=PHASE_RELEASED))
+        return SaveReplacementRecord(record._replace(phase=PHASE_RELEASED))
     if membership.voter_in_groups:
-        return WriteNote(record._replace(phase=PHASE_HELD))  # the member rejoined with its old volume
+        return SaveReplacementRecord(
+            record._replace(phase=PHASE_HELD)
+        )  # the member rejoined with its old volume
     if pod is not None:
         return stop_pod(pod, state, options)
     if pvc is None:
-        return WriteNote(record._replace(phase=PHASE_RELEASED))
+        return SaveReplacementRecord(record._replace(phase=PHASE_RELEASED))
 
     if pvc_action := retain_volume_and_delete_pvc(pvc, state):
         return pvc_action
@@ -410,7 +412,7 @@ def _choose_action_for_rejoining_member(
     is_lagging = member.ordinal in stability.lagging_ordinals
 
     if pvc is not None and pvc.uid == record.claim:
-        return WriteNote(record._replace(phase=PHASE_HELD))
+        return SaveReplacementRecord(record._replace(phase=PHASE_HELD))
     if record.seed and pvc is not None and pvc.volume not in ("", record.seed):
         problem = f"got PersistentVolume {pvc.volume} instead of the copied volume {record.seed}"
         return retry_replacement(member, state, options, record, problem)
@@ -456,7 +458,7 @@ def _choose_action_for_rejoining_member(
         )
 
     final_record = record._replace(claim=pvc.uid, phase=PHASE_DONE, seed="", marks={})
-    return WriteNote(final_record)
+    return SaveReplacementRecord(final_record)
 
 
 def _choose_action_for_missing_records(

@@ -84,7 +84,7 @@ class ReplaceState:
 
 
 @dataclass(frozen=True)
-class WriteNote:
+class SaveReplacementRecord:
     """The action that stores the replacement's progress (``record``) in an annotation on the StatefulSet.
 
     A ``record`` of None removes the annotation. Each change also makes the StatefulSet controller reconcile
@@ -110,14 +110,14 @@ class AddFinalizer:
 
 
 @dataclass(frozen=True)
-class DeleteClaim:
+class DeleteMemberPvc:
     """Delete the member's PVC, so that no new pod can start with it."""
 
     pvc: Pvc
 
 
 @dataclass(frozen=True)
-class Stop:
+class StopMember:
     """The action that stops the member that is being replaced, by deleting its pod."""
 
     pod: Pod
@@ -157,7 +157,7 @@ class CreatePvc:
 
 
 @dataclass(frozen=True)
-class EndHold:
+class UnblockMembers:
     """The action that lets the stopped members start, by deleting the pod that blocks their scheduling."""
 
     source_ordinal: int
@@ -169,7 +169,7 @@ class LiftFence:
 
 
 @dataclass(frozen=True)
-class HandOver:
+class ReserveClonedVolume:
     """The action that reserves the cloned PersistentVolume for the member's new PVC."""
 
     volume_name: str
@@ -216,18 +216,18 @@ class Done:
 
 
 Action: t.TypeAlias = (
-    WriteNote
+    SaveReplacementRecord
     | RetainVolume
     | AddFinalizer
-    | DeleteClaim
-    | Stop
+    | DeleteMemberPvc
+    | StopMember
     | LeaveRaftGroups
     | CopyVolume
     | CreatePod
     | CreatePvc
-    | EndHold
+    | UnblockMembers
     | LiftFence
-    | HandOver
+    | ReserveClonedVolume
     | DiscardCopy
     | RemoveFinalizer
     | JoinRaftGroups

@@ -22,19 +22,19 @@ from .model import (
     AddFinalizer,
     CopyVolume,
     CreatePod,
-    DeleteClaim,
+    DeleteMemberPvc,
     DiscardCopy,
-    EndHold,
-    HandOver,
     JoinRaftGroups,
     LeaveRaftGroups,
     LiftFence,
     RemoveFinalizer,
     ReplaceOptions,
     ReplaceState,
+    ReserveClonedVolume,
     RetainVolume,
-    Stop,
-    WriteNote,
+    SaveReplacementRecord,
+    StopMember,
+    UnblockMembers,
 )
 
 
@@ -50,12 +50,12 @@ class LoggedProgress:
 # The progress lines of the actions whose description needs no details.
 ACTION_DESCRIPTIONS: t.Mapping[type, str] = {
     AddFinalizer: "adding a finalizer to the PVC, to block new pods once the PVC is deleted",
-    DeleteClaim: "deleting the PVC, which stays in Terminating until the member can get a new volume",
-    Stop: "deleting the pod to stop the member",
+    DeleteMemberPvc: "deleting the PVC, which stays in Terminating until the member can get a new volume",
+    StopMember: "deleting the pod to stop the member",
     DiscardCopy: "discarding the copied volume, which is too old or was not used; a new copy will be made",
-    HandOver: "reserving the copied volume for the member's new PVC",
+    ReserveClonedVolume: "reserving the copied volume for the member's new PVC",
     LiftFence: "deleting the fence pod, which kept the member stopped for inspection",
-    EndHold: "allowing the stopped members to start",
+    UnblockMembers: "allowing the stopped members to start",
 }
 
 
@@ -98,7 +98,7 @@ def build_progress_lines(
 
 def _describe_action(action: Action, state: ReplaceState, options: ReplaceOptions) -> str:
     """Return the progress text for an action, or an empty string if the action is not logged."""
-    if isinstance(action, WriteNote):
+    if isinstance(action, SaveReplacementRecord):
         return _describe_phase_change(action, state)
     if isinstance(action, LeaveRaftGroups):
         return (
@@ -157,7 +157,7 @@ def _is_old_pvc_obsolete(state: ReplaceState) -> bool:
     return record is not None and record.phase in (PHASE_LEFT, PHASE_SEEDED)
 
 
-def _describe_phase_change(action: WriteNote, state: ReplaceState) -> str:
+def _describe_phase_change(action: SaveReplacementRecord, state: ReplaceState) -> str:
     record = action.record
     if record is None:
         return "replacement is cancelled; the member keeps its original volume"

@@ -33,11 +33,11 @@ from .model import (
     Action,
     CopyVolume,
     DiscardCopy,
-    HandOver,
     RemoveFinalizer,
     ReplaceOptions,
     ReplaceState,
-    WriteNote,
+    ReserveClonedVolume,
+    SaveReplacementRecord,
 )
 from .steps import stop_pod, wait_or_time_out
 
@@ -257,7 +257,7 @@ def choose_action_to_switch_to_clone(
     pvc = member.pvc
     volume = state.seed_volume
     if pvc is None or pvc.uid != record.claim:
-        return WriteNote(record._replace(phase=PHASE_RELEASED))
+        return SaveReplacementRecord(record._replace(phase=PHASE_RELEASED))
     if member.pod is not None:
         return stop_pod(member.pod, state, options)
     if isinstance(volume, Reason):
@@ -265,7 +265,7 @@ def choose_action_to_switch_to_clone(
 
     record_without_seed = record._replace(phase=PHASE_HELD, seed="", marks={})
     if volume is None:
-        return WriteNote(record_without_seed)
+        return SaveReplacementRecord(record_without_seed)
     if record.source is None and content.would_fall_behind_log_retention(
         state.observation, state.health, state.history.stability.write_rate, record.marks
     ):
@@ -273,7 +273,7 @@ def choose_action_to_switch_to_clone(
 
     is_reserved = (volume.pvc_namespace, volume.pvc, volume.pvc_uid) == (options.namespace, pvc.name, "")
     if not is_reserved or volume.reclaim_policy != "Retain":
-        return HandOver(record.seed, pvc.name)
+        return ReserveClonedVolume(record.seed, pvc.name)
     if volume.phase != "Available":
         message = f"The copied PersistentVolume {record.seed} is {volume.phase}, not Available."
         return wait_or_time_out(state, options, Reason("claim_pending", message, options.ordinal))

@@ -20,13 +20,13 @@ from ..volumes.model import PersistentVolumeView
 from .model import (
     Action,
     AddFinalizer,
-    DeleteClaim,
+    DeleteMemberPvc,
     DiscardCopy,
     ReplaceOptions,
     ReplaceState,
     RetainVolume,
-    Stop,
-    WriteNote,
+    SaveReplacementRecord,
+    StopMember,
 )
 
 
@@ -86,7 +86,7 @@ def retry_replacement(
             isinstance(state.seed_volume, PersistentVolumeView) and not state.seed_volume.pvc_uid
         )
         if not has_unused_seed:
-            return WriteNote(new_record)
+            return SaveReplacementRecord(new_record)
         pvc_name = member.pvc.name if member.pvc else ""
         return DiscardCopy(record.seed, pvc_name, new_record)
 
@@ -111,13 +111,13 @@ def retain_volume_and_delete_pvc(pvc: Pvc, state: ReplaceState) -> Action | None
         return RetainVolume(pvc.volume, state.volume)
     if pvc.terminating:  # if another client deleted the PVC, it is too late to add a finalizer
         return None
-    return DeleteClaim(pvc) if REPLACING_FINALIZER in pvc.finalizers else AddFinalizer(pvc)
+    return DeleteMemberPvc(pvc) if REPLACING_FINALIZER in pvc.finalizers else AddFinalizer(pvc)
 
 
 def stop_pod(pod: Pod, state: ReplaceState, options: ReplaceOptions) -> Action:
     """Return the action that deletes the pod, or that waits for it if it is already terminating."""
     if not pod.terminating:
-        return Stop(pod)
+        return StopMember(pod)
     return wait_or_time_out(
         state, options, Reason("pod_terminating", f"Pod {pod.name} is still terminating.", options.ordinal)
     )

@@ -103,7 +103,7 @@ def test_a_seeded_replacement_resumes_without_a_new_confirmation(cluster: Cluste
 
     options = {"ordinal": 2, "discard": pod, "fill": "seed", **KILLED_RUN_OPTIONS}
     died = [run_until_killed(members, "pc_replace_member", [], discard_messages=[pod], **options)]
-    while not died[-1].startswith("Stop"):
+    while not died[-1].startswith("StopMember"):
         died.append(run_until_killed(members, "pc_replace_member", died, **options))
     run_successfully(members, "replace_member", **asked)
     assert set(messages.count_lost()) == doomed

@@ -31,8 +31,13 @@ COPY: Object = {
     "step_timeout": 120,
 }
 ACTIONS = {
-    *("WriteNote held", "AddFinalizer", "DeleteClaim", "Stop", "CopyVolume"),
-    *("HandOver", "RemoveFinalizer", "WriteNote released", "WriteNote done"),
+    *("SaveReplacementRecord held", "AddFinalizer", "DeleteMemberPvc", "StopMember", "CopyVolume"),
+    *(
+        "ReserveClonedVolume",
+        "RemoveFinalizer",
+        "SaveReplacementRecord released",
+        "SaveReplacementRecord done",
+    ),
 }
 PAUSE = 0.1  # seconds between two writes: a copy may be so old that more would be missing from the log
 

@@ -97,7 +97,7 @@ def test_killed_after_every_write_of_a_pause_the_next_run_goes_on(
                 break
             died.append(write)
 
-    assert {"CopyVolume: delete Pod a member's", "EndHold: delete Pod the hold"} <= set(died)
+    assert {"CopyVolume: delete Pod a member's", "UnblockMembers: delete Pod the hold"} <= set(died)
     ended_right(members, writer)
 
 

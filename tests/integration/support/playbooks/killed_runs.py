@@ -31,7 +31,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     StepwiseOperation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import VolumeReplacement
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
+    SaveReplacementRecord,
+)
 
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, kubectl
 
@@ -101,7 +103,7 @@ def kill_after_new_write(kill_points: t.Container[str]) -> t.Iterator[None]:
         return wrote
 
     def patched_act(operation: VolumeReplacement, action: t.Any, state: t.Any) -> bool:
-        phase = action.record.phase if isinstance(action, WriteNote) and action.record else ""
+        phase = action.record.phase if isinstance(action, SaveReplacementRecord) and action.record else ""
         current_action[0] = f"{type(action).__name__} {phase}".strip()
         try:
             return original_act(operation, action, state)

@@ -27,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
     PV_KIND,
     PVC_KIND,
-    Ask,
+    ChangeVoters,
     StepOptions,
     StepState,
 )
@@ -180,7 +180,7 @@ def describe(action: steps.Action) -> set[str]:
     facts = {type(action).__name__}
     if isinstance(action, (Wait, Hold)):
         return facts | {action.reasons[0].code}
-    if isinstance(action, Ask):
+    if isinstance(action, ChangeVoters):
         return facts | {f"leader={action.leader_ordinal}", action.call.path}
 
     fields = vars(action)

@@ -49,7 +49,7 @@ TWO = GOAL._replace(unhealthy_ordinals=frozenset({3}))
             "Hold not_gathered",
         ),
         (look(), GOAL._replace(non_leader_ordinals=frozenset({1})), "Create pc-gather-hold ordinal=1"),
-        (look(leaders="112", rate=30), GOAL, "Reseed ordinal=2"),
+        (look(leaders="112", rate=30), GOAL, "RequestVolumeClone ordinal=2"),
         (look(leaders="112", instead=[silent(3)]), TWO, "Hold writes_would_stop"),
         (look(leaders="112", instead=[silent(3)]), TWO._replace(allow_write_outage=True), "Create ordinal=2"),
         (
@@ -111,7 +111,7 @@ def test_shards_are_checked_only_for_a_round_that_replaces_a_volume() -> None:
 @given(st.floats(0.1, 500))
 def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
     action = gather.decide_next_election_action(look(leaders="112", rate=rate), GOAL)
-    if not isinstance(action, gather.Reseed):
+    if not isinstance(action, gather.RequestVolumeClone):
         assert isinstance(action, steps.Create)
         assert (
             40
@@ -152,7 +152,7 @@ def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]
     "seen, facts",
     [
         (look(noted=asleep()), "Patch StatefulSet asleep=None"),
-        (look(noted=asleep(), gone=["pc-3"]), "MakePod ordinal=3"),
+        (look(noted=asleep(), gone=["pc-3"]), "CreateMemberPod ordinal=3"),
         (look(noted=asleep(applied=5001), waited=99), "Hold woke_behind"),
         (look(noted=asleep(), gone=["data-pc-2"]), "Hold volume_changed"),
         (look(noted=asleep(volumes=["pv-1", "pv-9", "pv-3"])), "Hold volume_changed"),
@@ -180,7 +180,7 @@ def fenced(end: int, *others: Member, gone: str = "") -> StepState:
         (fenced(4900), "Delete Pod pc-fence"),
         (fenced(3000), "Hold changed_meanwhile"),
         (fenced(3000, silent(1)), "Wait no_leader"),
-        (fenced(3000, silent(3), gone="pc-3"), "MakePod ordinal=3"),
+        (fenced(3000, silent(3), gone="pc-3"), "CreateMemberPod ordinal=3"),
     ],
 )
 def test_a_member_that_the_log_may_have_passed_does_not_start_on_its_own_volume(

@@ -62,8 +62,12 @@ NEXT: dict[str, tuple[StepState, int, str]] = {
         3,
         "Patch StatefulSet joining=-1 leaving=-1 partition=5",
     ),
-    "the configuration comes before a member": (look(noted=noted()), 5, "Configure StatefulSet partition=5"),
-    "a copy before its claim": (look(noted=noted(joining=4)), 5, "MakeSeed"),
+    "the configuration comes before a member": (
+        look(noted=noted()),
+        5,
+        "ApplyPeerConfig StatefulSet partition=5",
+    ),
+    "a copy before its claim": (look(noted=noted(joining=4)), 5, "CloneVolumeForNewMember"),
     "nobody starts without a leader": (
         look(noted=SEEDED, more=objects(4), instead=[silent(1)]),
         5,
@@ -72,7 +76,7 @@ NEXT: dict[str, tuple[StepState, int, str]] = {
     "one on our copy is made a voter": (
         look(4, voters=3, noted=SEEDED),
         5,
-        f"Ask leader=1 {PROFILE.join_cluster_path}",
+        f"ChangeVoters leader=1 {PROFILE.join_cluster_path}",
     ),
     "unless the log has passed it": (
         look(4, voters=3, noted=SEEDED, instead=[well(4, end=3000)]),
@@ -92,7 +96,11 @@ NEXT: dict[str, tuple[StepState, int, str]] = {
         "Hold content_missing",
     ),
     "who is not wanted leaves again": (look(4, noted=SEEDED), 3, JOIN_UNDONE),
-    "raft is left before the set": (look(5, noted=LEAVES), 3, f"Ask leader=1 {PROFILE.leave_cluster_path}"),
+    "raft is left before the set": (
+        look(5, noted=LEAVES),
+        3,
+        f"ChangeVoters leader=1 {PROFILE.leave_cluster_path}",
+    ),
     "not by its leader": (look(5, leaders="555", noted=LEAVES), 3, "Wait member_leads"),
     "nor by one that is needed": (
         look(5, noted=LEAVES, instead=[silent(2), silent(3)]),

@@ -16,7 +16,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     UnregisterStorageNode,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import Action, Ask
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
+    Action,
+    ChangeVoters,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
     Shard,
     build_unregister_node_request,
@@ -30,18 +33,18 @@ CALLED = (UnregisterStorageNode("", 1, build_unregister_node_request(5), 5, stop
 CATCHING_UP = shard("a", 5, replicas=(5, 2))
 # The shard (None: no listing), whether confirmed, whether already called, seconds waited, the next action.
 CASES: dict[str, tuple[Shard | None, bool, bool, float, type]] = {
-    "no shard on the member": (shard("a", 1, 2), False, False, 0, Ask),
+    "no shard on the member": (shard("a", 1, 2), False, False, 0, ChangeVoters),
     "a replicated shard is moved": (shard("a", 5, 1), False, False, 0, UnregisterStorageNode),
     "the move is awaited": (shard("a", 5, 1), False, True, 0, Wait),
     "the call is repeated": (shard("a", 5, 1), False, True, 31, UnregisterStorageNode),
-    "a member that is down stays listed": (shard("a", 1, replicas=(1, 5)), False, True, 0, Ask),
+    "a member that is down stays listed": (shard("a", 1, replicas=(1, 5)), False, True, 0, ChangeVoters),
     "an only copy stops the run": (shard("a", 5), False, False, 0, Hold),
-    "a confirmed only copy is left in place": (shard("a", 5), True, False, 0, Ask),
+    "a confirmed only copy is left in place": (shard("a", 5), True, False, 0, ChangeVoters),
     "a new replica is awaited": (CATCHING_UP, False, False, 400, Wait),
     "a new replica is awaited even if confirmed": (CATCHING_UP, True, False, 0, Wait),
-    "a confirmed run does not wait for ever": (CATCHING_UP, True, False, 400, Ask),
+    "a confirmed run does not wait for ever": (CATCHING_UP, True, False, 400, ChangeVoters),
     "no listing stops the run": (None, False, False, 20, Hold),
-    "no listing, confirmed": (None, True, False, 20, Ask),
+    "no listing, confirmed": (None, True, False, 20, ChangeVoters),
 }
 
 

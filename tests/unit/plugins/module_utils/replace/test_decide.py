@@ -57,7 +57,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     AddFinalizer,
-    DeleteClaim,
+    DeleteMemberPvc,
     Done,
     JoinRaftGroups,
     LeaveRaftGroups,
@@ -66,8 +66,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     ReplaceState,
     RetainVolume,
     RunHistory,
-    Stop,
-    WriteNote,
+    SaveReplacementRecord,
+    StopMember,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.progress import (
     LoggedProgress,
@@ -205,7 +205,7 @@ def half_joined() -> Observation:
 TABLE: list[tuple[str, ReplaceState, type, str]] = [
     ("nothing there", look(replace(seen(), sts=None)), Hold, "set_missing"),
     ("no such member", look(replace(seen(), members=seen().members[:1])), Hold, "ordinal_unknown"),
-    ("a lost volume: it begins", look(), WriteNote, ""),
+    ("a lost volume: it begins", look(), SaveReplacementRecord, ""),
     ("a member that serves is left alone", look(seen(SERVES, running(1))), Hold, "nothing_to_replace"),
     (
         "so is one whose image is missing",
@@ -225,7 +225,7 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
         look(
             replace(seen(), unschedulable_reasons={1: "node n has the taint node.kubernetes.io/unreachable"})
         ),
-        WriteNote,
+        SaveReplacementRecord,
         "",
     ),
     (
@@ -263,8 +263,8 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
     ),
     ("then its claim is held", look(seen(note=note(PHASE_HELD))), AddFinalizer, ""),
     ("a volume that is gone need not be kept", look(seen(note=note(PHASE_HELD)), None), AddFinalizer, ""),
-    ("then deleted", look(seen(claim=FENCED, note=note(PHASE_HELD))), DeleteClaim, ""),
-    ("then its pod goes", look(seen(claim=GOING, note=note(PHASE_HELD))), Stop, ""),
+    ("then deleted", look(seen(claim=FENCED, note=note(PHASE_HELD))), DeleteMemberPvc, ""),
+    ("then its pod goes", look(seen(claim=GOING, note=note(PHASE_HELD))), StopMember, ""),
     (
         "which is waited for",
         look(seen(pod=replace(BROKEN, terminating=True), claim=GOING, note=note(PHASE_HELD))),
@@ -298,7 +298,7 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
         Hold,
         "join_blocked",
     ),
-    ("it has left", look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), WriteNote, ""),
+    ("it has left", look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), SaveReplacementRecord, ""),
     (
         "the claim is held no longer",
         look(seen(note=note(PHASE_LEFT), voters=TWO, **GONE)),
@@ -311,7 +311,7 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
         LeaveRaftGroups,
         "",
     ),
-    ("or its pod goes first", look(seen(claim=GUARDED, note=note(PHASE_HELD))), Stop, ""),
+    ("or its pod goes first", look(seen(claim=GUARDED, note=note(PHASE_HELD))), StopMember, ""),
     (
         "and the guard goes with it",
         look(seen(pod=None, claim=GUARDED, note=note(PHASE_LEFT), voters=TWO)),
@@ -324,11 +324,11 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
         Wait,
         "join_blocked",
     ),
-    ("not while it votes", look(seen(note=note(PHASE_LEFT), **GONE)), WriteNote, ""),
+    ("not while it votes", look(seen(note=note(PHASE_LEFT), **GONE)), SaveReplacementRecord, ""),
     (
         "a pod that slipped in goes first",
         look(seen(claim=GOING, note=note(PHASE_LEFT), voters=TWO)),
-        Stop,
+        StopMember,
         "",
     ),
     (
@@ -340,10 +340,10 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
     (
         "its claim is gone: the controller is told",
         look(seen(pod=None, claim=None, note=note(PHASE_LEFT), voters=TWO)),
-        WriteNote,
+        SaveReplacementRecord,
         "",
     ),
-    ("its claim is new", look(seen(claim=NEW, note=note(PHASE_LEFT), voters=TWO)), WriteNote, ""),
+    ("its claim is new", look(seen(claim=NEW, note=note(PHASE_LEFT), voters=TWO)), SaveReplacementRecord, ""),
     (
         "it is waited for",
         look(seen(pod=None, claim=None, note=note(PHASE_RELEASED), voters=TWO)),
@@ -373,7 +373,7 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
         Wait,
         "not_stable",
     ),
-    ("it has proven itself", look(seen(SERVES, **JOINED)), WriteNote, ""),
+    ("it has proven itself", look(seen(SERVES, **JOINED)), SaveReplacementRecord, ""),
     ("all is done", look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new"))), Done, ""),
     (
         "done once, and its volume is lost since",
@@ -381,7 +381,12 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
         Hold,
         "nothing_to_replace",
     ),
-    ("done once is not done for another claim", look(seen(claim=NEW, note=note(PHASE_DONE))), WriteNote, ""),
+    (
+        "done once is not done for another claim",
+        look(seen(claim=NEW, note=note(PHASE_DONE))),
+        SaveReplacementRecord,
+        "",
+    ),
     ("half a join is given time", look(half_joined()), Wait, "member_empty"),
     (
         "and then finished",
@@ -395,14 +400,24 @@ TABLE: list[tuple[str, ReplaceState, type, str]] = [
         RemoveFinalizer,
         "",
     ),
-    ("and nothing was given up", look(seen(SERVES, running(1), OLD, note(PHASE_HELD))), WriteNote, ""),
+    (
+        "and nothing was given up",
+        look(seen(SERVES, running(1), OLD, note(PHASE_HELD))),
+        SaveReplacementRecord,
+        "",
+    ),
     (
         "a claim that is going cannot be given back",
         look(seen(SERVES, running(1), GOING, note(PHASE_HELD))),
-        Stop,
+        StopMember,
         "",
     ),
-    ("another claim, while it votes", look(seen(claim=NEW, note=note(PHASE_HELD))), WriteNote, ""),
+    (
+        "another claim, while it votes",
+        look(seen(claim=NEW, note=note(PHASE_HELD))),
+        SaveReplacementRecord,
+        "",
+    ),
     (
         "no claim that could be held: its volume is kept first",
         look(seen(claim=replace(OLD, terminating=True), note=note(PHASE_HELD)), DELETED),
@@ -454,7 +469,7 @@ WRITTEN: list[tuple[str, ReplaceState, ReplacementRecord | None]] = [
 
 @pytest.mark.parametrize("found, wanted", [row[1:] for row in WRITTEN], ids=[row[0] for row in WRITTEN])
 def test_the_note_says_what_cannot_be_seen(found: ReplaceState, wanted: ReplacementRecord | None) -> None:
-    assert decide_next_replacement_action(found, GOAL) == WriteNote(wanted)
+    assert decide_next_replacement_action(found, GOAL) == SaveReplacementRecord(wanted)
 
 
 def test_what_the_leader_has_not_yet_settled_is_waited_for() -> None:
@@ -467,14 +482,18 @@ def test_what_the_leader_has_not_yet_settled_is_waited_for() -> None:
 
 def test_a_member_that_serves_is_replaced_only_if_it_is_meant() -> None:
     found = look(seen(SERVES, running(1)))
-    assert isinstance(decide_next_replacement_action(found, replace(GOAL, discard_volume=True)), WriteNote)
+    assert isinstance(
+        decide_next_replacement_action(found, replace(GOAL, discard_volume=True)), SaveReplacementRecord
+    )
     again = look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))
-    assert isinstance(decide_next_replacement_action(again, replace(GOAL, discard_volume=True)), WriteNote)
+    assert isinstance(
+        decide_next_replacement_action(again, replace(GOAL, discard_volume=True)), SaveReplacementRecord
+    )
     assert isinstance(
         decide_next_replacement_action(
             look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), replace(GOAL, discard_volume=True)
         ),
-        DeleteClaim,
+        DeleteMemberPvc,
     )
 
 
@@ -482,7 +501,7 @@ def test_a_member_with_data_that_no_group_knows_begins_anew() -> None:
     found = seen(SERVES, voters=TWO, **JOINED)
     assert decide_next_replacement_action(
         look(found, memory=RunHistory(stalled_join_kind="outside", stalled_join_seconds=5.0)), GOAL
-    ) == WriteNote(
+    ) == SaveReplacementRecord(
         note(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2, node=running(1).node)
     )
 
@@ -587,16 +606,16 @@ def test_the_note_is_read_as_it_was_written() -> None:
 def test_a_line_for_each_step_and_for_nothing_else() -> None:
     told, said = LoggedProgress(), list[str]()
     story = [
-        (look(), WriteNote, ["pv-1"]),
+        (look(), SaveReplacementRecord, ["pv-1"]),
         (look(seen(note=note(PHASE_HELD))), AddFinalizer, []),
-        (look(seen(claim=FENCED, note=note(PHASE_HELD))), DeleteClaim, []),
-        (look(seen(claim=GOING, note=note(PHASE_HELD))), Stop, []),
+        (look(seen(claim=FENCED, note=note(PHASE_HELD))), DeleteMemberPvc, []),
+        (look(seen(claim=GOING, note=note(PHASE_HELD))), StopMember, []),
         (look(seen(note=note(PHASE_HELD), **GONE)), LeaveRaftGroups, ["pc-0"]),
-        (look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), WriteNote, ["g0 [1, 3]"]),
+        (look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), SaveReplacementRecord, ["g0 [1, 3]"]),
         (look(seen(note=note(PHASE_LEFT), voters=TWO, **GONE)), RemoveFinalizer, []),
-        (look(seen(pod=None, claim=None, note=note(PHASE_LEFT), voters=TWO)), WriteNote, []),
+        (look(seen(pod=None, claim=None, note=note(PHASE_LEFT), voters=TWO)), SaveReplacementRecord, []),
         (look(seen(pod=None, claim=None, note=note(PHASE_RELEASED), voters=TWO)), Wait, []),
-        (look(seen(SERVES, **JOINED)), WriteNote, ["g0 [1, 2, 3]"]),
+        (look(seen(SERVES, **JOINED)), SaveReplacementRecord, ["g0 [1, 2, 3]"]),
     ]
     for found, kind, facts in story:
         action = decide_next_replacement_action(found, GOAL)

@@ -42,7 +42,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     ReplaceState,
     RunHistory,
-    WriteNote,
+    SaveReplacementRecord,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
     DEFAULT_SNAPSHOT_BEHAVIOR,
@@ -163,7 +163,7 @@ def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
     late = RunHistory(Stability(stall=StallTracker(stalled_seconds=SEEDS.stuck_timeout)))
     action = decide_next_replacement_action(replace(state, history=late), SEEDS)
     assert (
-        isinstance(action, WriteNote)
+        isinstance(action, SaveReplacementRecord)
         and action.record
         and (action.record.phase, action.record.rounds) == (PHASE_HELD, 2)
     )

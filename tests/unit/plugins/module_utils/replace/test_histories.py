@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     CopyVolume,
-    Stop,
+    StopMember,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
     build_comparison_result_per_member,
@@ -144,7 +144,7 @@ class Raft(Hollow):
         return seen
 
     def act(self, action: Action) -> None:
-        if isinstance(action, Stop):
+        if isinstance(action, StopMember):
             self.outlives = self.cut_off
         if isinstance(action, CopyVolume):
             if self.cut_off:

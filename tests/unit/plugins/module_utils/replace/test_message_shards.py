@@ -23,7 +23,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
     decide_next_replacement_action,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
+    SaveReplacementRecord,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 
 from ..cluster.test_shard_loss import shard
@@ -39,12 +41,12 @@ LEADS = ShardPlacement([shard("a", 2, 3)])  # the member with ordinal 1 has node
         (LEADS, 0, False, Wait),
         (LEADS, 0, True, Wait),
         (LEADS, 55, False, Hold),
-        (LEADS, 55, True, WriteNote),
+        (LEADS, 55, True, SaveReplacementRecord),
         (None, 0, True, Wait),
         (None, 55, False, Hold),
-        (None, 55, True, WriteNote),
-        (ShardPlacement([shard("a", 3, replicas=(2, 3))]), 0, False, WriteNote),
-        (ShardPlacement([shard("a", 2)]), 0, False, WriteNote),
+        (None, 55, True, SaveReplacementRecord),
+        (ShardPlacement([shard("a", 3, replicas=(2, 3))]), 0, False, SaveReplacementRecord),
+        (ShardPlacement([shard("a", 2)]), 0, False, SaveReplacementRecord),
     ],
 )
 def test_handover(placement: ShardPlacement | None, seconds: int, confirmed: bool, expected: type) -> None:
@@ -52,7 +54,7 @@ def test_handover(placement: ShardPlacement | None, seconds: int, confirmed: boo
     state = look(stopped, memory=waited(seconds), shard_placement=placement)
     action = decide_next_replacement_action(state, replace(GOAL, discard_messages=confirmed))
     assert action.__class__ is expected
-    assert code(action) == ("" if expected is WriteNote else "messages_at_risk")
+    assert code(action) == ("" if expected is SaveReplacementRecord else "messages_at_risk")
 
 
 def test_no_copy_is_made_before_the_handover() -> None:

@@ -28,9 +28,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     Action,
     CopyVolume,
     DiscardCopy,
-    HandOver,
     ReplaceOptions,
     ReplaceState,
+    ReserveClonedVolume,
     RunHistory,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
@@ -120,7 +120,7 @@ class Hollow(World):
             marks = {f"g{n}": self.copy_ends for n in range(len(self.groups))}
             said = note._replace(phase=PHASE_SEEDED, seed="seed", seeds=note.seeds + 1, marks=marks)
             self.annotations = names.build_replacement_annotation_patch("1", said)["metadata"]["annotations"]
-        elif isinstance(action, HandOver):
+        elif isinstance(action, ReserveClonedVolume):
             self.copy = PersistentVolumeView("Available", "Retain", "ebs", "", pvc=action.pvc)
         elif isinstance(action, DiscardCopy):
             self.copy = None

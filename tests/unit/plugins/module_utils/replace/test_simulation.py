@@ -39,7 +39,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     AddFinalizer,
-    DeleteClaim,
+    DeleteMemberPvc,
     Done,
     JoinRaftGroups,
     LeaveRaftGroups,
@@ -48,8 +48,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     ReplaceState,
     RetainVolume,
     RunHistory,
-    Stop,
-    WriteNote,
+    SaveReplacementRecord,
+    StopMember,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
     ProbeResult,
@@ -274,11 +274,11 @@ class World:
     def act(self, action: Action) -> None:
         """Carry it out; the truth must have been with it."""
         claim = t.cast(Pvc, self.claim)
-        if isinstance(action, (AddFinalizer, DeleteClaim, Stop, LeaveRaftGroups)) or (
+        if isinstance(action, (AddFinalizer, DeleteMemberPvc, StopMember, LeaveRaftGroups)) or (
             isinstance(action, RemoveFinalizer) and claim.terminating
         ):
             assert self.interlocked(), action
-        if isinstance(action, WriteNote):
+        if isinstance(action, SaveReplacementRecord):
             self.annotations = {
                 k: v
                 for k, v in names.build_replacement_annotation_patch("1", action.record)["metadata"][
@@ -290,10 +290,10 @@ class World:
             self.reclaim = "Retain"
         elif isinstance(action, AddFinalizer):
             self.claim = replace(claim, finalizers=(REPLACING_FINALIZER,))
-        elif isinstance(action, DeleteClaim):
+        elif isinstance(action, DeleteMemberPvc):
             assert self.reclaim == "Retain" and REPLACING_FINALIZER in claim.finalizers
             self.claim = replace(claim, terminating=True)
-        elif isinstance(action, Stop):
+        elif isinstance(action, StopMember):
             assert action.pod.uid == self.pod and action.pod.name == "pc-1"
             self.stops_at = self.now + 2
         elif isinstance(action, LeaveRaftGroups):

@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     ReplaceState,
-    WriteNote,
+    SaveReplacementRecord,
 )
 
 from .test_decide import GOAL, JOINED, NEW, SERVES, look, seen
@@ -26,7 +26,7 @@ BEFORE = {"data-pc-0": PvcBinding("uid-0", "pv-0"), NEW.name: PvcBinding("old", 
 def written(found: ReplaceState) -> dict[str, str]:
     """The annotations that the next action writes."""
     action, sts = decide_next_replacement_action(found, GOAL), found.observation.sts
-    assert isinstance(action, WriteNote) and sts is not None
+    assert isinstance(action, SaveReplacementRecord) and sts is not None
     sts = replace(sts, annotations=pvc_findings.build_pvc_bindings_annotation({}, BEFORE))
     patch = steps.build_progress_annotation_patch(sts, action.record, found.observation.members)
     annotations: dict[str, str] = patch["metadata"]["annotations"]

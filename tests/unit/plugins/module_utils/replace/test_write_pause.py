@@ -27,11 +27,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     CopyVolume,
     CreatePod,
     CreatePvc,
-    EndHold,
     ReplaceOptions,
     ReplaceState,
     RunHistory,
-    WriteNote,
+    SaveReplacementRecord,
+    UnblockMembers,
 )
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -154,7 +154,7 @@ def test_a_note_that_names_no_other_member_makes_no_pod(source: int) -> None:
     ]
     assert decide_next_replacement_action(
         writing(0, hollow(pod=None, annotations=planted)), MAY
-    ) == WriteNote(HELD)
+    ) == SaveReplacementRecord(HELD)
 
 
 @dataclass
@@ -226,7 +226,7 @@ class Ordered(Hollow):
             self._pod()
         elif isinstance(action, CreatePod):
             self.source_pod = True
-        elif isinstance(action, EndHold):
+        elif isinstance(action, UnblockMembers):
             self.hold_ends = None
         else:
             super().act(action)
@@ -234,7 +234,7 @@ class Ordered(Hollow):
     def _copy_stopped(self, action: CopyVolume) -> None:
         writes, self.dies_after = self.dies_after or 5, 0
         note = t.cast(names.ReplacementRecord, names.parse_replacement_annotation(self.annotations))
-        super().act(WriteNote(note._replace(source=action.source.ordinal)))
+        super().act(SaveReplacementRecord(note._replace(source=action.source.ordinal)))
         if writes > 1:
             self.hold_ends = self.now + action.max_stop_seconds
         if writes > 2:
@@ -315,7 +315,7 @@ def test_who_goes_on_without_consent_is_refused_before_the_member_stops() -> Non
 def test_a_planted_note_stops_nobody_whom_the_majority_needs() -> None:
     note = HELD._replace(phase=names.PHASE_SEEDED, source=2)
     made = Ordered([Group(1)], down={3: 10_000})
-    made.act(WriteNote(note))
+    made.act(SaveReplacementRecord(note))
     assert driven(made) == "step_timeout" and made.pod == "p0"
 
 
