@@ -186,7 +186,7 @@ def codes_in_source() -> set[str]:
                     "Refused": 0,
                     "MoverFailure": 0,
                     "ProbeResult": 1,
-                    "build_pvc_reason": 1,
+                    "build_pvc_finding": 1,
                     "BadInput": 4,
                 }
                 at = places.get(name)

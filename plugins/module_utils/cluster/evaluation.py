@@ -27,7 +27,7 @@ from .raft import (
     HealthLimits,
     compute_lag,
     evaluate_group_health,
-    format_member_with_raft_id,
+    format_raft_member,
     get_leader_status_by_group,
     has_quorum,
     is_caught_up,
@@ -267,7 +267,7 @@ def _check_raft_groups_agree(observation: Observation, groups: tuple[GroupHealth
         details = "; ".join(
             f"{group.name} has no leader"
             if group.leader is None
-            else f"{group.name} is led by {format_member_with_raft_id(group.leader, ordinals)}"
+            else f"{group.name} is led by {format_raft_member(group.leader, ordinals)}"
             for group in groups
         )
         text = f"A member can only join while all raft groups have the same leader, but {details}."

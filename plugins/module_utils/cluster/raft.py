@@ -40,13 +40,13 @@ def get_leader_status_by_group(observation: Observation, health: Health) -> dict
     return leader_views
 
 
-def format_member_with_raft_id(raft_id: int, ordinals: OrdinalsById) -> str:
+def format_raft_member(raft_id: int, ordinals: OrdinalsById) -> str:
     """Return ``member 0 (raft id 1)`` for a message, or only the raft id if the ordinal is unknown."""
     return f"member {ordinals[raft_id]} (raft id {raft_id})" if raft_id in ordinals else f"raft id {raft_id}"
 
 
 def _format_members(raft_ids: t.Iterable[int], ordinals: OrdinalsById) -> str:
-    return " and ".join(format_member_with_raft_id(raft_id, ordinals) for raft_id in raft_ids)
+    return " and ".join(format_raft_member(raft_id, ordinals) for raft_id in raft_ids)
 
 
 def evaluate_group_health(
@@ -73,7 +73,8 @@ def evaluate_group_health(
     for raft_id in deposed:
         old_term = views[raft_id].term
         text = (
-            f"In raft group {group}, {format_member_with_raft_id(raft_id, ordinals)} still acts as the leader of old term"
+            f"In raft group {group},"
+            f" {format_raft_member(raft_id, ordinals)} still acts as the leader of old term"
             f" {old_term}, but no majority acknowledges it. The current leader is"
             f" {_format_members(leaders, ordinals)}."
         )
@@ -96,7 +97,7 @@ def evaluate_group_health(
         age = "yet" if leader_view.quorum_ack_ms is None else f"for {leader_view.quorum_ack_ms} ms"
         text = (
             f"In raft group {group}, no majority has acknowledged the leader,"
-            f" {format_member_with_raft_id(leader_id, ordinals)}, {age}."
+            f" {format_raft_member(leader_id, ordinals)}, {age}."
         )
         reasons.append(Reason("quorum_stale", text, group=group))
 
@@ -207,8 +208,7 @@ def _check_split_brain(
 ) -> t.Iterator[Reason]:
     if len(leaders) > 1:
         details = ", ".join(
-            f"{format_member_with_raft_id(raft_id, ordinals)} in term {views[raft_id].term}"
-            for raft_id in leaders
+            f"{format_raft_member(raft_id, ordinals)} in term {views[raft_id].term}" for raft_id in leaders
         )
         yield Reason("split_brain", f"Raft group {group} has {len(leaders)} leaders: {details}.", group=group)
 
@@ -220,8 +220,9 @@ def _check_split_brain(
             conflicting = [voters for voters in view.voters if not _has_majority(voters, leader_voters)]
             if conflicting:
                 text = (
-                    f"In raft group {group}, {format_member_with_raft_id(leader_id, ordinals)} is the leader of voters"
-                    f" {sorted(leader_voters)}, but {format_member_with_raft_id(raft_id, ordinals)} has voters"
+                    f"In raft group {group},"
+                    f" {format_raft_member(leader_id, ordinals)} is the leader of voters"
+                    f" {sorted(leader_voters)}, but {format_raft_member(raft_id, ordinals)} has voters"
                     f" {sorted(conflicting[0])}. This is a split brain, so acknowledged writes are being"
                     " lost. Do not restart any member, and stop all writes."
                 )
@@ -244,7 +245,7 @@ def _check_raft_ids_and_empty_logs(
 
     ids_with_data = [raft_id for raft_id, view in views.items() if view.voters and view.applied]
     for raft_id, view in sorted(views.items()):
-        subject = f"In raft group {group}, {format_member_with_raft_id(raft_id, ordinals)}"
+        subject = f"In raft group {group}, {format_raft_member(raft_id, ordinals)}"
         if ids_with_data and has_empty_log(view):
             text = (
                 f"{subject} has no data, unlike the members with raft ids {sorted(ids_with_data)}. Either"
@@ -269,7 +270,8 @@ def _check_voters(
     voters = frozenset().union(*leader_view.voters)
     for raft_id in sorted(expected_ids - voters):
         text = (
-            f"In raft group {group}, {format_member_with_raft_id(raft_id, ordinals)} is not a voter. The voters are raft"
+            f"In raft group {group},"
+            f" {format_raft_member(raft_id, ordinals)} is not a voter. The voters are raft"
             f" ids {sorted(voters)}."
         )
         yield Reason("voter_missing", text, raft_id, group)
@@ -286,14 +288,14 @@ def _check_agreement_with_leader(
     leader_view: RaftGroupView,
     ordinals: OrdinalsById,
 ) -> t.Iterator[Reason]:
-    subject = f"In raft group {group}, {format_member_with_raft_id(raft_id, ordinals)}"
+    subject = f"In raft group {group}, {format_raft_member(raft_id, ordinals)}"
     if view.state == "Learner" or view.state is None:
         state = view.state or "unknown"
         yield Reason("not_voter", f"{subject} is not a voter. Its raft state is {state}.", raft_id, group)
 
     if view.leader != leader_id:
         reported = "no leader" if view.leader is None else f"raft id {view.leader} as leader"
-        text = f"{subject} reports {reported}, but the leader is {format_member_with_raft_id(leader_id, ordinals)}."
+        text = f"{subject} reports {reported}, but the leader is {format_raft_member(leader_id, ordinals)}."
         yield Reason("leaders_differ", text, raft_id, group)
 
     if view.term is None or leader_view.term is None or view.term < leader_view.term:
@@ -318,13 +320,11 @@ def _check_lag(
 ) -> t.Iterator[Reason]:
     lag = compute_lag(view, leader_view)
     if lag is None:
-        text = (
-            f"In raft group {group}, the lag of {format_member_with_raft_id(raft_id, ordinals)} is unknown."
-        )
+        text = f"In raft group {group}, the lag of {format_raft_member(raft_id, ordinals)} is unknown."
         yield Reason("lag_unknown", text, raft_id, group)
     elif lag > limits.max_lag:
         text = (
-            f"In raft group {group}, {format_member_with_raft_id(raft_id, ordinals)} is {lag} log entries behind the"
+            f"In raft group {group}, {format_raft_member(raft_id, ordinals)} is {lag} log entries behind the"
             f" leader. The limit is {limits.max_lag}."
         )
         yield Reason("lagging", text, raft_id, group)

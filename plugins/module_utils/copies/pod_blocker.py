@@ -229,7 +229,8 @@ class PodSchedulingBlocker:
             if self.find_blocker_pod():
                 raise
             text = (
-                f"Cannot pause writes: pod {names.get_clone_blocker_pod_name(self.observer.name)} already exists"
+                f"Cannot pause writes: pod {names.get_clone_blocker_pod_name(self.observer.name)}"
+                " already exists"
                 " and was not created by this collection."
             )
             raise Refused("pause_impossible", text) from conflict

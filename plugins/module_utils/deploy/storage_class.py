@@ -143,7 +143,8 @@ def check_storage_class(
         ]
         installed = ", ".join(sorted(drivers)) or "none"
         hint = (
-            f"{format_available_classes_hint(usable)} Alternatively, install the missing CSI driver, or choose"
+            f"{format_available_classes_hint(usable)}"
+            " Alternatively, install the missing CSI driver, or choose"
             f" another driver with ``pc_storage_provisioner``. Installed CSI drivers: {installed}. For a"
             " provisioner that is not a CSI driver, set ``pc_storage_require_driver=false``."
         )

@@ -227,7 +227,7 @@ def _get_auth_option(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.A
 
 
 def _is_unknown_auth_variable(key: str) -> bool:
-    """Return whether ``key`` is a K8S_AUTH_* variable that ``auth.read_simple_settings`` cannot handle.
+    """Return whether ``key`` is a K8S_AUTH_* variable that ``k8s/auth.py`` cannot read itself.
 
     The caller either passes such a variable to the CLI as a flag, or rejects it.
     """

@@ -280,7 +280,8 @@ def decide_next_election_action(state: StepState, options: GatherLeadersOptions)
         return Hold(blockers)
     if _needs_cloned_volume_if_stopped(state, options, leader):
         return RequestVolumeClone(
-            f"round {_get_election_round_number(state, options)}: {_describe_write_outage(state, options, leader)};"
+            f"round {_get_election_round_number(state, options)}:"
+            f" {_describe_write_outage(state, options, leader)};"
             " the member's volume is replaced with a copy",
             leader.ordinal,
         )
@@ -330,7 +331,8 @@ def _start_election_round(state: StepState, options: GatherLeadersOptions, leade
         },
     }
     return Create(
-        f"round {_get_election_round_number(state, options)}: {_describe_write_outage(state, options, leader)}",
+        f"round {_get_election_round_number(state, options)}:"
+        f" {_describe_write_outage(state, options, leader)}",
         build_helper_pod(state.statefulset, metadata, spec),
     )
 

@@ -134,7 +134,8 @@ def draw_timeline(operation: OperationReport, width: float) -> Picture:
         height=bottom,
         shapes=(*_draw_time_axis(axis, top, y), *lanes, *legend),
         title=f"{title}: timeline for each member",
-        description=f"{title}. {formatting.format_operation_result(operation)} The tables below show the same data.",
+        description=f"{title}. {formatting.format_operation_result(operation)}"
+        " The tables below show the same data.",
     )
 
 

@@ -80,7 +80,8 @@ def find_reasons_not_to_record_pvcs(
         hint = (
             "Restore a backup with the ``restore`` playbook. If you are sure that no data was lost, you can"
             " instead remove the annotation that records the volumes with"
-            f" ``{_format_command_to_remove_pvc_record(observation, namespace)}``, and then run the ``deploy``"
+            f" ``{_format_command_to_remove_pvc_record(observation, namespace)}``,"
+            " and then run the ``deploy``"
             " playbook."
         )
         return (Reason(UNKNOWN_PVC_CODE, f"{message} {hint}"),)
