@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs an operation from its plan to its result. Every operation that writes a receipt uses this runner.
 
-1. Plan. This only reads.
+1. Plan. This only reads, unless it must first repair what a killed run left.
 2. If the plan has changes, check the preconditions.
 3. In check mode, or with nothing to do, return the plan.
 4. Take the Lease and run the loop in ``reconcile``.
@@ -146,6 +146,7 @@ def run_procedure(procedure: Procedure[S]) -> Object:
             started_at = run.kube.now()
             loop = ReconcileLoop(procedure.start(), run, run.ctx.progress, procedure.watchers)
             loop_result = _run_loop(procedure, loop)
+            procedure.update_result(loop_result)
         except PcError as error:
             procedure.changed |= bool(error.partial_result.get("changed"))
             if loop or procedure.changed:
@@ -184,7 +185,6 @@ def _run_loop(procedure: Procedure[S], loop: ReconcileLoop[S]) -> LoopResult[S]:
 
 def _finish_run(procedure: Procedure[S], loop_result: LoopResult[S], started_at: float) -> Object:
     """Record how the loop ended, then return the module's result or raise the run's error."""
-    procedure.update_result(loop_result)
     action = loop_result.action
     ending = (
         procedure.describe_stop(action) if isinstance(action, Hold) else procedure.describe_end(loop_result)

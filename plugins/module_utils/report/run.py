@@ -73,7 +73,7 @@ def _load_operations(ctx: ModuleContext) -> list[OperationReport]:
             len(params["files"] or params["receipts"]),
             f"one report can show at most {files.MAX_RECEIPTS} receipts (operation records), from files and"
             " from the cluster together.",
-            "Split the receipts in ``pc_receipt_files`` and ``pc_receipts`` across several reports.",
+            "Create several reports, each with fewer entries in ``pc_receipt_files`` and ``pc_receipts``.",
         )
     operations = [files.read_receipt_file(path) for path in params["files"]]
     if params["receipts"] or not params["files"]:
