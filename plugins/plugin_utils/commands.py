@@ -88,9 +88,22 @@ def build_rerun_command(target: ClusterArguments, playbook: str, settings: t.Map
     If the run's own arguments are unknown or may contain a secret, return a sentence that says what to add.
     """
     if target.rerun_arguments is not None:
-        return build_playbook_command(target, playbook, settings, target.rerun_arguments)
+        return build_playbook_command(
+            target, playbook, settings, _drop_overridden(target.rerun_arguments, settings)
+        )
     added = shlex.join(word for item in settings.items() for word in ("-e", format_extra_var(*item)))
     return f"Repeat this run and add: {added}" if added else "Repeat this run."
+
+
+def _drop_overridden(arguments: t.Sequence[str], settings: t.Container[str]) -> list[str]:
+    """Return the arguments without each ``-e NAME=VALUE`` whose variable gets a new value."""
+    kept: list[str] = []
+    for argument in arguments:
+        if kept[-1:] == ["-e"] and argument.partition("=")[0] in settings:
+            kept.pop()
+        else:
+            kept.append(argument)
+    return kept
 
 
 def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) -> list[str] | None:

@@ -123,7 +123,7 @@ def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[Summ
 
     rows = [SummaryRow("Result", outcome), SummaryRow("Error", message)]
     for problem in [*refusals, *(failure.get("reasons") or [])]:
-        if isinstance(problem, t.Mapping) and problem.get("message", "") not in message:
+        if isinstance(problem, t.Mapping) and not _is_same_problem(problem.get("message", ""), message):
             hint = problem.get("hint") or ""
             rows.append(
                 SummaryRow(
@@ -131,6 +131,11 @@ def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[Summ
                 )
             )
     return rows
+
+
+def _is_same_problem(text: str, error: str) -> bool:
+    """Return whether one message quotes the other, as happens when two checks report the same finding."""
+    return text in error or (bool(error) and error in text)
 
 
 def _has_changed(results: t.Iterable[Result]) -> bool:

@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
+from ..untrusted import parse_json_object
 from .model import Member, Observation, Pod, Reason, StatefulSetView
 from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
 
@@ -149,10 +151,20 @@ def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[
     if SCALING_ANNOTATION in annotations:
         yield Reason("scale_unfinished", "A scaling operation was started and has not finished.")
     if FENCED_ANNOTATION in annotations:
-        yield Reason(
-            "member_fenced",
-            "A member is fenced (kept from starting), so the cluster cannot afford to lose another member.",
+        member = _name_fenced_member(annotations[FENCED_ANNOTATION])
+        text = (
+            f"{member} is fenced (kept from starting), so the cluster cannot afford to lose another member."
         )
+        yield Reason("member_fenced", text)
+
+
+def _name_fenced_member(annotation: str) -> str:
+    """Return the subject of a message about the member that the annotation names, even if it is damaged."""
+    with contextlib.suppress(ValueError):
+        ordinal = parse_json_object(annotation).get("ordinal")
+        if type(ordinal) is int:
+            return f"Member {ordinal}"
+    return "A member"
 
 
 def find_restart_obstacle(member: Member, observation: Observation) -> str:

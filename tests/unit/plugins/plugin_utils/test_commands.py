@@ -70,6 +70,14 @@ def test_status_is_repeated_only_with_a_variable_that_it_reads(setting, count):
     )
 
 
+def test_a_repeated_run_sets_a_changed_variable_only_once():
+    target = commands.ClusterArguments(
+        {}, rerun_arguments=["-e", "pc_replicas=1", "-e", "@vars.yml", "--check"]
+    )
+    command = commands.build_rerun_command(target, "scale", {"pc_replicas": "3"})
+    assert command.endswith(".scale -e @vars.yml --check -e pc_replicas=3")
+
+
 def test_a_value_is_neither_shell_syntax_nor_a_template():
     target = commands.ClusterArguments(
         {"pc_context": "a b;'c", "pc_name": "{{ x }}"}, inventories=["my hosts"]

@@ -71,6 +71,12 @@ def test_every_failed_precondition_is_shown_once():
     assert texts(rows, "Error") + texts(rows, "Also") == ["One.", "b: Two."]
 
 
+def test_a_second_check_that_quotes_the_error_is_not_shown():
+    refusals = [{"reason": "a", "message": "One."}, {"reason": "a", "message": "Cannot restart: One."}]
+    rows = summarize("restart", {"failed": True, "reason": "a", "msg": "One. 1 more.", "refusals": refusals})
+    assert texts(rows, "Error") + texts(rows, "Also") == ["One."]
+
+
 def test_a_planned_restore_offers_the_confirmation_of_that_backup():
     command = summarize("restore", {"state": "planned", "backup": {"id": "b1"}})[-1].text
     assert command.endswith("-e pc_confirm=pc -e pc_backup_id=b1 -e pc_confirm_backup=b1")

@@ -7,7 +7,11 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import (
+    check_unfinished_operations,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    FENCED_ANNOTATION,
     filter_cluster_pvcs,
     find_data_pvc_template,
 )
@@ -76,3 +80,12 @@ OURS: list[tuple[str, Object, Object | None, list[Object], bool]] = [
 @pytest.mark.parametrize("found, live, pods, ours", [o[1:] for o in OURS], ids=[o[0] for o in OURS])
 def test_which_claims_are_a_sets(found: Object, live: Object | None, pods: list[Object], ours: bool) -> None:
     assert filter_cluster_pvcs([found], "pc", live, pods) == ([found] if ours else [])
+
+
+@pytest.mark.parametrize(
+    "annotation, subject",
+    [('{"ordinal": 2}', "Member 2"), ('{"ordinal": "x"}', "A member"), ("[", "A member")],
+)
+def test_the_finding_about_a_fence_names_the_member(annotation, subject):
+    (reason,) = check_unfinished_operations({FENCED_ANNOTATION: annotation})
+    assert reason.code == "member_fenced" and reason.message.startswith(subject)
