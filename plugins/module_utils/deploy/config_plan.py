@@ -40,7 +40,7 @@ def resolve_mounted_config(
             f"ConfigMap {cluster.config_map_name} has no file {cluster.profile.config_file}, because it was"
             f" created for profile {matching_profiles[0]}."
         )
-        hint = f"First run the ``config`` role with profile {cluster.profile.name} to update the ConfigMap."
+        hint = f"First run the config role with profile {cluster.profile.name} to update the ConfigMap."
         raise Refused("config_missing", text, hint)
     return name, config_map.get("data", {})
 
@@ -201,6 +201,6 @@ def _resolve_config_map_name(cluster: ClusterSpec, sts_options: Options, facts: 
     if not sts_options["config_versioned"]:
         return cluster.config_map_name
     if facts.config_map is None:
-        hint = "Run the ``config`` role, which creates the ConfigMap, before the ``statefulset`` role."
+        hint = "Run the config role, which creates the ConfigMap, before the statefulset role."
         raise Refused("config_missing", f"ConfigMap {cluster.config_map_name} does not exist.", hint)
     return render.build_versioned_config_map_name(cluster, facts.config_map.get("data", {}))

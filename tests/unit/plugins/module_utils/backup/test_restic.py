@@ -37,7 +37,7 @@ class Says:
         self.output = json.dumps(log)
         self.args: list[str] = []
 
-    def run_checked(self, task: DataMoverTask, _told: t.Callable[[str], str] | None = None) -> JobResult:
+    def run_or_raise(self, task: DataMoverTask, _told: t.Callable[[str], str] | None = None) -> JobResult:
         self.args += task.args
         return JobResult(0, self.output, 0.0)
 

@@ -104,7 +104,7 @@ def test_members_on_different_revisions_are_not_taken_over(of_the_last: str) -> 
     with pytest.raises(Refused) as refused:
         take(NEW, dataclasses.replace(FACTS, orphaned_pods=mixed))
     assert refused.value.reason == "members_orphaned" and mentions(
-        refused.value.hint, "pc_image=r/pc:0.4.0", "destroy"
+        refused.value.hint, "pc_image=r/pc:0.4.0", "robustmq.placement_center.destroy"
     )
 
 

@@ -61,7 +61,7 @@ class Lease:
     """A Lease that somebody else may have."""
 
     def __init__(self, held: bool = True, lost: str = "") -> None:
-        self.has_lease, self.lease_lost_to, self.taken = held, lost, 0
+        self.has_lease, self.lease_loss_description, self.taken = held, lost, 0
 
     def take_lease(self) -> None:
         self.taken += 1

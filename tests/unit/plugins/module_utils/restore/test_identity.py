@@ -64,7 +64,7 @@ class Runner:
 
     mover = Mover()
 
-    def run_checked(self, _task: object) -> t.Any:
+    def run_or_raise(self, _task: object) -> t.Any:
         return Ended(TEXT)
 
 
