@@ -77,6 +77,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
 
     title = "the volume expansion"
     receipt_keys = ("plan", "claims", "template")
+    final_keys = ("claims",)
 
     def __init__(self, ctx: ModuleContext, options: ExpandOptions) -> None:
         super().__init__(RunContext(ctx, "expand"))

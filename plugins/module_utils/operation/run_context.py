@@ -81,7 +81,6 @@ class RunContext(contextlib.ExitStack):
         """The Observer that reads the cluster's state, configured for a run that stops and starts members."""
         ctx = self.ctx
         return ctx.create_observer(
-            measure=ctx.build_health_limits().min_free_percent > 0,
             leaving=members.is_about_to_terminate,
             records_installs=not ctx.check_mode,
         )

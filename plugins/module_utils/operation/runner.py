@@ -54,6 +54,8 @@ class Procedure(abc.ABC, t.Generic[S]):
 
     title: str  # names the operation in a message, such as "the restore"
     receipt_keys: tuple[str, ...] = ()  # the keys of ``result`` that the receipt stores
+    # The keys of ``result`` that describe the end of the run. They are dropped after an error.
+    final_keys: tuple[str, ...] = ()
     # True if only the loop can determine whether a write is needed. The loop then always runs, and takes the
     # Lease before its first write.
     always_loops = False
@@ -150,6 +152,8 @@ def run_procedure(procedure: Procedure[S]) -> Object:
         except PcError as error:
             procedure.changed |= bool(error.partial_result.get("changed"))
             if loop or procedure.changed:
+                for key in procedure.final_keys:
+                    procedure.result.pop(key, None)
                 ending = Ending("failed", str(error), error.reason)
                 _write_receipt_and_event(procedure, ending, started_at, run.kube.now())
                 error.partial_result = {

@@ -58,7 +58,8 @@ def read_step_options(ctx: ModuleContext) -> StepOptions:
 
     The step timeout is increased if a restarted member of this server version needs longer to reconnect.
     """
-    timing = StepOptions(ctx.build_health_limits(), **read_timing_options(ctx.params))
+    limits = replace(ctx.build_health_limits(), min_free_percent=0)  # the observer does not measure volumes
+    timing = StepOptions(limits, **read_timing_options(ctx.params))
     timeout = model.compute_effective_step_timeout(
         timing.step_timeout, ctx.profile.reconnect_seconds, timing.stable_seconds
     )

@@ -173,20 +173,24 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
 
         steps = dead_node.build_plan(state, options, self._member_name)
         self.result |= {"member": self._member_name, "plan": steps, "groups": [], "kept": []}
-        self.result["concerns"] = [self._taint_reminder]
         summary = f"Member {self._member_name} {'would leave' if steps else 'has left'} node {options.node}."
         # In a real run, the replacement that follows reports the steps about messages.
-        preview = {"summary": summary, "plan": [*message_steps, *steps]}
+        preview = {"summary": summary, "plan": [*message_steps, *steps], "concerns": [self._taint_reminder]}
         return Plan(bool(steps), preview, state.observation.evictions_blocked)
 
     def start(self) -> NodeEvacuation:
         """Return the operation that moves the member off the node. The reconcile loop then runs it."""
         return self._evacuation
 
-    def update_result(self, loop_result: LoopResult[DeadNodeState]) -> None:
+    def clean_up(self) -> None:
         """Remind the user to remove the taint, if this run changed anything."""
-        if loop_result.write_count:
+        if self.changed:
             self.run.log(self._taint_reminder)
+            self.result["concerns"] = [self._taint_reminder]
+
+    def update_result(self, loop_result: LoopResult[DeadNodeState]) -> None:
+        """Return the reminder even if an earlier run added the taint."""
+        self.result["concerns"] = [self._taint_reminder]
 
     def describe_end(self, loop_result: LoopResult[DeadNodeState]) -> Ending:
         """Return the successful outcome, with a summary that names the member and the node."""

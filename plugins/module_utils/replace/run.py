@@ -73,6 +73,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
     title = "the replacement"
     receipt_keys = ("member", "plan", "kept", "groups")
+    final_keys = ("kept", "groups")
 
     def __init__(self, ctx: ModuleContext, options: ReplaceOptions, fill_mode: str) -> None:
         run = RunContext(ctx, "replace_member", blocks_evictions=True)

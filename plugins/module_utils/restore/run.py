@@ -111,12 +111,14 @@ class _RestoreProcedure(Procedure[RestoreState]):
         self.result = _build_result(self._plan, self._journal, ended.state.volumes)
 
     def describe_end(self, ended: LoopResult[RestoreState]) -> Ending:
-        """Return the outcome of the restore.
+        """Return the outcome of the restore. After a success, also store the manifest in the namespace.
 
         A rollback counts as a success if the user requested it, and as a failure if an error caused it.
         """
         backup_id, cause = self._journal.backup, ended.rollback_cause
         if ended.action.state == DONE:
+            # Do this before the receipt is written, because a repeated run would not get this far again.
+            self.add_concerns(_store_backup_manifest_in_namespace(self._ctx, self._plan))
             return Ending(DONE, f"The cluster was restored from backup {backup_id}.")
 
         self.result |= {"lost": [], "kept": [], "members": self._journal.before or 0}
@@ -139,13 +141,9 @@ class _RestoreProcedure(Procedure[RestoreState]):
         self.result["concerns"] += _format_warnings(concerns)
 
     def follow_up(self, ended: LoopResult[RestoreState]) -> None:
-        """After a successful restore, annotate the new PVCs and store the backup manifest in the namespace.
-
-        The manifest is stored only if the namespace does not have it yet.
-        """
+        """After a successful restore, annotate the new PVCs."""
         if ended.action.state == DONE:
             ctx = self._ctx
-            self.add_concerns(_store_backup_manifest_in_namespace(ctx, self._plan))
             self.add_concerns(
                 data_annotations_act.try_annotate_new_pvcs(
                     ctx.create_observer(find_server_profile(ctx, self._plan.manifest))

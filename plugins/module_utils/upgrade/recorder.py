@@ -54,8 +54,8 @@ class UpgradeRecorder:
 
     @property
     def receipt(self) -> dict[str, t.Any]:
-        """The receipt (operation record) so far, with its warnings. Empty until a member is restarted."""
-        if not self._receipt.steps:
+        """The receipt (operation record) with its warnings. Empty until it has a step or is finished."""
+        if not self._receipt.steps and self._receipt.ended is None:
             return {}
         return {
             **receipt.convert_receipt_to_dict(self._receipt),

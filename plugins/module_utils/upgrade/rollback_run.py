@@ -17,7 +17,12 @@ from ..operation.run_context import run_with_lease
 from ..server import versions
 from . import stage
 from .pull import pre_pull_rollback_image
-from .run import build_nothing_to_roll_back_result, build_upgrade_options, run_rollout
+from .run import (
+    build_nothing_to_roll_back_result,
+    build_upgrade_options,
+    run_rollout,
+    validate_timing_options,
+)
 
 
 def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -82,6 +87,7 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
             "next_action": "stage" if staged.changed else "step",
             **details,
         }
+    validate_timing_options(ctx)
     if staged.changed:
         log = ctx.progress.log
         with run_with_lease(ctx, "rollback"):

@@ -175,7 +175,8 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._build_options = build_options
         self._running_state = state
         self._restart_plan = restart_plan
-        self._observer = replace(self.run.observer, restart_pod_uids=restart_plan.pod_uids)
+        measure = ctx.params["min_free_percent"] > 0
+        self._observer = replace(self.run.observer, measure=measure, restart_pod_uids=restart_plan.pod_uids)
         self._recorder = UpgradeRecorder(self.run)
         self.watchers = [self._recorder]
         self._final_state = ""

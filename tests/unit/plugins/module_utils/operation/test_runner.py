@@ -204,6 +204,14 @@ def test_a_receipt_that_cannot_be_stored_is_a_warning_and_hides_no_failure():
     assert (error.reason, len(error.partial_result["concerns"])) == ("invalid_object", 2)
 
 
+def test_an_error_drops_the_values_that_describe_the_end_of_the_run():
+    kube = FakeKube()
+    procedure = Scripted(kube, [WRITE, InvalidObject("No.")])
+    procedure.final_keys = ("plan",)
+    assert "plan" not in run_to_failure(procedure).partial_result
+    assert kube.read_receipt()["facts"] == {}
+
+
 def test_a_stop_returns_all_its_reasons():
     error = run_to_failure(Scripted(FakeKube(), [STOP]))
     assert error.partial_result["state"] == "held" and str(error) == "The test stopped: It lags."
