@@ -17,8 +17,8 @@
   pre_tasks:
     - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
-    - name: Check the earlier waves, if the play is for several clusters
-      ansible.builtin.import_tasks: "tasks/{{ 'wave_guard' if query('ansible.builtin.varnames', '^pc_hosts$') else 'nothing' }}.yml"
+    - name: Check that no cluster failed in an earlier wave
+      ansible.builtin.include_tasks: "tasks/{{ 'wave_guard' if ansible_play_hosts_all | difference(ansible_play_hosts) else 'nothing' }}.yml"
     # These imports only load options, because all parts are planned together before any part is written.
     - name: Load the StorageClass options
       ansible.builtin.import_role: {name: robustmq.placement_center.storage, tasks_from: options, public: true}
@@ -36,3 +36,6 @@
         preflight_storage: "{{ storage_options if pc_shared_managed else omit }}"
         preflight_config: "{{ config_options }}"
         preflight_statefulset: "{{ statefulset_options }}"
+  tasks:
+    - name: Check the deletion protection in check mode
+      ansible.builtin.import_tasks: "tasks/{{ 'check_protection' if ansible_check_mode else 'nothing' }}.yml"

@@ -17,7 +17,7 @@
   pre_tasks:
     - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
-    - name: Check the earlier waves, if the play is for several clusters
-      ansible.builtin.import_tasks: "tasks/{{ 'wave_guard' if query('ansible.builtin.varnames', '^pc_hosts$') else 'nothing' }}.yml"
+    - name: Check that no cluster failed in an earlier wave
+      ansible.builtin.include_tasks: "tasks/{{ 'wave_guard' if ansible_play_hosts_all | difference(ansible_play_hosts) else 'nothing' }}.yml"
   roles:
     - role: robustmq.placement_center.upgrade

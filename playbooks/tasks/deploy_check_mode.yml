@@ -8,10 +8,3 @@
     statefulset_applied: {changed: false, skipped: true}
     statefulset_staged: {changed: false, skipped: true}
     statefulset_health: {changed: false, skipped: true}
-
-- name: Check that the deletion protection can be created
-  robustmq.placement_center.pc_protect:
-    namespace: "{{ statefulset_namespace }}"
-    name: "{{ statefulset_name }}"
-    users: "{{ statefulset_protect_users }}"
-  when: statefulset_protect

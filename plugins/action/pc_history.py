@@ -22,7 +22,7 @@ class ActionModule(normal.ActionModule):
         if self._task.args.get("show"):
             for line in result.get("table", []):
                 terminal.print_line(line)
-        if terminal.is_in_collection_role(self._task):
+        if terminal.is_followed_by_summary(self._task, task_vars or {}):
             return terminal.shorten_failure_output(
                 self._task, result, (task_vars or {}).get("inventory_hostname", "")
             )

@@ -41,7 +41,9 @@ class ActionModule(ActionBase):
         if options["fail"] is not None:
             reasons = (each.get("reason") for each in options["results"] if each.get("failed"))
             failure = {**result, "failed": True, "msg": options["fail"], "reason": next(reasons, None) or ""}
-            return terminal.shorten_failure_output(self._task, failure, host)
+            if terminal.is_followed_by_summary(self._task, variables):
+                return terminal.shorten_failure_output(self._task, failure, host)
+            return failure
 
         # The outer role's summary includes the results of a role that it has included.
         parents = variables.get("ansible_parent_role_names") or ()
@@ -55,7 +57,9 @@ class ActionModule(ActionBase):
         )
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))
         subject = " for ".join(filter(None, (options["operation"], cluster)))
-        terminal.print_summary(f"{subject} (host {host})", run_summary.build_summary_rows(run))
+        # Another host's failure can cut this host's role short, and the results would not show that.
+        if not (self._task.any_errors_fatal and len(variables.get("ansible_play_batch") or ()) > 1):
+            terminal.print_summary(f"{subject} (host {host})", run_summary.build_summary_rows(run))
         if options["data"]:
             return {**result, **options["data"], "_ansible_verbose_always": True}
         return result
@@ -65,10 +69,12 @@ class ActionModule(ActionBase):
     ) -> commands.ClusterArguments:
         connection = self._read_connection_options()
         kubeconfig = connection["kubeconfig"]
-        if isinstance(kubeconfig, t.Mapping):
+        if isinstance(kubeconfig, t.Mapping) or "\n" in str(kubeconfig):
             # The content is secret. Name the vault file that it came from, or else leave a placeholder.
             source = self._templar.template(variables.get("pc_shared_kubeconfig", ""))
-            kubeconfig = source if source and isinstance(source, str) else "KUBECONFIG_FILE"
+            kubeconfig = (
+                source if source and isinstance(source, str) and "\n" not in source else "KUBECONFIG_FILE"
+            )
         elif kubeconfig == os.environ.get("KUBECONFIG"):
             kubeconfig = ""
 
@@ -93,13 +99,16 @@ class ActionModule(ActionBase):
 
     def _read_connection_options(self) -> dict[str, t.Any]:
         """Return the kubeconfig, context and host that the collection's modules get in this play."""
-        groups = ("group/kubernetes.core.k8s", f"group/{commands.COLLECTION}.all")
         defaults: dict[str, t.Any] = {}
         for entry in self._task.module_defaults or ():
-            for group in groups:
-                defaults |= self._templar.template(entry.get(group) or {})
+            defaults |= self._templar.template(entry.get(f"group/{commands.COLLECTION}.all") or {})
+        task_environment: dict[str, t.Any] = {}
+        self._compute_environment_string(task_environment)
+        environment = {**os.environ, **task_environment}
+
         names = ("kubeconfig", "context", "host")
-        return {name: defaults.get(name) or os.environ.get(f"K8S_AUTH_{name.upper()}") for name in names}
+        options = {name: defaults.get(name) or environment.get(f"K8S_AUTH_{name.upper()}") for name in names}
+        return {**options, "kubeconfig": options["kubeconfig"] or task_environment.get("KUBECONFIG")}
 
     def _is_playbook_run_directly(self, playbook: str) -> bool:
         """Return whether this playbook is the only one on the ansible-playbook command line.

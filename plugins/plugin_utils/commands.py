@@ -119,7 +119,11 @@ def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) ->
         for name, value in entry.items():
             if name in TARGET_VARIABLES:
                 continue
-            text = format_extra_var(name, value) if isinstance(value, str) else json.dumps({name: value})
+            text = (
+                format_extra_var(name, value)
+                if isinstance(value, str)
+                else json.dumps({name: value}, default=str)
+            )
             if (
                 not name.startswith("pc_")
                 or name in SENSITIVE_VARIABLES

@@ -47,7 +47,7 @@ class ProgressAction(ActionBase):
             finally:
                 ended.set()
                 reader.join()
-        if terminal.is_in_collection_role(self._task):
+        if terminal.is_followed_by_summary(self._task, task_vars or {}):
             return terminal.shorten_failure_output(
                 self._task, result, (task_vars or {}).get("inventory_hostname", "")
             )

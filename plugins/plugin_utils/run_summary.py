@@ -64,13 +64,15 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
     """Return the rows of a playbook's final summary: result, impact, warnings and next step."""
     results = [result for result in run.results if result and not result.get("skipped")] or [NO_RESULT]
     failure = next((result for result in results if result.get("failed")), None)
+    if failure:  # later tasks did not run, so their results are from an earlier run of the role
+        results = results[: results.index(failure) + 1]
     warnings = list(dict.fromkeys(text for result in results for text in _list_warnings(result)))
 
     rows = _describe_failure(failure, results) if failure else _describe_success(run, results)
     rows += [SummaryRow("Note", note) for note in run.notes if note]
     for result in results:
         rows += _describe_duration_and_data_impact(
-            result, is_plan=run.check_mode or result.get("state") == "planned"
+            result, is_plan=run.check_mode or result.get("state") in ("planned", "held")
         )
     rows += [SummaryRow("Warning", text) for text in warnings]
 
@@ -121,7 +123,11 @@ def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[Summ
     if refusals and message.startswith(refusals[0]["message"]):
         message = refusals[0]["message"]  # without the reference to the other refusals, which follow
 
-    rows = [SummaryRow("Result", outcome), SummaryRow("Error", message)]
+    completed = [
+        result["summary"] for result in results[:-1] if result.get("changed") and result.get("summary")
+    ]
+    rows = [SummaryRow("Result", outcome), *(SummaryRow("Done", text) for text in completed)]
+    rows.append(SummaryRow("Error", message))
     for problem in [*refusals, *(failure.get("reasons") or [])]:
         if isinstance(problem, t.Mapping) and not _is_same_problem(problem.get("message", ""), message):
             hint = problem.get("hint") or ""

@@ -47,9 +47,13 @@ def print_summary(subject: str, rows: t.Iterable[run_summary.SummaryRow]) -> Non
     Display().display("\n".join(lines), stderr=get_stdout_callback() in JSON_CALLBACKS)
 
 
-def is_in_collection_role(task: t.Any) -> bool:
-    """Return whether the task is in a role of this collection, which always prints a final summary."""
-    return task._role is not None and task._role.get_name().startswith(f"{COLLECTION}.")
+def is_followed_by_summary(task: t.Any, task_vars: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a role of this collection will print the task's failure in its summary."""
+    if task._role is None or not task._role.get_name().startswith(f"{COLLECTION}."):
+        return False
+    parents = task_vars.get("ansible_parent_role_names") or ()
+    runs_main_tasks = task._role._from_files.get("tasks") in (None, "main", "main.yml")
+    return runs_main_tasks or any(name.startswith(f"{COLLECTION}.") for name in parents)
 
 
 def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> dict[str, t.Any]:
@@ -61,13 +65,17 @@ def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> 
     Ansible takes the ``[ERROR]`` line from ``exception``, so this function puts the notice there. Ansible
     omits the dump for a loop that has ``results``, so this function marks the task as a loop.
 
-    No other key changes, so ``register``, ``rescue`` and other callbacks get the full result. With ``-v`` or
-    a JSON callback, the result is returned unchanged.
+    No other key changes, so ``register``, ``rescue`` and other callbacks get the full result. With ``-v``, a
+    JSON or JUnit callback, ``ignore_errors`` or ``any_errors_fatal``, the result is returned unchanged.
     """
     is_expected_failure = result.get("failed") and result.get("reason")
     if not is_expected_failure or ErrorSummary is None or task.loop or task.no_log:
         return result
-    if Display().verbosity or get_stdout_callback() in JSON_CALLBACKS:
+    # A summary shows only the first failure, and any_errors_fatal can end the play before the summary.
+    if task.ignore_errors or task.any_errors_fatal:
+        return result
+    writes_junit = any(name.endswith("junit") for name in constants.CALLBACKS_ENABLED)
+    if Display().verbosity or get_stdout_callback() in JSON_CALLBACKS or writes_junit:
         return result
 
     task.loop = [host]

@@ -35,12 +35,15 @@
       register: recover_result
 
     - name: Run the remaining recovery steps
-      ansible.builtin.include_tasks: "{{ recover_step }}.yml"
-      loop: >-
-        {{ ['reset'] + ['drill', 'restore', 'rollback', 'expand'] | select('in', recover_result.then) | list }}
+      ansible.builtin.include_tasks: "{{ recover_step.0 }}.yml"
+      # Each item carries the whole list. Otherwise Ansible merges the lists of several hosts and can reorder the steps.
+      loop: "{{ recover_steps | product([recover_steps]) | list }}"
       loop_control:
         loop_var: recover_step
-        extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
+        label: "{{ recover_step.0 }}"
+      vars:
+        recover_steps: >-
+          {{ ['reset'] + ['drill', 'restore', 'rollback', 'expand'] | select('in', recover_result.then) | list }}
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:

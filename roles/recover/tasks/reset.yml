@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Mark the optional steps as skipped until they run
+- name: Clear the results of an earlier run of this role
   ansible.builtin.set_fact:
     recover_drilled: {changed: false, skipped: true}
     recover_restored: {changed: false, skipped: true}

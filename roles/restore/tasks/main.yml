@@ -38,14 +38,17 @@
           register: restore_result
       always:
         - name: Run the steps that follow the restore
-          ansible.builtin.include_tasks: "{{ restore_step }}.yml"
-          loop: >-
-            {{ ['record']
-               + (['wait'] if restore_result.members | default(0) > 0 else [])
-               + (['backup'] if restore_backs_up else []) }}
+          ansible.builtin.include_tasks: "{{ restore_step.0 }}.yml"
+          # Each item carries the whole list. Otherwise Ansible merges the lists of several hosts and can reorder the steps.
+          loop: "{{ restore_steps | product([restore_steps]) | list }}"
           loop_control:
             loop_var: restore_step
-            extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
+            label: "{{ restore_step.0 }}"
+          vars:
+            restore_steps: >-
+              {{ ['record']
+                 + (['wait'] if restore_result.members | default(0) > 0 else [])
+                 + (['backup'] if restore_backs_up else []) }}
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
@@ -58,4 +61,6 @@
         operation: restore
         namespace: "{{ restore_namespace }}"
         name: "{{ restore_name }}"
-        results: "{{ [backup_made | default({}) if restore_backs_up else {}] + restore_results }}"
+        results: "{{ restore_results + [restore_backup] if restore_backup is failed else [restore_backup] + restore_results }}"
+      vars:
+        restore_backup: "{{ backup_made | default({}) if restore_backs_up else {} }}"

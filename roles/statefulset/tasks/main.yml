@@ -20,31 +20,43 @@
       Created random administrator credentials in Secret {{ statefulset_applied.admin_secret.name | default('') }} in namespace
       {{ statefulset_namespace }}, with the keys username, password and jwt_secret.
   block:
-    - name: Mark the optional steps as skipped until they run
-      ansible.builtin.set_fact:
-        statefulset_protected: {changed: false, skipped: true}
-        statefulset_staged: {changed: false, skipped: true}
-        statefulset_health: {changed: false, skipped: true}
-        statefulset_recorded: {changed: false, skipped: true}
-
-    - name: Select the steps that create or update the objects
+    - name: Select the preparatory steps
       ansible.builtin.include_tasks: "{{ statefulset_step }}.yml"
       loop: >-
-        {{ (['check_protection'] if statefulset_protect | robustmq.placement_center.given(false) else []) + ['apply'] }}
+        {{ ['reset'] + (['check_protection'] if statefulset_protect | robustmq.placement_center.given(false) else []) }}
       loop_control:
         loop_var: statefulset_step
-        extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
+
+    - name: Create or update the cluster's objects
+      robustmq.placement_center.pc_apply:
+        namespace: "{{ statefulset_namespace }}"
+        name: "{{ statefulset_name }}"
+        profile: "{{ statefulset_profile }}"
+        replicas: "{{ statefulset_replicas | default(omit) }}"
+        cluster_domain: "{{ statefulset_cluster_domain }}"
+        storage: "{{ statefulset_storage | default(omit) }}"
+        config: "{{ statefulset_config | default(omit) }}"
+        statefulset: "{{ statefulset_options }}"
+        force: "{{ statefulset_force }}"
+        adopt: "{{ statefulset_adopt }}"
+        stage: true
+        wait_timeout: 0  # the members of a new cluster are started below, where a failure leaves evidence
+        record_claims: true  # a claim in the place of a recorded one is accepted before health is asked for
+      register: statefulset_applied
 
     - name: Select the remaining steps
-      ansible.builtin.include_tasks: "{{ statefulset_step }}.yml"
-      loop: >-
-        {{ (['update'] if statefulset_applied.template else [])
-           + ([] if ansible_check_mode else ['wait'])
-           + (['record_pvcs'] if not ansible_check_mode and statefulset_applied.unguarded + statefulset_applied.unrecorded else [])
-           + (['protect'] if statefulset_protect | robustmq.placement_center.given(false) else []) }}
+      ansible.builtin.include_tasks: "{{ statefulset_step.0 }}.yml"
+      # Each item carries the whole list. Otherwise Ansible merges the lists of several hosts and can reorder the steps.
+      loop: "{{ statefulset_steps | product([statefulset_steps]) | list }}"
       loop_control:
         loop_var: statefulset_step
-        extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
+        label: "{{ statefulset_step.0 }}"
+      vars:
+        statefulset_steps: >-
+          {{ (['update'] if statefulset_applied.template else [])
+             + ([] if ansible_check_mode else ['wait'])
+             + (['record_pvcs'] if not ansible_check_mode and statefulset_applied.unguarded + statefulset_applied.unrecorded else [])
+             + (['protect'] if statefulset_protect | robustmq.placement_center.given(false) else []) }}
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:

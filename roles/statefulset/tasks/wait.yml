@@ -4,12 +4,15 @@
 - name: Wait for the members and handle a failure
   block:
     - name: Select the steps that wait for the members
-      ansible.builtin.include_tasks: "{{ statefulset_wait_step }}.yml"
-      loop: >-
-        {{ (['bootstrap'] if statefulset_applied.bootstrapping else []) + ['health'] }}
+      ansible.builtin.include_tasks: "{{ statefulset_wait_step.0 }}.yml"
+      # Each item carries the whole list. Otherwise Ansible merges the lists of several hosts and can reorder the steps.
+      loop: "{{ statefulset_wait_steps | product([statefulset_wait_steps]) | list }}"
       loop_control:
         loop_var: statefulset_wait_step
-        extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
+        label: "{{ statefulset_wait_step.0 }}"
+      vars:
+        statefulset_wait_steps: >-
+          {{ (['bootstrap'] if statefulset_applied.bootstrapping else []) + ['health'] }}
   rescue:
     - name: Collect a support bundle
       ansible.builtin.include_role:

@@ -4,7 +4,7 @@
 - name: Check the cluster and report the result
   vars:
     status_results:  # the outcome is the first failure, or else the last result
-      - "{{ status_placement | default({}) }}"
+      - "{{ {} if status_health | default({}) is failed else status_placement | default({}) }}"
       - "{{ status_health | default({}) }}"
     status_data: >-
       {{ {'status_health': status_health | default({})}

@@ -73,6 +73,37 @@ def test_a_rescue_around_a_role_gets_the_full_result(cluster: Cluster) -> None:
     assert run.returncode == 0 and "rescued=1" in run.stdout, run.stdout
 
 
+@pytest.mark.parametrize(
+    "keywords, role_options",
+    [({"ignore_errors": True}, {}), ({"any_errors_fatal": True}, {}), ({}, {"tasks_from": "steps"})],
+)
+def test_a_failure_that_no_summary_may_show_keeps_ansibles_own_output(cluster, keywords, role_options):
+    task = {
+        "include_role": {"name": f"{COLLECTION}.upgrade", **role_options},
+        "vars": {"upgrade_namespace": cluster.namespace, "upgrade_evidence": False},
+    }
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [task], **keywords}
+    run = playbook_runs.run(["ansible-playbook", "/dev/stdin"], {}, json.dumps([play]))
+    assert "FAILED! =>" in run.stdout and "set_missing" in run.stdout, run.stdout
+    assert "The summary has the details" not in run.stdout
+
+
+def test_no_wave_starts_after_a_failure_if_an_outer_import_sets_the_hosts(running, tmp_path):
+    namespaces = {"bad": f"{running.namespace}-none", "good": running.namespace, "later": running.namespace}
+    hosts = {host: {"pc_namespace": namespace} for host, namespace in namespaces.items()}
+    variables = {"pc_hosts": "all", "pc_serial": 2, "pc_stable_seconds": 1, "pc_receipt_dest": str(tmp_path)}
+    files = {
+        "hosts.yml": {"all": {"hosts": hosts}},
+        "fleet.yml": [{"import_playbook": f"{COLLECTION}.upgrade"}],
+        "site.yml": [{"import_playbook": "fleet.yml", "vars": variables}],
+    }
+    for name, content in files.items():
+        (tmp_path / name).write_text(json.dumps(content))
+    run = playbook_runs.run(["ansible-playbook", "-i", f"{tmp_path}/hosts.yml", f"{tmp_path}/site.yml"], {})
+    assert "(host bad)" in run.stdout and "(host good)" in run.stdout, run.stdout + run.stderr
+    assert run.returncode == 2 and "(host later)" not in run.stdout, run.stdout
+
+
 def test_each_host_of_a_fleet_has_its_summary(cluster: Cluster) -> None:
     run = cluster.play("status", "-i", "one,two", pc_hosts="all", pc_must_pass=True)
     for host in ("one", "two"):

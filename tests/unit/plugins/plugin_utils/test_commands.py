@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import datetime
 import pathlib
 import shlex
 
@@ -76,6 +77,11 @@ def test_a_repeated_run_sets_a_changed_variable_only_once():
     )
     command = commands.build_rerun_command(target, "scale", {"pc_replicas": "3"})
     assert command.endswith(".scale -e @vars.yml --check -e pc_replicas=3")
+
+
+def test_a_date_in_a_variable_is_repeated_as_text():
+    arguments = commands.list_rerun_arguments([{"pc_labels": {"release": datetime.date(2026, 1, 1)}}])
+    assert arguments == ["-e", '{"pc_labels": {"release": "2026-01-01"}}']
 
 
 def test_a_value_is_neither_shell_syntax_nor_a_template():

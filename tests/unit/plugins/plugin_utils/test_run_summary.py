@@ -77,6 +77,20 @@ def test_a_second_check_that_quotes_the_error_is_not_shown():
     assert texts(rows, "Error") + texts(rows, "Also") == ["One."]
 
 
+def test_a_failure_shows_what_was_done_before_it_and_nothing_from_an_earlier_run():
+    restored = {"changed": True, "summary": "Restored."}
+    stale = {"changed": True, "receipt_path": "/old.json", "concerns": ["Old."]}
+    rows = summarize("restore", restored, {"failed": True, "reason": "a", "msg": "No backup."}, stale)
+    assert (texts(rows, "Done"), texts(rows, "Error")) == (["Restored."], ["No backup."])
+    assert texts(rows, "Receipt") == texts(rows, "Warning") == []
+
+
+def test_a_stopped_restore_has_not_lost_anything_yet():
+    lost = [{"group": "g", "entries": 3}]
+    rows = summarize("restore", {"failed": True, "reason": "a", "msg": "No.", "state": "held", "lost": lost})
+    assert texts(rows, "Would lose") and not texts(rows, "Data lost")
+
+
 def test_a_planned_restore_offers_the_confirmation_of_that_backup():
     command = summarize("restore", {"state": "planned", "backup": {"id": "b1"}})[-1].text
     assert command.endswith("-e pc_confirm=pc -e pc_backup_id=b1 -e pc_confirm_backup=b1")
