@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The context that every module's ``work`` function receives."""
+"""The context that the implementation of every module receives."""
 
 from __future__ import annotations
 
