@@ -9,3 +9,4 @@ minor_changes:
   - modules - messages no longer contain reStructuredText backticks. A failure lists the quoted parts of its hint in ``hint_literals``.
 bugfixes:
   - playbooks - ``ansible-playbook`` no longer hangs when the program that reads its output exits, as ``grep -q`` and ``head`` do.
+  - playbooks - progress lines now appear while a task runs when the output goes to a pipe or a file, as in a CI log. Before, they appeared only after the task.

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import io
 import os
 import sys
 import typing as t
@@ -83,6 +84,15 @@ def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> 
     return {**result, "results": [], "exception": ErrorSummary(event=Event(msg=notice))}
 
 
+def _flush_each_line() -> None:
+    """Make progress lines appear at once when stdout is a pipe or a file, as in a CI log or with ``tee``.
+
+    Ansible does not flush its output, so Python would hold the lines back until the next task starts.
+    """
+    if isinstance(sys.stdout, io.TextIOWrapper):
+        sys.stdout.reconfigure(line_buffering=True)
+
+
 def _discard_output_after_broken_pipe() -> None:
     """Keep ansible-playbook running when the reader of its output exits, as ``grep -q`` and ``head`` do.
 
@@ -103,5 +113,6 @@ def _discard_output_after_broken_pipe() -> None:
 
 
 # Ansible's main process imports an action plugin before it starts the task's worker, but calls none of its
-# methods. The import is therefore the only chance to protect that process.
+# methods. The import is therefore the only chance to set up that process.
+_flush_each_line()
 _discard_output_after_broken_pipe()

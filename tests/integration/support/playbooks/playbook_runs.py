@@ -40,6 +40,7 @@ def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:
         "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
         "ANSIBLE_CONFIG": str(HERE / "ansible.cfg"),
         "ANSIBLE_NOCOLOR": "1",
+        "PYTHONUNBUFFERED": "",  # Most users do not set it, and it would hide output that comes late.
         **env,
     }
 
