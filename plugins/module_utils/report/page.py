@@ -95,7 +95,8 @@ PAGE_TEMPLATE = """\
 <section aria-labelledby="all">
 <h2 id="all">Operations</h2>
 <table{% if overview.is_too_wide %} class="crowded"{% endif %} aria-labelledby="all">
-<thead><tr><th scope="col">Operation</th><th scope="col">State</th>{% for column in overview.columns %}<th scope="col">{{ column }}</th>{% endfor %}</tr></thead>
+<thead><tr><th scope="col">Operation</th><th scope="col">State</th>
+{%- for column in overview.columns %}<th scope="col">{{ column }}</th>{% endfor %}</tr></thead>
 <tbody>
 {% for op in operations %}
 <tr><th scope="row"><a href="#{{ op.id }}">{{ op.title }}</a></th><td data-name="State">{{ badge(*op.badge) }}</td>
