@@ -162,7 +162,7 @@ def _name_fenced_member(annotation: str) -> str:
     """Return the subject of a message about the member that the annotation names, even if it is damaged."""
     with contextlib.suppress(ValueError):
         ordinal = parse_json_object(annotation).get("ordinal")
-        if type(ordinal) is int:
+        if isinstance(ordinal, int) and not isinstance(ordinal, bool):
             return f"Member {ordinal}"
     return "A member"
 

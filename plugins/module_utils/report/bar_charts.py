@@ -42,8 +42,8 @@ def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) 
     """
     shapes: list[Shape] = [draw_truncated_label(0, y + 15, heading, NORMAL_FONT_SIZE, "strong", width)]
     y += 24
-    names = [truncate_with_ellipsis(bar.name, SMALL_FONT_SIZE, width - 8) for bar in bars]
-    value_texts = [truncate_with_ellipsis(bar.value_text, SMALL_FONT_SIZE, width / 2) for bar in bars]
+    names = [truncate_with_ellipsis(row.name, SMALL_FONT_SIZE, width - 8) for row in bars]
+    value_texts = [truncate_with_ellipsis(row.value_text, SMALL_FONT_SIZE, width / 2) for row in bars]
 
     left = max(60.0, *map(estimate_text_width, names)) + 12
     is_stacked = left > width / 3  # long names go above their bars
@@ -51,9 +51,9 @@ def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) 
         left = 1.0
     value_width = max(map(estimate_text_width, value_texts))
     max_bar_width = max(0.0, width - left - value_width - 12)
-    max_length = max(bar.length for bar in bars) or 1.0
+    max_length = max(row.length for row in bars) or 1.0
 
-    for bar, name, value_text in zip(bars, names, value_texts):
+    for row, name, value_text in zip(bars, names, value_texts):
         if is_stacked:
             shapes.append(Label(0, y + 12, name, SMALL_FONT_SIZE, "soft"))
             y += 18
@@ -61,10 +61,10 @@ def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) 
             shapes.append(Label(0, y + 13, name, SMALL_FONT_SIZE, "soft"))
 
         shapes.append(draw_line(left, y, left, y + ROW_HEIGHT - 4, "edge"))
-        bar_width = max_bar_width * bar.length / max_length
-        if bar.length:
+        bar_width = max_bar_width * row.length / max_length
+        if row.length:
             visible_width = max(1.5, bar_width)
-            shapes.append(Box(left, y + 2, visible_width, ROW_HEIGHT - 8, bar.css_class))
+            shapes.append(Box(left, y + 2, visible_width, ROW_HEIGHT - 8, row.css_class))
         shapes.append(Label(left + bar_width + 8, y + 13, value_text, SMALL_FONT_SIZE, "plain"))
         y += ROW_HEIGHT
     return shapes, y + 10
@@ -108,7 +108,7 @@ def draw_pvc_expansion_chart(operation: OperationReport, width: float) -> Pictur
     bars = [_build_pvc_bar(pvc) for pvc in operation.pvcs]
 
     shapes, bottom = draw_bar_group("Time from resize request to new size", bars, width, 0.0)
-    description = "; ".join(f"{bar.name}: {bar.value_text}" for bar in bars)
+    description = "; ".join(f"{row.name}: {row.value_text}" for row in bars)
     return Picture(
         width,
         bottom,
