@@ -42,6 +42,7 @@ MANIFEST_ANNOTATION = f"{KEY_PREFIX}manifest"  # stores the manifest on a Volume
 STATE_UNFINISHED, STATE_COMPLETE = "unfinished", "complete"
 BACKUP_ID_PATTERN = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}")
 SURVIVOR_KEY = "survivor"  # in a manifest written by ``recover``: the surviving member's ordinal
+UNFINISHED_MANIFEST_SUFFIX = "papers"  # name suffix of the ConfigMap from which Jobs read the manifest
 RESTORE_TEST_FILE = "proof.json"
 GZIP_WBITS = 31  # the zlib ``wbits`` value for data with a gzip header
 MAX_MANIFEST_BYTES = 900_000  # a Kubernetes object is limited to about 1 MB

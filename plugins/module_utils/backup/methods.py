@@ -59,7 +59,7 @@ class BackupMethod(t.Protocol):
         """Store the backup manifest with the data, so that it survives the deletion of the namespace.
 
         If the method sets ``STORES_SEPARATE_COPY``, the caller has already written the manifest to a
-        temporary ConfigMap that Jobs can mount. That ConfigMap is named ``ref.object_name("papers")``.
+        temporary ConfigMap that Jobs can mount. Its name ends in ``manifests.UNFINISHED_MANIFEST_SUFFIX``.
         """
 
     def list_stored_backups(self, kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:

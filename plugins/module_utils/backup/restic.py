@@ -113,8 +113,8 @@ def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signatur
     host = manifest["source"]["claim"]
     tags = ",".join(_build_tags(ref, MANIFEST_TAG))
     args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
-    task = jobs.build_restic_task(ref.object_name("papers"), *args, configmap=ref.object_name("papers"))
-    runner.run_or_raise(task)
+    name = ref.object_name(manifests.UNFINISHED_MANIFEST_SUFFIX)
+    runner.run_or_raise(jobs.build_restic_task(name, *args, configmap=name))
 
 
 def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:

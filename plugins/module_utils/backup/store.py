@@ -37,7 +37,6 @@ INVALID_KEY_HINT = (
     "Restore the signing key Secret from your copy of the key, or set ``pc_backup_signing_key_file`` to a"
     " file that contains the key."
 )
-UNFINISHED_MANIFEST_SUFFIX = "papers"  # name suffix of the ConfigMap from which Jobs read the manifest
 
 
 @dataclass(frozen=True)
@@ -182,7 +181,7 @@ class BackupStore:
             raise Refused("manifest_too_large", text)
 
         name = manifests.build_object_name(
-            self.name, backup_id, "" if finished else UNFINISHED_MANIFEST_SUFFIX
+            self.name, backup_id, "" if finished else manifests.UNFINISHED_MANIFEST_SUFFIX
         )
         labels = {
             **manifests.build_backup_labels(self.name, backup_id),
