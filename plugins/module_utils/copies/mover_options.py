@@ -19,8 +19,9 @@ from ..k8s.security import DEFAULT_RUN_AS_USER, build_helper_pod_security_contex
 from ..timing import STEP_TIMEOUT_SPEC
 from .jobs import DataMoverConfig, extract_ca_certificates, validate_repository
 
-DEFAULT_RESTIC_IMAGE, DEFAULT_RCLONE_IMAGE = "restic/restic:0.18.1", "rclone/rclone:1.76.0"
-
+# CRI-O rejects an image name without a registry if the node has several search registries.
+DEFAULT_RESTIC_IMAGE = "docker.io/restic/restic:0.18.1"
+DEFAULT_RCLONE_IMAGE = "docker.io/rclone/rclone:1.76.0"
 
 RCLONE_SPEC: dict[str, t.Any] = {
     "rclone_image": {"type": "str", "default": DEFAULT_RCLONE_IMAGE},
