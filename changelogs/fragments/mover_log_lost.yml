@@ -1,0 +1,4 @@
+---
+bugfixes:
+  - A data mover pod that is deleted just after it has finished is reported as ``mover_killed``. Its lost log was taken for empty output, which gave
+    ``backup_incomplete`` and advice about file permissions.
