@@ -146,7 +146,7 @@ class Cluster:
     def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> PlaybookResult:
         """Run a playbook of the collection with these variables. ``quick`` adds ``QUICK_VARIABLES``."""
         extra_vars = {"pc_namespace": self.namespace, **(QUICK_VARIABLES if quick else {}), **variables}
-        run = self._run_ansible(
+        run = self.run_ansible(
             ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(extra_vars), *flags]
         )
         # `make test` reads this file to check that every playbook was tested.
@@ -163,11 +163,12 @@ class Cluster:
             "gather_facts": False,
             "tasks": [{f"{COLLECTION}.{name}": {"namespace": self.namespace, **options}}],
         }
-        run = self._run_ansible(["ansible-playbook", *flags, "/dev/stdin"], text=json.dumps([play]))
+        run = self.run_ansible(["ansible-playbook", *flags, "/dev/stdin"], text=json.dumps([play]))
         assert run.tasks, run.output
         return run.tasks[-1]
 
-    def _run_ansible(self, args: list[str], text: str = "") -> PlaybookResult:
+    def run_ansible(self, args: list[str], text: str = "") -> PlaybookResult:
+        """Run an ansible-playbook command line, with ``text`` as its standard input."""
         process = playbook_runs.run(args, {"XDG_STATE_HOME": str(STATE_DIR), **self.env}, text)
         lines = process.stdout.splitlines()
         results = [
