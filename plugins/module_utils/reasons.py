@@ -280,7 +280,9 @@ RULES: t.Mapping[str, Rule] = {
         volume_intact=True,
     ),
     "pod_crashing": Rule(
-        "Before you change anything, read the crashed container's log to find out why it exits.",
+        "Before you change anything, read the crashed container's log to find out why it exits. If only this"
+        " member crashes and its data is damaged, give it a new volume with the"
+        " ``robustmq.placement_center.replace_member`` playbook.",
         fixable_by_new_pod=True,
         is_stuck=True,
     ),
@@ -831,8 +833,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "no_snapshot_class": Rule(
         "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass."
-        " Otherwise choose another ``pc_backup_method`` for backups. To replace a member without snapshots,"
-        " set ``pc_pause_writes`` as the message says."
+        " Otherwise back up to a restic repository: set ``pc_backup_method`` to restic, ``pc_backup_source``"
+        " to cold, and ``pc_backup_repository``. To replace a member without snapshots, set"
+        " ``pc_pause_writes`` as the message says."
     ),
     "retention_delete": Rule(
         "Set whenDeleted and whenScaled to ``Retain`` in the StatefulSet's"

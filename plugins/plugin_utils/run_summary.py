@@ -8,6 +8,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import end_sentence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import get_rule
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
@@ -38,6 +39,7 @@ NEXT_BY_OPERATION = {
     "hibernate": "To start the members again, run the wake playbook.",
     "report": "Open the report in a browser.",
 }
+UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the rollback playbook."
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "pause", "status")
 READ_ONLY = ("history", "status")
 
@@ -208,6 +210,8 @@ def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple
     if reason in NO_CONNECTION or not run.operation:
         return hint or "Correct the error and run the playbook again.", []
 
+    if _is_stopped_by_updated_member(run, failure):
+        hint = f"{hint} {UNDO_UPDATE_ADVICE}"
     named = commands.build_commands_from_hint(
         hint, failure.get("hint_literals") or (), run.target, run.operation
     )
@@ -218,6 +222,16 @@ def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple
     playbook = "evidence" if run.operation == "status" else "status"
     purpose = "To collect a support bundle:" if playbook == "evidence" else "To check the cluster:"
     return f"{end_sentence(hint)} {purpose}".strip(), [commands.build_playbook_command(run.target, playbook)]
+
+
+def _is_stopped_by_updated_member(run: PlaybookRun, failure: Result) -> bool:
+    """Return whether an upgrade stopped at a problem that a rollback may fix, and was not rolled back."""
+    return (
+        run.operation == "upgrade"
+        and failure.get("state") == "held"
+        and get_rule(failure.get("reason") or "").fixable_by_new_pod
+        and not any(run.results[run.results.index(failure) + 1 :])  # the result of an automatic rollback
+    )
 
 
 def _suggest_next_step_after_success(

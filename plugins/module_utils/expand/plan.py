@@ -147,9 +147,11 @@ def _check_storage_classes(state: ExpandState, options: ExpandOptions) -> t.Iter
             )
         elif not expandable:
             text = f"Cannot expand PVC {pvc.name}: it has no StorageClass."
+            hint = "Enlarge the volume with the storage system's own tools."
             if class_name:
                 text = f"StorageClass {class_name} does not allow volume expansion."
-            hint = "Set ``allowVolumeExpansion: true`` on the StorageClass, if its driver can expand volumes."
+                command = f"""kubectl patch storageclass {class_name} -p '{{"allowVolumeExpansion":true}}'"""
+                hint = f"If the CSI driver can expand volumes, run ``{command}``. Then repeat this run."
             yield Refused("not_expandable", text, hint)
 
 

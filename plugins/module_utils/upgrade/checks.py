@@ -24,7 +24,8 @@ def check_external_template_change(observation: Observation, namespace: str) -> 
     if has_mixed_revisions and sts.annotations.get(STAGED_ANNOTATION, "") != sts.template_hash:
         hint = (
             "Finish or undo the other rollout first. To see its revisions, run"
-            f" ``kubectl rollout history statefulset {sts.name} -n {namespace}``."
+            f" ``kubectl rollout history statefulset {sts.name} -n {namespace}``. To undo it, run"
+            f" ``kubectl rollout undo statefulset {sts.name} -n {namespace}``."
         )
         yield Refused(
             "foreign_change",

@@ -53,7 +53,7 @@
         operation: upgrade
         namespace: "{{ upgrade_namespace }}"
         name: "{{ upgrade_name }}"
-        results: "{{ upgrade_results }}"
+        results: "{{ upgrade_results + [upgrade_back if upgrade_steps_failed else {}] }}"
         notes:
           - "{{ upgrade_rollback_note | default('') if upgrade_steps_failed else '' }}"
           - >-

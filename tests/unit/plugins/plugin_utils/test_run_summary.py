@@ -34,6 +34,19 @@ def test_a_backup_has_a_warning_unless_it_is_fully_verified(level, warnings, pla
     assert len(texts(rows, "Warning")) == warnings and list_playbooks(rows) == [playbook]
 
 
+@pytest.mark.parametrize(
+    "reason, after, playbook",
+    [
+        ("pod_crashing", {}, "rollback"),
+        ("pod_crashing", {"changed": True}, "status"),
+        ("would_break_quorum", {}, "status"),
+    ],
+)
+def test_an_upgrade_that_stopped_at_a_broken_member_offers_the_rollback(reason, after, playbook):
+    failure = {"failed": True, "state": "held", "reason": reason, "msg": "Stopped.", "hint": "Read the log."}
+    assert list_playbooks(summarize("upgrade", failure, after)) == [playbook]
+
+
 def test_the_cost_is_shown():
     receipt = {"seconds": 12.34, "totals": {"longest_write_gap_ms": 850}, "writer": {"lost": 2}}
     result = {"receipt": receipt, "kept": [{"volume": "pv-1"}], "lost": [{"group": "g", "entries": 7}]}
