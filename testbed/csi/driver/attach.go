@@ -6,7 +6,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
@@ -17,9 +16,8 @@ const (
 	hostLabel = "kubernetes.io/hostname"
 	zoneLabel = "topology.kubernetes.io/zone"
 
-	// StorageClass parameters: which nodes can access a volume, and how long detaching takes.
-	reachParameter       = "reach"
-	detachDelayParameter = "detachDelay"
+	// reachParameter is the StorageClass parameter that selects which nodes can access a volume.
+	reachParameter = "reach"
 )
 
 // topologyLabels maps each value of the reach parameter to the node label that limits access.
@@ -47,9 +45,14 @@ func (v *volume) topology() []*csi.Topology {
 	return []*csi.Topology{{Segments: v.Place}}
 }
 
-// ControllerPublishVolume attaches a volume to a node. It fails if the volume is attached to
-// another node.
-func (d *driver) ControllerPublishVolume(_ context.Context, req *csi.ControllerPublishVolumeRequest) (*csi.ControllerPublishVolumeResponse, error) {
+// ControllerPublishVolume attaches a volume to a node after the attachDelay of its StorageClass. It
+// fails if the volume is attached to another node.
+func (d *driver) ControllerPublishVolume(ctx context.Context, req *csi.ControllerPublishVolumeRequest) (*csi.ControllerPublishVolumeResponse, error) {
+	if vol, err := d.requireVolume(req.GetVolumeId()); err == nil && vol.Node == "" {
+		if err := d.delays.wait(ctx, attachDelayParameter, vol.ID, vol.Parameters); err != nil {
+			return nil, err
+		}
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
@@ -66,10 +69,11 @@ func (d *driver) ControllerPublishVolume(_ context.Context, req *csi.ControllerP
 
 // ControllerUnpublishVolume detaches a volume after the detachDelay of its StorageClass. It fails
 // while the volume is still mounted.
-func (d *driver) ControllerUnpublishVolume(_ context.Context, req *csi.ControllerUnpublishVolumeRequest) (*csi.ControllerUnpublishVolumeResponse, error) {
-	if vol, err := d.requireVolume(req.GetVolumeId()); err == nil {
-		delay, _ := time.ParseDuration(vol.Parameters[detachDelayParameter])
-		time.Sleep(delay)
+func (d *driver) ControllerUnpublishVolume(ctx context.Context, req *csi.ControllerUnpublishVolumeRequest) (*csi.ControllerUnpublishVolumeResponse, error) {
+	if vol, err := d.requireVolume(req.GetVolumeId()); err == nil && vol.Node == req.GetNodeId() {
+		if err := d.delays.wait(ctx, detachDelayParameter, vol.ID, vol.Parameters); err != nil {
+			return nil, err
+		}
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()

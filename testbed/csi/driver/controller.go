@@ -42,6 +42,9 @@ func (d *driver) CreateVolume(ctx context.Context, req *csi.CreateVolumeRequest)
 	if err := checkCreateRequest(req); err != nil {
 		return nil, err
 	}
+	if err := d.waitForCreation(ctx, req); err != nil {
+		return nil, err
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
@@ -71,6 +74,15 @@ func (d *driver) CreateVolume(ctx context.Context, req *csi.CreateVolumeRequest)
 		VolumeId: desired.ID, CapacityBytes: desired.CapacityBytes, ContentSource: req.GetVolumeContentSource(),
 		AccessibleTopology: desired.topology(),
 	}}, nil
+}
+
+// waitForCreation blocks for the createDelay of the StorageClass, unless the volume exists.
+func (d *driver) waitForCreation(ctx context.Context, req *csi.CreateVolumeRequest) error {
+	id := d.volumes.idOf(req.GetName())
+	if _, err := d.requireVolume(id); err == nil {
+		return nil
+	}
+	return d.delays.wait(ctx, createDelayParameter, id, req.GetParameters())
 }
 
 func (v *volume) equals(other *volume) bool {
@@ -148,6 +160,9 @@ func (d *driver) findSourceSnapshot(source *csi.VolumeContentSource) (*snapshot,
 	}
 	if err != nil {
 		return nil, internalError(err)
+	}
+	if !snap.isReady() {
+		return nil, status.Errorf(codes.Unavailable, "snapshot %s is not ready to use", id)
 	}
 	return snap, nil
 }

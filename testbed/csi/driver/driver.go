@@ -32,6 +32,8 @@ type driver struct {
 	// mu serializes changes, because the caller may repeat a call while the first one is still
 	// running. A change takes milliseconds, except for a copy, which depends on the disk's speed.
 	mu sync.Mutex
+
+	delays delays
 }
 
 func newDriver(name, nodeID, stateDir string) (*driver, error) {

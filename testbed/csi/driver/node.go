@@ -48,6 +48,9 @@ func (d *driver) NodeStageVolume(ctx context.Context, req *csi.NodeStageVolumeRe
 	if err := checkCapabilities(req.GetVolumeCapability()); err != nil {
 		return nil, err
 	}
+	if err := d.waitForSingleNodeAttach(ctx, req.GetVolumeId()); err != nil {
+		return nil, err
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
@@ -78,6 +81,19 @@ func (d *driver) NodeStageVolume(ctx context.Context, req *csi.NodeStageVolumeRe
 		}
 	}
 	return &csi.NodeStageVolumeResponse{}, nil
+}
+
+// waitForSingleNodeAttach blocks for the attachDelay of a volume that is not mounted yet. A cluster
+// with one node has no attach call, so the delay applies to staging there.
+func (d *driver) waitForSingleNodeAttach(ctx context.Context, id string) error {
+	vol, err := d.requireVolume(id)
+	if err != nil || d.multiNode || vol.Parameters[attachDelayParameter] == "" {
+		return err
+	}
+	if mounted, _ := isAttached(d.volumes.imagePath(id)); mounted {
+		return nil
+	}
+	return d.delays.wait(ctx, attachDelayParameter, id, vol.Parameters)
 }
 
 // clearStaging reports whether the image is already mounted at staging. Any other mount at that

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -24,6 +25,10 @@ const snapshotFault = "snapshot-fault"
 // freezeParameter is a VolumeSnapshotClass parameter. If it is "false", snapshots are
 // crash-consistent like those of a cloud disk: the filesystem is neither synced nor frozen.
 const freezeParameter = "freeze"
+
+// snapshotErrorParameter is a class parameter. If it is set, the first call for each snapshot fails
+// with this message, although the snapshot has been started.
+const snapshotErrorParameter = "snapshotError"
 
 // CreateSnapshot creates a point-in-time copy of the volume's image. If that volume already has a
 // snapshot with this name, CreateSnapshot returns it.
@@ -56,8 +61,14 @@ func (d *driver) CreateSnapshot(ctx context.Context, req *csi.CreateSnapshotRequ
 		return nil, err
 	}
 	snap := &snapshot{ID: id, Name: req.GetName(), VolumeID: source.ID, SizeBytes: source.CapacityBytes, FsType: source.FsType}
+	// The VolumeSnapshotClass overrides the StorageClass of the source volume.
+	parameter := func(name string) string { return cmp.Or(req.GetParameters()[name], source.Parameters[name]) }
+	snap.Delay, _ = time.ParseDuration(parameter(snapshotDelayParameter))
 	if err := d.takeSnapshot(ctx, snap, quiesce); err != nil {
 		return nil, internalError(err)
+	}
+	if message := parameter(snapshotErrorParameter); message != "" {
+		return nil, status.Error(codes.Unavailable, message)
 	}
 	return &csi.CreateSnapshotResponse{Snapshot: snap.toCSI()}, nil
 }
@@ -109,9 +120,13 @@ func (d *driver) takeSnapshot(ctx context.Context, s *snapshot, quiesce quiesceF
 	return d.snapshots.save(s)
 }
 
+func (s *snapshot) isReady() bool {
+	return s.Delay == 0 || time.Since(s.Created) >= s.Delay
+}
+
 func (s *snapshot) toCSI() *csi.Snapshot {
 	return &csi.Snapshot{
-		SnapshotId: s.ID, SourceVolumeId: s.VolumeID, SizeBytes: s.SizeBytes, CreationTime: timestamppb.New(s.Created), ReadyToUse: true,
+		SnapshotId: s.ID, SourceVolumeId: s.VolumeID, SizeBytes: s.SizeBytes, CreationTime: timestamppb.New(s.Created), ReadyToUse: s.isReady(),
 	}
 }
 

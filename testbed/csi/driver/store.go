@@ -39,6 +39,8 @@ type snapshot struct {
 	SizeBytes int64     `json:"sizeBytes"`
 	FsType    string    `json:"fsType"`
 	Created   time.Time `json:"created"`
+	// Delay is the time from Created until the snapshot is ready to use.
+	Delay time.Duration `json:"delay,omitempty"`
 }
 
 func (v *volume) id() string   { return v.ID }

@@ -68,12 +68,13 @@ func checkCapabilities(capabilities ...*csi.VolumeCapability) error {
 }
 
 func checkParameters(parameters map[string]string) error {
+	known := slices.Concat(ignoredParameters, delayParameters, []string{reachParameter, growthParameter, snapshotErrorParameter})
 	for name := range parameters {
-		if !slices.Contains(ignoredParameters, name) && name != reachParameter && name != detachDelayParameter && name != growthParameter {
+		if !slices.Contains(known, name) {
 			return status.Errorf(codes.InvalidArgument, "unknown parameter %q", name)
 		}
 	}
-	return nil
+	return checkDelays(parameters)
 }
 
 // chooseCapacity returns the volume size in bytes: exactly the required size, but at least
