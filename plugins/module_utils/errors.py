@@ -137,12 +137,14 @@ class Conflict(PcError):
     reason = "changed_meanwhile"
 
 
-class FieldConflict(Conflict):
+class FieldConflict(PcError):
     """A server-side apply failed because another field manager has set a field to a different value.
 
     The message names the field and the manager. ``is_own_manager`` is True if that manager is this
     collection. The collection can conflict with itself, because the API server treats its patches and its
     applies as two separate owners.
+
+    This is not a ``Conflict``, because reading the object again and retrying cannot resolve it.
     """
 
     reason = "field_conflict"

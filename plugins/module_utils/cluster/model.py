@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
+from ..errors import Refused
 from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, RaftSnapshotBehavior
@@ -177,6 +178,7 @@ class Reason:
     """A health finding, or the reason why something could not be read.
 
     ``code`` is a stable reason code. ``member`` is an ordinal, ``group`` a raft group and ``pvc`` a PVC name.
+    ``hint`` replaces the hint of the reason code, for advice that depends on the cluster's state.
     """
 
     code: str
@@ -184,6 +186,11 @@ class Reason:
     member: int | None = None
     group: str | None = None
     pvc: str | None = None
+    hint: str = ""
+
+    def to_error(self) -> Refused:
+        """Return the error for a precondition that fails for this reason."""
+        return Refused(self.code, self.message, self.hint or None)
 
     def to_dict(self, *fields: str) -> dict[str, t.Any]:
         """Return the given fields for a module result; by default code, member, group and message."""

@@ -175,12 +175,15 @@ def format_health_summary(observation: Observation, health: Health) -> str:
 
 
 def format_reasons_with_hints(reasons: tuple[Reason, ...]) -> list[str]:
-    """Return one line per finding, grouped by reason code. Each group ends with the hint for that code."""
+    """Return one line per finding, grouped by reason code and hint. Each group ends with its hint."""
     lines: list[str] = []
-    for code in dict.fromkeys(reason.code for reason in reasons):
-        lines += [f"{code}: {reason.message}" for reason in reasons if reason.code == code]
-        hint = get_rule(code).hint
-        if hint:
+    for code, own_hint in dict.fromkeys((reason.code, reason.hint) for reason in reasons):
+        lines += [
+            f"{code}: {reason.message}"
+            for reason in reasons
+            if (reason.code, reason.hint) == (code, own_hint)
+        ]
+        if hint := own_hint or get_rule(code).hint:
             lines.append(f"    next: {hint}")
     return lines
 
@@ -249,7 +252,7 @@ def _build_record_comparison_result(comparison: RecordComparison | None) -> dict
 
 def format_finding_for_result(reason: Reason) -> dict[str, t.Any]:
     """Return a finding for a module result, with its hint under the key ``next``."""
-    return {**reason.to_dict(), "next": get_rule(reason.code).hint}
+    return {**reason.to_dict(), "next": reason.hint or get_rule(reason.code).hint}
 
 
 def _build_event_result(event: Event) -> dict[str, t.Any]:

@@ -241,12 +241,15 @@ def _write_event(run: RunContext, ending: Ending) -> list[Reason]:
 def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
     """Return the error to raise for an operation that stopped before it was complete.
 
-    The error takes its code and its message from the first reason.
+    The error takes its code, message and hint from the first reason.
 
     :param title: names the operation, such as "the restore".
     """
     main_reason = reasons[0]
     message = f"{title[:1].upper()}{title[1:]} stopped: {main_reason.message}"
     return Refused(
-        main_reason.code, message, partial_result={"reasons": [reason.to_dict() for reason in reasons]}
+        main_reason.code,
+        message,
+        main_reason.hint or None,
+        partial_result={"reasons": [reason.to_dict() for reason in reasons]},
     )

@@ -347,7 +347,7 @@ class _StepwiseProcedure(Procedure[StepState]):
         self.run.raise_if_restore_unfinished()
         raise_first(
             [
-                Refused(reason.code, reason.message)
+                reason.to_error()
                 for reason in self._stepwise_operation.check_preconditions(self._initial_state)
             ]
         )
