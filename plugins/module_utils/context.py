@@ -16,6 +16,7 @@ from .cluster.observe import Observer
 from .cluster.raft import HealthLimits
 from .connection import create_kube_client
 from .k8s.client import Kube
+from .k8s.pod_routes import PodRoutes
 from .progress import Progress
 from .server.profiles import PROFILES, Profile
 
@@ -58,9 +59,14 @@ class ModuleContext:
     def create_api_client(self) -> Kube:
         """Return a client with its own connections, for a thread that must not wait for other requests."""
         kube = create_kube_client(self.params, self.read_only)
+        kube.pod_router.routes = self._pod_routes
         if LABELS_SPEC.keys() <= self.params.keys():
             kube.inject_defaults = self._add_object_defaults
         return kube
+
+    @cached_property
+    def _pod_routes(self) -> PodRoutes:
+        return PodRoutes()
 
     def _add_object_defaults(self, obj: Object) -> Object:
         return self.object_defaults.add_defaults(obj)

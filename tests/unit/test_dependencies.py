@@ -28,6 +28,7 @@ CALLED = {
     "markupsafe": "the package ``MarkupSafe``",
     "openshift_client": "the package ``openshift-client``",
     "urllib3": "the package ``urllib3``",
+    "websocket": "the package ``websocket-client``",
     "yaml": "the package ``PyYAML``",
 }
 

@@ -86,6 +86,8 @@ IO_FILES = {
     "k8s.connections",
     "k8s.credentials",
     "k8s.lookups",
+    "k8s.pod_routes",
+    "k8s.port_forward",
     "k8s.statefulset_patch",
     "k8s.snapshots",
     "k8s.transport",
@@ -192,6 +194,7 @@ IMPORTERS = {
     "openshift_client": {"evidence.oc"},
     "tomllib": {"compat"},
     "urllib3": {"k8s.connections", "k8s.transport"},
+    "websocket": {"k8s.port_forward"},
 }
 
 

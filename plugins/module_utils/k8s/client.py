@@ -27,6 +27,8 @@ from ..errors import (
 )
 from ..untrusted import parse_json
 from . import rest
+from .pod_request import PodRequest
+from .pod_routes import PodRouter
 from .rest import FIELD_MANAGER, HttpResponse
 from .transport import ConnectionLost, Transport
 
@@ -63,6 +65,7 @@ class Kube:
         """
         self._transport = Transport(auth, request_timeout)
         self.host, self.request_timeout = self._transport.host, request_timeout
+        self.pod_router = PodRouter(self._transport, self._send_through_proxy)
         self._clock_offset_seconds: float | None = None  # from the Date header of the first response
         # Adds the object defaults to everything that is created or applied, so that no caller can omit them.
         self.inject_defaults: t.Callable[[Object], Object] = lambda obj: obj
@@ -369,8 +372,10 @@ class Kube:
     ) -> HttpResponse:
         """Send a request to a pod through the API server: a POST if there is a body, otherwise a GET.
 
+        The request uses the pod proxy, or a port-forward if only that reaches the pod (``k8s/pod_routes``).
+
         :param max_bytes: the maximum number of response bytes to read.
-        :param retry: retry when that may help. If False, the request is sent exactly once.
+        :param retry: retry when that may help. If False, the pod receives the request at most once.
         :param timeout_seconds: overrides the request timeout.
         :param sink: receives the body of a successful response in chunks. No chunk is delivered twice.
         :raises Unreachable: the pod did not respond. If the API server did, ``partial_result["status"]`` is
@@ -378,9 +383,15 @@ class Kube:
         :raises Forbidden: access to ``pods/proxy`` is not allowed.
         :raises Unauthorized: the API server rejected the credentials.
         """
+        seconds = timeout_seconds or self.request_timeout
+        return self.pod_router.send(
+            PodRequest(namespace, pod, port, path, body, headers or {}, max_bytes, retry, seconds, sink)
+        )
+
+    def _send_through_proxy(self, request: PodRequest) -> HttpResponse:
+        namespace, pod, port, path, body, headers, max_bytes, retry, timeout_seconds, sink = request
         url = f"/api/v1/namespaces/{namespace}/pods/{pod}:{port}/proxy{path}"
-        action = f"reach pod {pod}:{port}{path}"
-        method = "GET" if body is None else "POST"
+        action, method = request.action, request.method
         for _attempt in range(MAX_STREAM_ATTEMPTS if retry and sink else 1):
             try:
                 if retry and sink is None:
@@ -388,19 +399,18 @@ class Kube:
                         method,
                         url,
                         body,
-                        headers or {},
+                        headers,
                         is_idempotent=True,
                         is_proxied=True,
                         max_bytes=max_bytes,
                         timeout_seconds=timeout_seconds,
                     )
                 else:
-                    timeout_seconds = timeout_seconds or self._transport.request_timeout
                     response = self._transport.send_once(
                         method,
                         url,
                         body,
-                        headers or {},
+                        headers,
                         timeout_seconds,
                         max_bytes,
                         sink,

@@ -44,6 +44,12 @@ class ConnectionLost(Exception):
         self.is_certificate_error = is_certificate_error
 
 
+class UpgradedResponse(HttpResponse):
+    """The answer to a request for a protocol upgrade. The caller must close ``stream``, its connection."""
+
+    stream: t.Any  # urllib3's response
+
+
 class Transport:
     """A thread-safe sender of HTTP requests to one API server."""
 
@@ -280,6 +286,10 @@ class Transport:
                 redirect=False,
                 preload_content=False,
             )
+            if response.status == 101 and "Upgrade" in headers:
+                upgraded = UpgradedResponse(response.status, response.headers, b"")
+                upgraded.stream = response
+                return upgraded
             body = _read_body(response, max_bytes, deadline, sink if response.status == 200 else None)
             return HttpResponse(response.status, response.headers, body)
         except urllib3.exceptions.HTTPError as exc:

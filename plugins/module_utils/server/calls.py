@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Calls to members through the API server's pod proxy: health, raft status, keys and record comparison."""
+"""Calls to members through the API server: health, raft status, keys and record comparison."""
 
 from __future__ import annotations
 
@@ -157,13 +157,12 @@ class KeyValueClient:
 
         :raises Refused: no member acknowledged the write before the timeout.
         """
+        path, body = f"{self.profile.kv_service}/Set", protocol.encode_kv_set_request(key, value)
         last_error = "There is no member pod to send the write to."
         for _attempt in poll_until_timeout(self.write_timeout_seconds, WRITE_RETRY_INTERVAL_SECONDS):
             for pod in pods:
                 try:
-                    result = protocol.parse_write_reply(
-                        *self._call_kv_method(pod, "Set", protocol.encode_kv_set_request(key, value))
-                    )
+                    result = protocol.parse_write_reply(*self._send_request(pod, path, body, retry=False))
                 except PcError as exc:
                     last_error = str(exc)
                     continue
@@ -178,9 +177,8 @@ class KeyValueClient:
         :raises PcError: the request failed.
         :raises MalformedReply: the reply is not valid.
         """
-        return protocol.parse_kv_get_reply(
-            *self._call_kv_method(pod, "Get", protocol.encode_kv_get_or_delete_request(key))
-        )
+        body = protocol.encode_kv_get_or_delete_request(key)
+        return protocol.parse_kv_get_reply(*self._send_request(pod, f"{self.profile.kv_service}/Get", body))
 
     def read_record_hashes(self, pod: str, prefix: str, timeout_seconds: float) -> RecordHashes:
         """Return a hash of each value whose key starts with ``prefix`` on one member.
@@ -236,9 +234,6 @@ class KeyValueClient:
                 f"The member answered with HTTP {reply.status}: {protocol.format_body_excerpt(reply.body)}."
             )
         return decoder.finish(reply.headers)
-
-    def _call_kv_method(self, pod: str, method: str, body: bytes) -> HttpResponse:
-        return self._send_request(pod, f"{self.profile.kv_service}/{method}", body)
 
     def _send_request(self, pod: str, path: str, body: bytes, **proxy_options: t.Any) -> HttpResponse:
         """Send a gRPC-web request to a member. ``proxy_options`` are passed on to ``Kube.proxy``."""

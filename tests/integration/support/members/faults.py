@@ -24,6 +24,8 @@ from tests.integration.support.members.member_processes import (
 
 MEMBER_BINARY = "/robustmq/libs/placement-center"
 NFT_TABLE = "inet pc_fault"
+# The container runtime opens a port-forward as root, inside the pod's network. Members do not run as root.
+PORT_FORWARD_PACKETS = 'oifname "lo" meta skuid 0'
 NFT_RULES_TEMPLATE = """
 table {table} {{
   chain input {{
@@ -107,7 +109,8 @@ def isolate_members(
 ) -> contextlib.AbstractContextManager[None]:
     """Drop all packets to and from these members, except for the IP addresses in ``keep``.
 
-    The packet filter stays in place if a member's process restarts.
+    Port-forwards are dropped too, as on a node that has lost its network. The packet filter stays in place
+    if a member's process restarts.
     """
     incoming, outgoing = (
         f"ip {side} {{ {', '.join(keep)} }} accept" if keep else "" for side in ("saddr", "daddr")
@@ -117,20 +120,42 @@ def isolate_members(
         [f"{NAME}-{ordinal}" for ordinal in ordinals],
         policy="drop",
         incoming=f'iifname "lo" accept\n{incoming}',
-        outgoing=f'oifname "lo" accept\n{outgoing}',
+        outgoing=f'{PORT_FORWARD_PACKETS} drop\noifname "lo" accept\n{outgoing}',
     )
+
+
+def block_pod_proxy(
+    cluster: Cluster, *ordinals: int, verdict: str = "drop"
+) -> contextlib.AbstractContextManager[None]:
+    """Block the API server's packets to these members, as an enforced NetworkPolicy does.
+
+    The members still reach each other, and port-forwards work. On one node, the kubelet's probes have the API
+    server's address and are blocked too.
+
+    :param verdict: ``drop`` as Calico and Cilium do, or ``reject`` as kube-router does.
+    """
+    action = {"drop": "drop", "reject": "reject with tcp reset"}[verdict]
+    incoming = f"ip saddr {read_node_ip()} tcp dport {{ 1227, 1228, 58080 }} {action}"
+    pods = [f"{NAME}-{ordinal}" for ordinal in ordinals]
+    return _filter_packets(cluster, pods, policy="accept", incoming=incoming, outgoing="")
 
 
 def reject_node_connections(
     cluster: Cluster, ordinal: int, *ports: int, state: str = "new"
 ) -> contextlib.AbstractContextManager[None]:
-    """Reject the node's connections to these ports of a member, as if the ports were closed.
+    """Reject the node's connections and port-forwards to these ports of a member, as if they were closed.
 
     With ``state="established"``, a connection is accepted and then reset.
     """
     numbers = ", ".join(map(str, ports))
-    incoming = f"ip saddr {read_node_ip()} tcp dport {{ {numbers} }} ct state {state} reject with tcp reset"
-    return _filter_packets(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming=incoming, outgoing="")
+    rejection = f"tcp dport {{ {numbers} }} ct state {state} reject with tcp reset"
+    return _filter_packets(
+        cluster,
+        [f"{NAME}-{ordinal}"],
+        policy="accept",
+        incoming=f"ip saddr {read_node_ip()} {rejection}",
+        outgoing=f"{PORT_FORWARD_PACKETS} {rejection}",
+    )
 
 
 def reject_outgoing_connections(

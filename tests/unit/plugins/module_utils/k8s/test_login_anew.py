@@ -111,6 +111,7 @@ def test_a_slow_login_lets_no_write_land_late(
     (tmp_path / "login.py").write_text(f"import time\ntime.sleep(1)\n{LOGIN}")
     with answering(server) as there:
         kube = Kube(kubeconfig(tmp_path, there.host, user), 0.5)
+        kube.pod_router.routes.unavailable_by_namespace["n"] = "this server has only the pod proxy"
         server.token = "two"
         (tmp_path / "token").write_text("two")
         if not waits:

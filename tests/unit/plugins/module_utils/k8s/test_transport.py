@@ -101,7 +101,9 @@ def answering(*answers: Answer, deadline: float = DEADLINE) -> t.Iterator[Kube]:
     server = Server(("127.0.0.1", 0), Handler)
     threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
     try:
-        yield Kube({"host": f"http://127.0.0.1:{server.server_port}", "api_key": "k"}, deadline)
+        kube = Kube({"host": f"http://127.0.0.1:{server.server_port}", "api_key": "k"}, deadline)
+        kube.pod_router.routes.unavailable_by_namespace["n"] = "this server has only the pod proxy"
+        yield kube
     finally:
         server.shutdown()
 

@@ -1,0 +1,270 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Requests to a pod take the proxy or a port-forward, against a local server that offers both."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import struct
+import threading
+import time
+import typing as t
+from dataclasses import dataclass, field
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+import pytest
+import websocket
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import port_forward
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls
+
+TIMEOUT_SECONDS = 2.0
+POD = ("n", "p")
+REFUSED = "dial tcp 10.0.0.1:1: connect: connection refused"
+OK = b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nforwarded"
+CHUNKED = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nforw\r\n5\r\narded\r\n0\r\n\r\n"
+
+
+@dataclass
+class Scene:
+    """How the two paths behave, and what has arrived on each."""
+
+    proxy: str = "answers"  # or drops, rejects, rejects twice, resets
+    forward: str = "answers"  # or hangs, closed, forbidden, kubelet down, answers once
+    reply: bytes = OK
+    proxied: int = 0
+    handshakes: int = 0
+    forwarded: list[bytes] = field(default_factory=list)
+    ended: threading.Event = field(default_factory=threading.Event)
+
+
+def encode_frame(channel: int, data: bytes) -> bytes:
+    return websocket.ABNF(
+        1, opcode=websocket.ABNF.OPCODE_BINARY, mask_value=0, data=bytes([channel]) + data
+    ).format()
+
+
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    scene: Scene
+
+    def serve_request(self) -> None:
+        self.rfile.read(int(self.headers.get("Content-Length") or 0))
+        with contextlib.suppress(OSError, EOFError):
+            if "/portforward?ports=1" in self.path:
+                self.serve_port_forward()
+            else:
+                self.serve_proxy()
+
+    do_GET = do_POST = serve_request
+
+    def send_body(self, status: int, body: bytes) -> None:
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def send_status(self, status: int, message: str) -> None:
+        self.send_body(
+            status, json.dumps({"kind": "Status", "apiVersion": "v1", "message": message}).encode()
+        )
+
+    def serve_proxy(self) -> None:
+        scene = self.scene
+        scene.proxied += 1
+        if scene.proxy == "drops":
+            scene.ended.wait()
+        elif scene.proxy == "rejects" or (scene.proxy == "rejects twice" and scene.proxied <= 2):
+            self.send_status(503, f"error trying to reach service: {REFUSED}")
+        elif scene.proxy == "resets":
+            self.send_status(503, "error trying to reach service: EOF")
+        else:
+            self.send_body(200, b"proxied")
+
+    def serve_port_forward(self) -> None:
+        scene = self.scene
+        scene.handshakes += 1
+        assert self.headers["Authorization"] == "Bearer k"
+        if scene.forward in ("forbidden", "kubelet down"):
+            self.send_status(403 if scene.forward == "forbidden" else 500, scene.forward)
+            return
+        self.close_connection = True
+        ports = b"".join(encode_frame(channel, struct.pack("<H", 1)) for channel in (0, 1))
+        self.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n" + ports)
+        if scene.forward == "closed":
+            self.wfile.write(encode_frame(1, f'error forwarding port 1 to pod "p": {REFUSED}'.encode()))
+            scene.ended.wait()
+            return
+
+        def receive(size: int) -> bytes:
+            if data := self.rfile.read(size):
+                return data
+            raise EOFError
+
+        frames, answer_count = websocket.frame_buffer(receive, True), 0
+        while True:
+            request = frames.recv_frame().data[1:]
+            if request.startswith(b"POST"):
+                request += frames.recv_frame().data[1:]
+            scene.forwarded.append(request)
+            if scene.forward == "answers once" and answer_count:
+                return
+            if scene.forward != "hangs":
+                answer_count += 1
+                self.wfile.write(encode_frame(0, scene.reply[:20]) + encode_frame(0, scene.reply[20:]))
+            if not scene.reply.endswith((b"forwarded", b"0\r\n\r\n")):
+                return
+
+    def log_message(self, *_args: t.Any) -> None:
+        pass
+
+
+@contextlib.contextmanager
+def serve(scene: Scene) -> t.Iterator[Kube]:
+    server = ThreadingHTTPServer(("127.0.0.1", 0), type("SceneHandler", (Handler,), {"scene": scene}))
+    threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+    try:
+        yield Kube({"host": f"http://127.0.0.1:{server.server_port}", "api_key": "k"}, TIMEOUT_SECONDS)
+    finally:
+        scene.ended.set()
+        server.shutdown()
+
+
+def read(kube: Kube) -> bytes:
+    return kube.proxy(*POD, 1, "/read").body
+
+
+def write(kube: Kube) -> bytes:
+    return kube.proxy(*POD, 1, "/write", b"value", retry=False).body
+
+
+def stream(kube: Kube) -> bytes:
+    chunks: list[bytes] = []
+    assert kube.proxy(*POD, 1, "/list", b"prefix", sink=chunks.append).body == b""
+    return b"".join(chunks)
+
+
+def test_no_port_forward_is_opened_while_the_proxy_answers() -> None:
+    with serve(scene := Scene()) as kube:
+        assert [read(kube), write(kube), stream(kube)] == [b"proxied"] * 3
+    assert scene.handshakes == 0
+
+
+@pytest.mark.parametrize("first", [read, stream])
+@pytest.mark.parametrize("reply", [OK, CHUNKED], ids=["with a length", "chunked"])
+@pytest.mark.parametrize("proxy", ["drops", "rejects"])
+def test_a_blocked_proxy_is_tried_only_for_the_first_request(
+    proxy: str, reply: bytes, first: t.Callable[[Kube], bytes]
+) -> None:
+    with serve(scene := Scene(proxy, reply=reply)) as kube:
+        assert first(kube) == b"forwarded"
+        proxied = scene.proxied
+        assert [read(kube), write(kube), stream(kube)] == [b"forwarded"] * 3
+        assert scene.proxied == proxied and scene.handshakes == 1
+        assert sum(request.startswith(b"POST /write") for request in scene.forwarded) == 1
+
+
+def test_a_port_that_opens_between_the_two_attempts_keeps_the_proxy() -> None:
+    with serve(Scene("rejects twice")) as kube:
+        assert read(kube) == b"forwarded"
+        assert read(kube) == b"proxied"
+
+
+@pytest.mark.parametrize("proxy", ["drops", "resets"])
+def test_a_write_that_the_proxy_may_have_delivered_is_not_sent_again(proxy: str) -> None:
+    with serve(scene := Scene(proxy)) as kube, pytest.raises(Unreachable):
+        write(kube)
+    assert (scene.proxied, scene.handshakes) == (1, 0)
+
+
+def test_a_write_that_the_proxy_could_not_connect_for_takes_the_port_forward() -> None:
+    with serve(scene := Scene("rejects")) as kube:
+        assert write(kube) == b"forwarded"
+    assert len(scene.forwarded) == 1 and scene.forwarded[0].endswith(b"\r\n\r\nvalue")
+
+
+def test_a_reused_port_forward_that_breaks_repeats_a_read_but_not_a_write() -> None:
+    with serve(scene := Scene("rejects", "answers once")) as kube:
+        assert [read(kube), read(kube)] == [b"forwarded"] * 2
+        proxied = scene.proxied
+        with pytest.raises(Unreachable, match="EOF"):
+            write(kube)
+    assert sum(request.startswith(b"POST") for request in scene.forwarded) == 1 and scene.proxied == proxied
+
+
+@pytest.mark.parametrize(
+    "proxy, forward, code, inconclusive",
+    [
+        ("drops", "hangs", "no_answer", None),
+        ("rejects", "closed", "port_closed", None),
+        ("drops", "closed", "no_answer", "loopback"),
+        ("drops", "forbidden", "no_answer", "pods/portforward"),
+        ("rejects", "forbidden", "port_closed", "pods/portforward"),
+        ("rejects", "kubelet down", "port_closed", "kubelet down"),
+    ],
+)
+def test_a_pod_that_answers_on_neither_path_costs_one_timeout_and_keeps_its_reason_code(
+    proxy: str, forward: str, code: str, inconclusive: str | None
+) -> None:
+    with serve(Scene(proxy, forward)) as kube:
+        started_at = time.monotonic()
+        reply = calls.send_http_get(kube, *POD, 1, "/read")
+        assert time.monotonic() - started_at < 2 * TIMEOUT_SECONDS
+    assert isinstance(reply, calls.FailedCall) and reply.failure.reason == code
+    recorded = kube.pod_router.routes.inconclusive.get(POD)
+    assert recorded is None if inconclusive is None else inconclusive in str(recorded)
+
+
+def test_a_denied_port_forward_is_requested_only_once() -> None:
+    with serve(scene := Scene("rejects", "forbidden")) as kube:
+        for request in (read, read, write, stream):
+            with pytest.raises(Unreachable, match="refused"):
+                request(kube)
+    assert scene.handshakes == 1
+
+
+def test_polling_a_member_that_restarts_does_not_open_a_port_forward_each_time() -> None:
+    with serve(scene := Scene(forward="closed")) as kube:
+        read(kube)
+        scene.proxy = "rejects"
+        for request in (read, write):
+            with pytest.raises(Unreachable, match="refused"):
+                request(kube)
+    assert scene.handshakes == 1
+
+
+def test_the_proxy_is_used_again_if_no_port_forward_can_be_opened() -> None:
+    with serve(scene := Scene(forward="kubelet down")) as kube:
+        kube.pod_router.routes.needs_port_forward[POD] = True
+        assert [read(kube), read(kube)] == [b"proxied"] * 2
+    assert scene.handshakes == 1
+
+
+@pytest.mark.parametrize(
+    "reply, error",
+    [
+        (b"HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nshort", "EOF"),
+        (b"\x00not a web server\r\n" * 3, "not HTTP"),
+    ],
+)
+def test_a_damaged_response_is_an_error(reply: bytes, error: str) -> None:
+    with serve(Scene(reply=reply)) as kube, pytest.raises(Unreachable, match=error):
+        kube.pod_router.routes.needs_port_forward[POD] = True
+        read(kube)
+
+
+def test_a_response_is_cut_off_at_the_size_limit_and_its_rest_reaches_no_later_request() -> None:
+    with serve(scene := Scene("rejects")) as kube:
+        kube.pod_router.routes.needs_port_forward[POD] = True
+        assert kube.proxy(*POD, 1, "/read", max_bytes=4).body == b"forw"
+        assert read(kube) == b"forwarded"
+    assert scene.handshakes == 2
+
+
+def test_a_missing_library_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(port_forward, "HAS_WEBSOCKET_CLIENT", False)
+    with serve(Scene("rejects")) as kube, pytest.raises(Unreachable, match="refused"):
+        read(kube)
+    assert "websocket-client" in kube.pod_router.routes.inconclusive[POD]
