@@ -16,7 +16,7 @@ import typing as t
 from ..aliases import Log, Object
 from ..cluster.names import EVICTIONS_BLOCKED_ANNOTATION
 from ..cluster.views import is_blocking_evictions
-from ..errors import PcError
+from ..errors import Forbidden, PcError
 from ..k8s.client import Kube
 from ..untrusted import parse_json_object
 
@@ -34,9 +34,11 @@ def block_evictions_temporarily(
     :param has_lease: returns whether this run still holds the Lease. If it does not, the PDB is left for the
         next holder to restore.
     """
+    may_be_blocked = True  # also after a timeout, because the patch may have arrived
     try:
         block_evictions(kube, namespace, name)
     except PcError as error:
+        may_be_blocked = not isinstance(error, Forbidden)
         log(
             f"warning: Members can be evicted during this operation, because PodDisruptionBudget {name}"
             f" could not be updated: {error}"
@@ -44,7 +46,7 @@ def block_evictions_temporarily(
     try:
         yield
     finally:
-        if has_lease():
+        if may_be_blocked and has_lease():
             try:
                 allow_evictions(kube, namespace, name)
             except PcError as error:

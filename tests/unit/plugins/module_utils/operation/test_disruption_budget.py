@@ -149,3 +149,15 @@ def test_what_cannot_be_closed_is_told_and_holds_up_nobody() -> None:
     (said,) = run(Cluster({"maxUnavailable": 1}, writable=False))
     assert "may not patch poddisruptionbudgets" in said
     assert run(Cluster()) == [], "no budget, nothing to close"
+
+
+def test_an_account_that_may_not_read_the_pdb_is_not_told_that_evictions_stay_blocked() -> None:
+    def deny(*_names: str) -> None:
+        raise Forbidden("may not get poddisruptionbudgets")
+
+    lines: list[str] = []
+    with disruption_budget.block_evictions_temporarily(
+        t.cast(t.Any, SimpleNamespace(get=deny)), "ns", "pc", lines.append
+    ):
+        assert len(lines) == 1
+    assert len(lines) == 1
