@@ -16,6 +16,17 @@ from .aliases import Object
 MAX_NESTING_DEPTH = 100  # a Kubernetes object has about 20 levels
 MAX_JSON_NUMBER_DIGITS = 40  # enough for any 128-bit integer
 MAX_INT64_DIGITS = 18  # every integer with this many digits fits into 64 bits
+# No-break and zero-width spaces, direction marks and the like, which text copied from a web page can contain.
+INVISIBLE_CHARACTERS = "\xa0\xad\u200b\u200c\u200d\u200e\u200f\u202f\u2060\ufeff"
+
+
+def decode_text_file(content: bytes) -> str:
+    """Decode a file that was saved as UTF-8, or as UTF-16 with a byte order mark. The mark is removed.
+
+    :raises ValueError: the content has another encoding.
+    """
+    is_utf16 = content.startswith((b"\xff\xfe", b"\xfe\xff"))
+    return content.decode("utf-16" if is_utf16 else "utf-8-sig")
 
 
 def parse_json(text: object) -> t.Any:

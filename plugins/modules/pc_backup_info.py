@@ -78,7 +78,9 @@ newest:
   type: dict
   returned: success
 signing_keys:
-  description: IDs of the known signing keys. The first key signs the next backup.
+  description:
+    - IDs of the known signing keys. The first key signs the next backup.
+    - A comment that an earlier release used as a key is listed only while a backup names it.
   type: list
   elements: str
   returned: success

@@ -10,7 +10,11 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
+    catalog,
+    key_files,
+    manifests,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     history,
     members,
@@ -60,9 +64,9 @@ def annotations_of(obj):
 
 
 def read_keys(release, new_first_line=b""):
-    return manifests.parse_signing_keys(
+    return key_files.parse_key_file(
         new_first_line + (RELEASES / release / "signing-key.txt").read_bytes()
-    )
+    ).keys
 
 
 def load_backup(release, step="backup"):

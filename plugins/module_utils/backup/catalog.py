@@ -14,6 +14,7 @@ from ..compat import UTC
 from ..errors import Refused
 from ..reasons import get_rule
 from . import manifests
+from .key_files import LegacyKey
 from .manifests import SigningKeys, StoredBackup
 
 
@@ -149,6 +150,59 @@ def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reaso
         " until you add their key to the signing key Secret."
     )
     return [Reason("signing_key_new", text)]
+
+
+def warn_about_legacy_signatures(
+    backups: t.Iterable[StoredBackup], signing_keys: SigningKeys | None
+) -> list[Reason]:
+    """Return warnings about the backups and restore test records that only a ``LegacyKey`` verifies."""
+    subjects_by_flaw: dict[str, list[str]] = {}
+    for backup in backups:
+        subject, flaw = _find_legacy_signature(backup, signing_keys)
+        if flaw:
+            subjects_by_flaw.setdefault(flaw, []).append(subject)
+    return [
+        build_legacy_signature_warning(
+            subjects[0] + (f" and {len(subjects) - 1} more" if subjects[1:] else ""), flaw
+        )
+        for flaw, subjects in subjects_by_flaw.items()
+    ]
+
+
+def _find_legacy_signature(backup: StoredBackup, signing_keys: SigningKeys | None) -> tuple[str, str]:
+    """Return the part of a backup that a ``LegacyKey`` signed, and the key's flaw. The flaw may be empty."""
+    flaw = find_key_flaw(
+        signing_keys,
+        lambda keys: not manifests.find_signature_problem(backup.manifest, backup.signature, keys),
+    )
+    if flaw:
+        return f"backup {backup.id}", flaw
+    flaw = find_key_flaw(
+        signing_keys,
+        lambda keys: manifests.read_restore_test_time(backup.restore_test_record, backup.id, keys),
+    )
+    return f"the restore test of backup {backup.id}", flaw
+
+
+def find_key_flaw(signing_keys: SigningKeys | None, is_signed: t.Callable[[SigningKeys], object]) -> str:
+    """Return the flaw of the ``LegacyKey`` that made a signature. The result is empty for any other key.
+
+    :param is_signed: returns whether one of the given keys made the signature.
+    """
+    legacy = tuple(key for key in signing_keys or () if isinstance(key, LegacyKey))
+    current = tuple(key for key in signing_keys or () if not isinstance(key, LegacyKey))
+    if is_signed(current) or not is_signed(legacy):
+        return ""
+    return next(key.flaw for key in legacy if is_signed((key,)))
+
+
+def build_legacy_signature_warning(subject: str, flaw: str) -> Reason:
+    """Return the warning that a signature was accepted although a ``LegacyKey`` made it."""
+    text = (
+        f"The signature of {subject} is accepted, but it was made with {flaw}. Take a new backup. Keep a copy"
+        " of the unchanged key file or Secret for as long as you need the older backups."
+    )
+    return Reason("signing_key_legacy", text)
 
 
 def check_backup_freshness(

@@ -11,26 +11,35 @@ from ..copies.job_runner import JobRunner
 from ..copies.mover_options import build_data_mover_config
 from ..wait import Waiter
 from . import catalog, manifests
+from .key_files import LegacyKey
 from .store import BackupStore
 
 
 def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
     """Return the module result that lists all backups, each checked against its hash and signature."""
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-    signing_keys = store.read_signing_keys(ctx.params["signing_key_file"])
+    signing_keys = store.read_verification_keys(ctx.params["signing_key_file"])
     backups = store.list_backups(signing_keys, _build_job_runner(ctx) if ctx.params["repository"] else None)
+    store.reject_unusable_keys(ctx.params["signing_key_file"], signing_keys, backups)
     rows = [catalog.build_backup_row(backup, signing_keys, ctx.kube.now()) for backup in backups]
     newest = next((row for row in rows if row["counts"]), {})
     leftovers = [
         f"{obj['kind']}/{obj['metadata']['name']}" for obj in store.list_leftover_objects(signing_keys)
     ]
-    key_ids = [manifests.compute_key_id(key) for key in signing_keys or ()]
+    named_ids = {backup.signature.key for backup in backups}
+    key_ids = [
+        key_id
+        for key in signing_keys or ()
+        if (key_id := manifests.compute_key_id(key)) in named_ids or not isinstance(key, LegacyKey)
+    ]
+    warnings = catalog.warn_about_legacy_signatures(backups, signing_keys)
     return {
         "changed": False,
         "backups": rows,
         "newest": newest,
         "unfinished": leftovers,
         "signing_keys": key_ids,
+        "warnings": [f"{warning.code}: {warning.message}" for warning in warnings],
     }
 
 

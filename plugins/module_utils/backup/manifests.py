@@ -62,45 +62,6 @@ VERIFICATION_LEVELS = (
 # The first key signs new manifests, and every key is accepted for verification. To rotate keys, put the new
 # key before the old one.
 SigningKeys = tuple[bytes, ...]
-MIN_KEY_BYTES = 16
-VAULT_HEADER, PEM_HEADER = b"$ANSIBLE_VAULT", b"-----BEGIN"
-
-
-def parse_signing_keys(content: bytes) -> SigningKeys:
-    """Parse the content of a key file or a Secret entry, and return the signing keys.
-
-    The first key signs new backups. All keys are accepted when a signature is checked.
-
-    - Normally, each line is one key.
-    - The text from each line to the end of the file is also a key. Earlier releases signed with the entire
-      file, and the user may have added a new first line since then.
-    - If any line is too short to be a key, the entire file is the key that signs.
-    - Binary data is a single key. So is a PEM file, because its header line is not secret.
-
-    :raises ValueError: the content is too short, or is encrypted by ansible-vault.
-    """
-    stripped = content.strip()
-    if VAULT_HEADER in stripped:
-        raise ValueError(
-            "its content is encrypted by ansible-vault. Use the decrypted key instead, which"
-            " ``ansible-vault view`` prints."
-        )
-    if len(stripped) < MIN_KEY_BYTES:
-        raise ValueError(f"its content is too short. A signing key needs at least {MIN_KEY_BYTES} bytes.")
-    if PEM_HEADER in stripped or not all(32 <= byte < 127 or byte in b"\t\r\n" for byte in stripped):
-        return (stripped,)
-
-    lines = [
-        (match[0].rstrip(), stripped[match.start() :]) for match in re.finditer(rb"\S[^\r\n]*", stripped)
-    ]
-    keys = []
-    if any(len(line) < MIN_KEY_BYTES for line, _rest in lines):
-        keys = [stripped]
-        lines = [
-            (line, rest) for line, rest in lines if len(line) >= MIN_KEY_BYTES and not line.startswith(b"#")
-        ]
-    keys += [line for line, _rest in lines] + [rest for _line, rest in lines]
-    return tuple(dict.fromkeys(keys))
 
 
 class Signature(t.NamedTuple):

@@ -233,6 +233,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
         backup_run.warnings += catalog.warn_about_lost_signing_key(existing)
     signing_keys = backup_run.signing_keys
     valid_backups = [backup for backup in existing if not catalog.find_problem_code(backup, signing_keys)]
+    backup_run.warnings += catalog.warn_about_legacy_signatures(existing, signing_keys)
     try:
         manifest = create_backup(
             backup_run, signing_keys[0], valid_backups[0].manifest if valid_backups else None

@@ -8,6 +8,7 @@ import base64
 import contextlib
 import os
 import secrets
+import typing as t
 from dataclasses import dataclass, replace
 
 from ..aliases import Log, Object
@@ -15,7 +16,7 @@ from ..cluster.model import Reason
 from ..copies.job_runner import JobRunner
 from ..errors import BadInput, Conflict, PcError, Refused, end_sentence
 from ..k8s.client import Kube
-from . import catalog, manifests, methods
+from . import catalog, key_files, manifests, methods
 from .catalog import RetentionCandidate, RetentionPolicy
 from .manifests import (
     BACKUP_LABEL,
@@ -35,7 +36,12 @@ from .protected_objects import KINDS_IN_DELETION_ORDER, ProtectedObjects
 SIGNING_KEY_ENTRY = "key"
 INVALID_KEY_HINT = (
     "Restore the signing key Secret from your copy of the key, or set ``pc_backup_signing_key_file`` to a"
-    " file that contains the key."
+    " file that contains the key. To replace the key, move it to another entry of the Secret, where it still"
+    " verifies older backups. Then store the output of ``openssl rand -hex 32`` in the entry ``key``."
+)
+INVALID_KEY_FILE_HINT = (
+    "Set ``pc_backup_signing_key_file`` to a file with at least 16 random bytes on each line. To generate a"
+    " key, run ``openssl rand -hex 32``. Keep the old file while backups exist that were signed with it."
 )
 
 
@@ -50,39 +56,68 @@ class BackupStore:
     # Signing keys
 
     def read_signing_keys(self, path: str | None) -> SigningKeys | None:
-        """Return the signing keys from the file at ``path``, or else from the Secret ``NAME-backup-key``.
+        """Return the keys from the file at ``path``, or else from the Secret ``NAME-backup-key``.
 
-        If the Secret has several entries, the entry named ``key`` is returned first. Return None if no path
-        is given and the Secret does not exist.
+        The first key can sign a new backup. Return None if no path is given and the Secret does not exist.
 
-        :raises BadInput: the file cannot be read or contains an invalid key.
-        :raises Refused: the Secret contains an invalid key or has no entry ``key``.
+        :raises BadInput: the file cannot be read, or has no key that can sign.
+        :raises Refused: the Secret has no entry ``key``, or that entry has no key that can sign.
         """
+        keys, error = self._read_keys(path)
+        if error:
+            raise error
+        return keys
+
+    def read_verification_keys(self, path: str | None) -> SigningKeys | None:
+        """Return the same keys as ``read_signing_keys``, even if none of them can sign a new backup.
+
+        An earlier release may have signed with such a key. Call ``reject_unusable_keys`` with the backups.
+        """
+        keys, error = self._read_keys(path)
+        if error and not keys:
+            raise error
+        return keys
+
+    def reject_unusable_keys(
+        self, path: str | None, keys: SigningKeys | None, backups: t.Iterable[StoredBackup]
+    ) -> None:
+        """Raise the error of ``read_signing_keys`` if the keys can neither sign nor verify any backup.
+
+        Without this check, a wrong key file would make every backup look forged.
+        """
+        if not keys or not isinstance(keys[0], key_files.LegacyKey):
+            return
+        if all(manifests.find_signature_problem(each.manifest, each.signature, keys) for each in backups):
+            self.read_signing_keys(path)
+
+    def _read_keys(self, path: str | None) -> tuple[SigningKeys | None, PcError | None]:
+        """Return the keys, and the error to report if none of them can sign a new backup."""
         if path:
-            return _read_key_file(path)
+            keys, problem = _read_key_file(path)
+            error = BadInput("signing_key_file", path, problem, INVALID_KEY_FILE_HINT) if problem else None
+            return keys, error
 
         name = self._key_secret_name
         secret = self.kube.get("Secret", name, self.namespace)
         if secret is None:
-            return None
-        data = secret.get("data") or {}
-        keys: SigningKeys = ()
-        for entry in sorted(data, key=lambda entry: (entry != SIGNING_KEY_ENTRY, entry)):
-            try:
-                keys += manifests.parse_signing_keys(base64.b64decode(data[entry]))
-            except ValueError as exc:
-                raise Refused(
-                    "signing_key_invalid",
-                    f"Cannot use entry '{entry}' of Secret {name} as a signing key: {end_sentence(str(exc))}",
-                    INVALID_KEY_HINT,
-                ) from exc
-        if SIGNING_KEY_ENTRY not in data:
+            return None, None
+        entries = {
+            entry: key_files.parse_key_file(base64.b64decode(value))
+            for entry, value in sorted((secret.get("data") or {}).items())
+        }
+        if SIGNING_KEY_ENTRY not in entries:
             raise Refused(
                 "signing_key_invalid",
                 f"Cannot read the backup signing key: Secret {name} has no entry '{SIGNING_KEY_ENTRY}'.",
                 INVALID_KEY_HINT,
             )
-        return keys
+
+        first = entries.pop(SIGNING_KEY_ENTRY)
+        keys = (*first.keys, *(key for entry in entries.values() for key in entry.keys))
+        if not first.problem:
+            return keys, None
+        message = f"Cannot use entry '{SIGNING_KEY_ENTRY}' of Secret {name} as a signing key: {first.problem}"
+        return keys, Refused("signing_key_invalid", message, INVALID_KEY_HINT)
 
     def create_signing_key(self) -> SigningKeys:
         """Create the Secret with a random signing key unless it exists, and return the Secret's keys."""
@@ -299,14 +334,14 @@ class BackupStore:
             self.kube.delete({**configmap, "kind": "ConfigMap"})
 
 
-def _read_key_file(path: str) -> SigningKeys:
-    """Return the signing keys in a file.
+def _read_key_file(path: str) -> key_files.KeyFile:
+    """Return the keys in a file.
 
-    :raises BadInput: the file cannot be read or contains an invalid key.
+    :raises BadInput: the file cannot be read.
     """
     try:
         with open(os.path.expanduser(path), "rb") as file:
-            return manifests.parse_signing_keys(file.read())
+            return key_files.parse_key_file(file.read())
     except OSError as exc:
         problem = f"the file cannot be read: {exc.strerror}."
         raise BadInput(
@@ -315,12 +350,6 @@ def _read_key_file(path: str) -> SigningKeys:
             problem,
             "Set ``pc_backup_signing_key_file`` to a readable file with a key of at least 16 bytes.",
         ) from exc
-    except ValueError as exc:
-        hint = (
-            "Set ``pc_backup_signing_key_file`` to a file with at least 16 random bytes on each line. To"
-            " generate a key, run ``openssl rand -hex 32``."
-        )
-        raise BadInput("signing_key_file", path, str(exc), hint) from exc
 
 
 def _read_method_and_repository(manifest: Object) -> tuple[str, str]:

@@ -69,6 +69,7 @@ def find_backup(
         backups = store.list_backups(
             keys, _build_read_only_job_runner(ctx, progress), backup_id if is_exact_id else ""
         )
+    store.reject_unusable_keys(ctx.params["signing_key_file"], keys, backups)
 
     accepted_codes = ("", "signature_unknown") if accept_unsigned else ("",)
     # The snapshots of another Kubernetes cluster have no objects in this one, so they only appear to be lost.

@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ..backup import gaps, manifests
+from ..backup import catalog, gaps, manifests
 from ..backup.store import BackupStore
 from ..context import ModuleContext
 from ..errors import raise_first
@@ -26,7 +26,7 @@ def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
     scope = DrillObjectFilter(ctx.namespace, ctx.name, ctx.params["scratch"])
     drill.check_scratch_namespace(ctx, scope)
     progress, store = ctx.progress, BackupStore(ctx.kube, ctx.namespace, ctx.name)
-    keys = store.read_signing_keys(ctx.params["signing_key_file"])
+    keys = store.read_verification_keys(ctx.params["signing_key_file"])
     backup, problem_code = backup_source.find_backup(ctx, ctx.params["backup_id"], keys, False, progress)
     profile = plan.resolve_server_profile(backup.manifest, ctx.params["profile"])
     raise_first(plan.check_manifest_usable(backup.id, problem_code, plan.RestoreOptions(profile)))
@@ -36,10 +36,12 @@ def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
     raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
     raise_first(drill.check_drill_pod_privileges(ctx, backup))
     drill.check_volume_snapshots_exist(ctx, backup)
+    warnings = [
+        *gaps.list_message_loss_warnings(backup.manifest),
+        *catalog.warn_about_legacy_signatures([backup], keys),
+    ]
     result: dict[str, t.Any] = {
-        "concerns": [
-            warning.to_dict("code", "message") for warning in gaps.list_message_loss_warnings(backup.manifest)
-        ],
+        "concerns": [warning.to_dict("code", "message") for warning in warnings],
         "id": backup.id,
         "scratch": scope.prepared_namespace or objects.build_scratch_namespace_name(ctx.name, backup.id),
     }

@@ -27,11 +27,12 @@ import hashlib
 import hmac
 import json
 import typing as t
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 
 from ..aliases import Object
-from ..backup import manifests
+from ..backup import catalog, manifests
 from ..backup.manifests import BackupRef
+from ..cluster.model import Reason
 from ..cluster.names import (
     JOURNAL_KEY,
     KEY_PREFIX,
@@ -228,6 +229,19 @@ class JournalSigner:
         if not journal.ended:
             self._verify_signature(location, config_map["data"])
         return journal
+
+    def warn_about_legacy_signature(self, config_map: Object) -> tuple[Reason, ...]:
+        """Return a warning if only a ``LegacyKey`` verifies the journal in the ConfigMap."""
+        data = config_map["data"]
+
+        def is_signed(keys: tuple[bytes, ...]) -> bool:
+            return data.get(SIGNATURE_KEY) in replace(self, signing_keys=keys)._compute_signatures(
+                data[JOURNAL_KEY]
+            )
+
+        flaw = catalog.find_key_flaw(self.signing_keys, is_signed)
+        subject = f"the restore journal in ConfigMap {get_restore_journal_config_map_name(self.name)}"
+        return (catalog.build_legacy_signature_warning(subject, flaw),) if flaw else ()
 
     def _compute_signatures(self, journal_text: str) -> list[str]:
         """Return one HMAC of the journal for each signing key."""

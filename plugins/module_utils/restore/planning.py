@@ -9,7 +9,7 @@ import time
 from dataclasses import dataclass, replace
 
 from ..aliases import Object
-from ..backup import manifests
+from ..backup import catalog, manifests
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster import names
 from ..cluster.model import Observation, Reason
@@ -88,8 +88,8 @@ def _has_user_confirmed(ctx: ModuleContext, backup_id: str) -> bool:
 
 def _read_journal_and_build_signer(
     ctx: ModuleContext, keys: SigningKeys | None
-) -> tuple[RestoreJournal | None, JournalSigner]:
-    """Read the restore journal from its ConfigMap, and return it with a JournalSigner for this cluster.
+) -> tuple[RestoreJournal | None, JournalSigner, tuple[Reason, ...]]:
+    """Return the stored restore journal, this cluster's JournalSigner, and warnings about the signature.
 
     The journal is None if the ConfigMap does not exist.
 
@@ -102,7 +102,9 @@ def _read_journal_and_build_signer(
 
     signer = JournalSigner(ctx.namespace, ctx.name, keys or (), accepted_unsigned_text)
     journal = signer.read_and_verify_journal(config_map) if config_map else None
-    return journal, signer
+    if config_map and journal and not journal.ended:
+        return journal, signer, signer.warn_about_legacy_signature(config_map)
+    return journal, signer, ()
 
 
 def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
@@ -111,7 +113,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     :raises Refused: a precondition failed.
     """
     params = ctx.params
-    stored_journal, signer = _read_journal_and_build_signer(ctx, keys)
+    stored_journal, signer, journal_warnings = _read_journal_and_build_signer(ctx, keys)
     unfinished_journal = stored_journal if stored_journal is not None and not stored_journal.ended else None
     backup_id = params["backup_id"]
     if unfinished_journal is not None:
@@ -146,7 +148,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         progress.log(line)
     raise_first(refusals)
 
-    warnings = plan.warnings
+    warnings = (*plan.warnings, *journal_warnings, *catalog.warn_about_legacy_signatures([backup], keys))
     if problem_code:
         problem = restore_plan.MANIFEST_PROBLEM_MESSAGES[problem_code]
         warnings += (Reason(problem_code, f"Backup {backup.id} is accepted although {problem}."),)
@@ -281,7 +283,7 @@ def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: 
 
     :raises Refused: no restore is in progress, or clients can already write to the restored cluster.
     """
-    journal, signer = _read_journal_and_build_signer(ctx, keys)
+    journal, signer, warnings = _read_journal_and_build_signer(ctx, keys)
     cluster = f"{ctx.namespace}/{ctx.name}"
     if journal is None or (journal.ended and not journal.opened):
         raise Refused(
@@ -303,7 +305,8 @@ def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: 
     )
     for line in lines:
         progress.log(line)
-    return RestorePlan({}, journal, signer, tuple(lines), confirmed=_has_user_confirmed(ctx, journal.backup))
+    confirmed = _has_user_confirmed(ctx, journal.backup)
+    return RestorePlan({}, journal, signer, tuple(lines), confirmed=confirmed, warnings=warnings)
 
 
 def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object) -> RestoreJournal:

@@ -46,7 +46,8 @@ def restore_cluster(ctx: ModuleContext) -> Object:
     :raises Refused: the restore cannot start, has stopped, or was rolled back after a failure.
     """
     validate_options(ctx)
-    keys = BackupStore(ctx.kube, ctx.namespace, ctx.name).read_signing_keys(ctx.params["signing_key_file"])
+    store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
+    keys = store.read_verification_keys(ctx.params["signing_key_file"])
     build_plan = build_rollback_plan if ctx.params["rollback"] else build_restore_plan
     return run_procedure(_RestoreProcedure(ctx, build_plan(ctx, keys, ctx.progress)))
 

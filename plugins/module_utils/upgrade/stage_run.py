@@ -80,15 +80,16 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         )
         raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
         stage.apply_config_maps(kube, config_maps, params["force"], dry_run=True)
+        backup_errors, warnings = _check_recent_backup(ctx)
         raise_first(
             [
                 *stage.check_preconditions(
                     kube, ctx.profile, observation, health, staged, options, config_maps
                 ),
-                *_check_recent_backup(ctx),
+                *backup_errors,
             ]
         )
-        warnings = change.open_engine_port(dry_run=True)
+        warnings += change.open_engine_port(dry_run=True)
         for line in format_rollout_plan(plan):
             progress.log(line)
         if not ctx.check_mode:
@@ -114,22 +115,26 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     }
 
 
-def _check_recent_backup(ctx: ModuleContext) -> list[Refused]:
-    """Return errors if the newest backup or the last successful restore test is older than allowed."""
+def _check_recent_backup(ctx: ModuleContext) -> tuple[list[Refused], list[str]]:
+    """Check that the newest backup and restore test are recent enough. Return the errors and the warnings."""
     params = ctx.params
     if not params["backup_max_age"] and not params["proof_max_age"]:
-        return []
+        return [], []
     # Imported here, so that runs without a backup requirement do not load the backup package.
     from ..backup import catalog
     from ..backup.store import BackupStore
 
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-    signing_keys = store.read_signing_keys(params["signing_key_file"])
+    signing_keys = store.read_verification_keys(params["signing_key_file"])
+    backups = store.list_backups(signing_keys)
+    store.reject_unusable_keys(params["signing_key_file"], signing_keys, backups)
     now = ctx.kube.now()
-    rows = [
-        catalog.build_backup_row(backup, signing_keys, now) for backup in store.list_backups(signing_keys)
-    ]
-    return catalog.check_backup_freshness(rows, params["backup_max_age"], params["proof_max_age"], now)
+    rows = [catalog.build_backup_row(backup, signing_keys, now) for backup in backups]
+    warnings = catalog.warn_about_legacy_signatures(backups, signing_keys)
+    return (
+        catalog.check_backup_freshness(rows, params["backup_max_age"], params["proof_max_age"], now),
+        [f"{warning.code}: {warning.message}" for warning in warnings],
+    )
 
 
 def _pull_image_and_write_template(

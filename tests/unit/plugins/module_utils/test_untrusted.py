@@ -15,7 +15,12 @@ import random
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, gaps, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
+    catalog,
+    gaps,
+    key_files,
+    manifests,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import Signature
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
@@ -250,7 +255,7 @@ READERS = {
         from_text(lambda content: manifests.read_restore_test_time(content, "b", (KEY,))), "proof"
     ),
     "a compressed manifest": Reader(decompress, "manifest"),
-    "signing keys": Reader(manifests.parse_signing_keys, "who", (ValueError,)),
+    "signing keys": Reader(key_files.parse_key_file, "who"),
     "a journal": Reader(
         from_config_map(journal.parse_journal, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)
     ),

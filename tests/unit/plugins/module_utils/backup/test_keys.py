@@ -10,6 +10,10 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.key_files import (
+    LegacyKey,
+    parse_key_file,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
     Signature,
     StoredBackup,
@@ -30,7 +34,7 @@ PEM = b"-----BEGIN PRIVATE KEY-----\nMIIEvQIBADAN\n-----END PRIVATE KEY-----"
 CONTENTS: list[tuple[str, bytes, tuple[bytes, ...] | None]] = [
     ("one", OLD, (OLD,)),
     ("one with a line's end", OLD + b"\n", (OLD,)),
-    ("a new one before the old", NEW + b"\r\n\n" + OLD + b"\n", (NEW, OLD, NEW + b"\r\n\n" + OLD)),
+    ("a new one before the old", NEW + b"\r\n\n" + OLD + b"\n", (NEW, OLD, NEW + b"\n" + OLD)),
     ("a phrase", b"correct horse battery staple", (b"correct horse battery staple",)),
     ("bytes that are no text are one, whatever they have", BINARY, (BINARY.strip(),)),
     ("nothing", b"", None),
@@ -38,9 +42,18 @@ CONTENTS: list[tuple[str, bytes, tuple[bytes, ...] | None]] = [
     ("one byte", b"x", None),
     ("fifteen bytes", OLD[:15], None),
     ("a weak line is not a key of its own", OLD + b"\nx\n", (OLD + b"\nx", OLD)),
-    ("nor is a comment next to a weak line", COMMENT + b"x", (COMMENT + b"x",)),
+    ("a weak line after a comment", COMMENT + b"x", None),
+    ("only a comment", COMMENT, None),
+    ("a comment before the key", COMMENT + OLD, (OLD,)),
+    ("an indented comment after the key", OLD + b"\n  " + COMMENT, (OLD,)),
+    ("other kinds of comments", b"// the key of our backups\n; do not lose this file\n" + OLD, (OLD,)),
+    ("a key that is commented out", b"#" + NEW + b"\n" + OLD, (OLD,)),
+    ("a generated password that starts with #", b"#k8Fj2mQ9xL4pW7z\n", (b"#k8Fj2mQ9xL4pW7z",)),
+    ("base64 that starts with //", b"//k8Fj2mQ9xL4pW7z\n", (b"//k8Fj2mQ9xL4pW7z",)),
+    ("invisible characters around the key", b"\xc2\xa0" + OLD + b"\xe2\x80\x8b\n", (OLD,)),
+    ("a short key that is longer as UTF-16", "ten bytes.".encode("utf-16"), None),
     ("a PEM file is one key", PEM + b"\n", (PEM,)),
-    ("a PEM file after a comment is one key", COMMENT + PEM, (COMMENT + PEM,)),
+    ("a PEM file after a comment is one key", COMMENT + PEM, (PEM,)),
 ]
 
 
@@ -53,12 +66,23 @@ def test_the_keys_of_a_file(content: bytes, found: tuple[bytes, ...] | None, tmp
         with pytest.raises(BadInput, check=lambda error: mentions(error, "signing_key_file", file)):
             store.read_signing_keys(str(file))
     else:
-        assert store.read_signing_keys(str(file)) == found
+        keys = store.read_signing_keys(str(file)) or ()
+        assert keys[: len(found)] == found and all(isinstance(key, LegacyKey) for key in keys[len(found) :])
 
 
 def test_a_file_that_ansible_vault_encrypted_is_not_a_key() -> None:
-    with pytest.raises(ValueError, match="ansible-vault view"):
-        manifests.parse_signing_keys(b"$ANSIBLE_VAULT;1.1;AES256\n36633833\n")
+    assert "ansible-vault view" in parse_key_file(b"$ANSIBLE_VAULT;1.1;AES256\n36633833\n").problem
+
+
+@pytest.mark.parametrize("content", [PEM, OLD + b"\nx\n", OLD + b"\nx\n# a comment at the end\n"])
+def test_a_public_or_short_last_line_verifies_nothing(content: bytes) -> None:
+    guesses = {
+        b"x",
+        b"x\n# a comment at the end",
+        b"-----END PRIVATE KEY-----",
+        b"-----BEGIN PRIVATE KEY-----",
+    }
+    assert guesses.isdisjoint(parse_key_file(content).keys)
 
 
 class Secrets:
@@ -83,12 +107,13 @@ def of(data: dict[str, bytes] | None) -> BackupStore:
 
 
 def test_of_a_secrets_entries_the_one_named_key_signs_and_each_is_accepted() -> None:
-    assert of({"before": OLD, "key": NEW}).read_signing_keys(None) == (NEW, OLD)
+    keys = of({"before": OLD, "key": NEW}).read_signing_keys(None) or ()
+    assert [key for key in keys if not isinstance(key, LegacyKey)] == [NEW, OLD] and keys[0] == NEW
     assert of(None).read_signing_keys(None) is None
 
 
 @pytest.mark.parametrize(
-    "data", [{}, {"key": b""}, {"key": b"x"}, {"key": NEW, "a": b"x"}, {"other": OLD}], ids=str
+    "data", [{}, {"key": b""}, {"key": b"x"}, {"key": b"x", "a": NEW}, {"other": OLD}], ids=str
 )
 def test_a_weak_key_in_the_secret_signs_nothing(data: dict[str, bytes]) -> None:
     with pytest.raises(Refused) as refused:
@@ -99,7 +124,7 @@ def test_a_weak_key_in_the_secret_signs_nothing(data: dict[str, bytes]) -> None:
 def test_a_key_that_is_made_is_a_strong_one_and_stays() -> None:
     store = of(None)
     made = store.create_signing_key()
-    assert len(made) == 1 and len(made[0]) == 64 and store.read_signing_keys(None) == made
+    assert len(made[0]) == 64 and store.read_signing_keys(None) == made
 
 
 def test_a_backup_counts_as_long_as_its_key_is_among_those_that_are_known() -> None:

@@ -1,0 +1,135 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whatever an earlier release signed still verifies, however its key file was saved.
+
+``key_files.json`` has, for each key file that a release accepted, the signatures that the release's own code
+made with it: of the manifest in ``backup.json``, of a restore test, and of the first journal in
+``restore.json``. The first release did not sign journals.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import JournalSigner
+
+from tests.messages import mentions
+from tools.interface import RELEASES
+
+FIRST, SECOND = "a44cf7e2", "eb03803c"
+FILES = {
+    release: json.loads((RELEASES / release / "key_files.json").read_text()) for release in (FIRST, SECOND)
+}
+KEY = b"5f1c9a7e3b2d4086af5e6c7d8091a2b3"  # the key in most of the files
+NEW_KEY = "a-key-that-was-added-later"
+WITHOUT_WARNING = {"plain", "two lines", "a short last line", "a PEM file", "binary", "an umlaut in the key"}
+WITHOUT_USABLE_KEY = {"only a comment", "a comment and a short key", "a short key", "an encrypted file"}
+CASES = [(release, name) for release in FILES for name in FILES[release]]
+
+
+def read_content(release, name):
+    return base64.b64decode(FILES[release][name]["content"])
+
+
+def find_config_maps(release, step, entry):
+    objects = json.loads((RELEASES / release / f"{step}.json").read_text())
+    return [obj for obj in objects if entry in obj.get("data", {})]
+
+
+def load_backup(release, name):
+    data = find_config_maps(release, "backup", "manifest.json")[-1]["data"]
+    return manifests.parse_stored_backup({**data, **FILES[release][name]}, "", "cluster")
+
+
+def build_store(**entries):
+    secret = {"data": {name: base64.b64encode(value).decode() for name, value in entries.items()}}
+    return BackupStore(SimpleNamespace(get=lambda *_names: secret), "ns", "pc")
+
+
+def assert_verified(backup, keys):
+    row = catalog.build_backup_row(backup, keys, now=0)
+    assert (row["reason"], row["proven"]) == ("", "2026-11-25T07:05:01Z")
+
+
+@pytest.mark.parametrize("source", ["file", "Secret"])
+@pytest.mark.parametrize("release, name", CASES)
+def test_the_manifest_and_the_restore_test_verify(release, name, source, tmp_path):
+    store, path = build_store(key=read_content(release, name)), None
+    if source == "file":
+        (tmp_path / "key").write_bytes(read_content(release, name))
+        store, path = build_store(), str(tmp_path / "key")
+    backup, keys = load_backup(release, name), store.read_verification_keys(path)
+
+    store.reject_unusable_keys(path, keys, [backup])
+    assert_verified(backup, keys)
+    warnings = catalog.warn_about_legacy_signatures([backup], keys)
+    assert [each.code for each in warnings] == ([] if name in WITHOUT_WARNING else ["signing_key_legacy"])
+    assert all(mentions(each.message, backup.id) for each in warnings)
+
+
+@pytest.mark.parametrize("name", FILES[SECOND])
+def test_an_unfinished_journal_verifies(name):
+    config_map = find_config_maps(SECOND, "restore", "journal.json")[0]
+    config_map["data"]["journal.hmac"] = FILES[SECOND][name]["journal.hmac"]
+    keys = build_store(key=read_content(SECOND, name)).read_verification_keys(None)
+    signer = JournalSigner(f"stored-{SECOND}", "placement-center", keys)
+
+    assert not signer.read_and_verify_journal(config_map).ended
+    assert bool(signer.warn_about_legacy_signature(config_map)) == (name not in WITHOUT_WARNING)
+
+
+@pytest.mark.parametrize("name", sorted(FILES[FIRST].keys() - WITHOUT_WARNING - WITHOUT_USABLE_KEY))
+def test_only_the_key_itself_signs_a_new_backup(name):
+    assert build_store(key=read_content(FIRST, name)).read_signing_keys(None)[0] == KEY
+
+
+@pytest.mark.parametrize("name", sorted(WITHOUT_USABLE_KEY))
+def test_content_without_a_usable_key_signs_no_new_backup(name, tmp_path):
+    content, path = read_content(FIRST, name), tmp_path / "key"
+    with pytest.raises(Refused, check=lambda error: error.reason == "signing_key_invalid"):
+        build_store(key=content).read_signing_keys(None)
+
+    # For a backup with another key, the error is about the file. The backup is not called forged.
+    path.write_bytes(content)
+    store = build_store()
+    keys = store.read_verification_keys(str(path))
+    with pytest.raises(BadInput, check=lambda error: mentions(error, path)):
+        store.reject_unusable_keys(str(path), keys, [load_backup(FIRST, "plain")])
+
+
+@pytest.mark.parametrize("release, name", CASES)
+def test_the_old_key_verifies_from_another_entry_of_the_secret(release, name):
+    keys = build_store(key=NEW_KEY.encode(), old=read_content(release, name)).read_signing_keys(None)
+    assert keys[0] == NEW_KEY.encode()
+    assert_verified(load_backup(release, name), keys)
+
+
+@pytest.mark.parametrize(
+    "release, name", [case for case in CASES if case[1] not in {"binary", *WITHOUT_USABLE_KEY}]
+)
+def test_the_old_key_verifies_after_a_new_first_line_was_added_and_the_file_saved_as_utf8(release, name):
+    encoding = {"UTF-16": "utf-16", "a Windows umlaut in a comment": "cp1252"}.get(name, "utf-8-sig")
+    text = read_content(release, name).decode(encoding).replace("\r\n", "\n")
+    keys = build_store(key=f"{NEW_KEY}\n{text}".encode()).read_signing_keys(None)
+    assert_verified(load_backup(release, name), keys)
+
+
+@pytest.mark.parametrize("release, name", CASES)
+def test_another_key_does_not_verify(release, name):
+    keys = build_store(key=f"# another comment of some length\n{NEW_KEY}\n".encode()).read_signing_keys(None)
+    assert catalog.find_problem_code(load_backup(release, name), keys) == "signature_bad"
+
+
+def test_a_restore_test_that_a_comment_signed_is_reported_although_the_manifest_has_a_good_key():
+    files = {**FILES[SECOND]["plain"], "proof.json": FILES[SECOND]["a comment"]["proof.json"]}
+    data = find_config_maps(SECOND, "backup", "manifest.json")[-1]["data"]
+    backup = manifests.parse_stored_backup({**data, **files}, "", "cluster")
+    keys = build_store(key=read_content(SECOND, "a comment")).read_signing_keys(None)
+    (warning,) = catalog.warn_about_legacy_signatures([backup], keys)
+    assert "restore test" in warning.message
