@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import bisect
+import functools
 import os
 import typing as t
 
@@ -12,7 +14,7 @@ from ..errors import BadInput, Refused
 from ..k8s.client import Kube
 from ..operation import receipts_and_events
 from ..operation.receipt import format_receipt_filename
-from ..untrusted import parse_json
+from ..untrusted import decode_text_file, parse_json
 from .model import OperationReport, parse_receipt
 from .page import ReportContent, render_page
 from .style import SUMMARY_IMAGE_CSS
@@ -61,9 +63,10 @@ def read_receipt_file(path: str) -> OperationReport:
     :raises BadInput: the file cannot be read, is too large, or is not a valid receipt.
     """
     try:
-        with open(os.path.expanduser(path), encoding="utf-8") as file:
-            text = file.read(MAX_RECEIPT_BYTES + 1)
-        report = parse_receipt(parse_json(text)) if len(text) <= MAX_RECEIPT_BYTES else None
+        with open(os.path.expanduser(path), "rb") as file:
+            content = file.read(MAX_RECEIPT_BYTES + 1)
+        is_too_large = len(content) > MAX_RECEIPT_BYTES
+        report = None if is_too_large else parse_receipt(parse_json(decode_text_file(content)))
     except OSError as exc:
         raise BadInput(
             "files",
@@ -90,14 +93,20 @@ def render_report(content: ReportContent) -> tuple[str, str]:
     picture = draw_summary_image(content.title, content.operations, content.backups, content.now)
     svg = render_svg(picture, style=SUMMARY_IMAGE_CSS)
 
-    html = render_page(content)
-    while len(html.encode()) > MAX_PAGE_BYTES and len(content.operations) > 1:
-        newer_operations = content.operations[:-1]
-        content = content._replace(
-            operations=newer_operations, omitted_receipt_count=content.omitted_receipt_count + 1
+    @functools.cache
+    def render_newest(count: int) -> str:
+        omitted = content.omitted_receipt_count + len(content.operations) - count
+        return render_page(
+            content._replace(operations=content.operations[:count], omitted_receipt_count=omitted)
         )
-        html = render_page(content)
-    return html, f"{svg}\n"
+
+    def measure_page(count: int) -> int:
+        return len(render_newest(count).encode())
+
+    count = len(content.operations)
+    if count > 1 and measure_page(count) > MAX_PAGE_BYTES:
+        count = 1 + bisect.bisect_right(range(2, count), MAX_PAGE_BYTES, key=measure_page)
+    return render_newest(count), f"{svg}\n"
 
 
 def write_if_changed(path: str, text: str, check_mode: bool) -> bool:

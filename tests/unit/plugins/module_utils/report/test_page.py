@@ -156,7 +156,7 @@ def test_a_page_stays_below_a_megabyte() -> None:
     full["steps"] = [{**step, "ordinal": n} for n in range(7)]
     op = parse_receipt(full)
     assert op is not None
-    # Two receipts more than fit: the page is rendered again for each receipt that is left out.
+    # Two receipts more than fit.
     size = len(render_page(content()._replace(operations=[op] * 2))) - len(
         render_page(content()._replace(operations=[op]))
     )
@@ -166,6 +166,30 @@ def test_a_page_stays_below_a_megabyte() -> None:
     assert 500_000 < len(text.encode()) <= files.MAX_PAGE_BYTES
     omitted = count - text.count('<h2 id="operation-')
     assert omitted > 0 and mentions(text.partition("<footer>")[2], omitted)
+
+
+@pytest.mark.parametrize("fitting, shown", [(0, 1), (1, 1), (2, 2), (37, 37), (99, 99), (100, 100)])
+def test_the_page_is_rendered_only_a_few_times_to_find_how_many_receipts_fit(
+    fitting: int, shown: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    rendered = []
+
+    def render_one_byte_per_receipt(page: ReportContent) -> str:
+        rendered.append(len(page.operations) + page.omitted_receipt_count)
+        return "x" * len(page.operations)
+
+    monkeypatch.setattr(files, "render_page", render_one_byte_per_receipt)
+    monkeypatch.setattr(files, "MAX_PAGE_BYTES", fitting)
+    text, _picture = files.render_report(content()._replace(operations=[parse_receipt(said("update"))] * 100))
+    assert len(text) == shown
+    assert len(rendered) <= 9 and set(rendered) == {100}
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_receipt_file_that_was_saved_on_windows_is_read(encoding: str, tmp_path: pathlib.Path) -> None:
+    path = tmp_path / "receipt.json"
+    path.write_text(json.dumps(said("update"), indent=2), encoding=encoding, newline="\r\n")
+    assert files.read_receipt_file(str(path)) == parse_receipt(said("update"))
 
 
 def test_the_same_receipts_make_the_same_bytes() -> None:
