@@ -56,6 +56,6 @@ class Phrase(enum.StrEnum):
     REPORT_INCOMPLETE = "could not be read"
     WRITES_CONTINUE = "writes continue"
     WRITES_STOP = "stops all writes"
-    NEEDS_NEW_VOLUME = "needs a new volume"
+    NEEDS_ANOTHER_NODE = "needs another node "
     CAN_MOVE_TO = "can move to "
     NEEDS_ELECTION = "for a new leader"

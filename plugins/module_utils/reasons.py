@@ -232,8 +232,8 @@ RULES: t.Mapping[str, Rule] = {
         "Make the other members healthy first, so that a majority remains while this member is down."
     ),
     "nowhere_to_go": Rule(
-        "Wait until the node maintenance has ended, or make a node schedulable with"
-        " ``kubectl uncordon NODE``."
+        "Wait until the node maintenance has ended, make a node schedulable with ``kubectl uncordon NODE``,"
+        " or add a node. If the member's volume is in a zone, the node must be in that zone."
     ),
     "node_missing": Rule("Set ``pc_node`` to the names of existing Kubernetes nodes."),
     "node_alive": Rule(
@@ -262,8 +262,10 @@ RULES: t.Mapping[str, Rule] = {
         is_stuck=True,
     ),
     "pod_unschedulable": Rule(
-        "Free up node capacity, add a node, or relax the constraint that the scheduler reports. If the node"
-        " with the member's volume is gone, use the ``robustmq.placement_center.replace_member`` playbook.",
+        "Free up node capacity, add a node, or relax the constraint that the scheduler reports. If the"
+        " member's volume is in a zone, add the node in that zone, or let a node autoscaler add it. Only if"
+        " the volume was a local disk of a node that is gone, use the"
+        " ``robustmq.placement_center.replace_member`` playbook.",
         fixable_by_new_pod=True,
         is_stuck=True,
     ),
@@ -497,7 +499,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "node_not_ready": Rule(
         "Check the node. A member on a node that is not Ready may be down even if its pod still shows as"
-        " Running.",
+        " Running. If the member's volume is in a zone, make sure that the zone has another node, so that"
+        " the member can keep its volume.",
         sort_rank=16,
     ),
     "node_pressure": Rule(
@@ -572,9 +575,10 @@ RULES: t.Mapping[str, Rule] = {
         " run it again or run the ``deploy`` playbook. Either one allows evictions again."
     ),
     "voters_together": Rule(
-        "Once another node or zone is available, move one member with the"
-        " ``robustmq.placement_center.restart`` playbook and ``pc_ordinal``. If its volume cannot move, use"
-        " the ``robustmq.placement_center.replace_member`` playbook with ``pc_discard`` instead."
+        "Add a node, in the zone of the member's volume if the volume is in a zone. Then move one member with"
+        " the ``robustmq.placement_center.restart`` playbook and ``pc_ordinal``. A member keeps the zone of"
+        " its volume. Only if the volume is a local disk of the shared node, use the"
+        " ``robustmq.placement_center.replace_member`` playbook with ``pc_discard`` instead."
     ),
     "spread_possible": Rule(
         "To keep the members on separate nodes, run the ``deploy`` playbook with"

@@ -87,11 +87,12 @@ plan:
   returned: success
 moves:
   description: The members that had to leave O(nodes), and the nodes that could run each of them. C(bound) is
-    true if another node could run the pod, but none can attach its volume.
+    true if another node could run the pod, but none can attach its volume. C(volume_location) says where a
+    new node could mount the volume. It is empty for a local volume and for one that every node can mount.
   type: list
   elements: dict
   returned: when O(nodes) is given
-  sample: [{"ordinal": 2, "node": "worker-3", "to": ["worker-1", "worker-4"], "bound": false}]
+  sample: [{"ordinal": 2, "node": "worker-3", "to": ["worker-1"], "bound": false, "volume_location": ""}]
 free:
   description: The nodes in O(nodes) that no longer run a member.
   type: list

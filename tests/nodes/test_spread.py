@@ -29,7 +29,7 @@ def test_a_new_node_changes_no_template_and_is_told(cluster: Cluster) -> None:
     assert (again.exit_code, again.changed) == (0, 0), again.output
     screen = run_status(cluster, pc_what_if="node-1,zone-b,zone-c")
     assert "spread_possible" in screen and "policies_unenforced" not in screen
-    assert screen.count(Phrase.WRITES_CONTINUE) == screen.count(Phrase.NEEDS_NEW_VOLUME) == 2
+    assert screen.count(Phrase.WRITES_CONTINUE) == screen.count(Phrase.NEEDS_ANOTHER_NODE) == 2
     assert Phrase.NEEDS_ELECTION in screen
     assert any(mentions(line, "node-1", Phrase.CAN_MOVE_TO + SPARE_NODE) for line in screen.splitlines())
 

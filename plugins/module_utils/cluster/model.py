@@ -42,6 +42,7 @@ class Pod:
     sandbox_setup_seconds: int | None = None
     # Time from container start until Ready. None if the probes run too rarely to measure it.
     seconds_to_ready: int | None = None
+    ready_since: float | None = None  # Unix seconds; None unless the pod is Ready
 
 
 class VolumeUsage(t.NamedTuple):
@@ -214,6 +215,8 @@ class Observation:
     # (pod name, ordinal) for each other pod that can write to the PVC of the member with that ordinal
     foreign_pvc_writers: tuple[tuple[str, int], ...] = ()
     nodes: t.Mapping[str, Node] = field(default_factory=dict)  # the nodes that run members
+    # The members whose node would reject a new pod, for example because the node is cordoned.
+    displaced_ordinals: frozenset[int] = frozenset()
     # ordinal -> a sentence that says why the member's pod could not be scheduled again
     unschedulable_reasons: t.Mapping[int, str] = field(default_factory=dict)
     pdbs: tuple[DisruptionBudget, ...] | None = None  # None if they could not be read

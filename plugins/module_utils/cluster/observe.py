@@ -242,6 +242,8 @@ class Observer:
             pod["metadata"]["name"] for ordinal, pod in existing_pods.items() if ordinal not in pods
         ]
         pod_names = [f"{self.name}-{ordinal}" for ordinal in pods]
+        member_pods = {ordinal: pod for ordinal, pod in owned_pods.items() if ordinal in pods}
+        obstacles = node_reader.find_scheduling_obstacles(member_pods)
 
         return Observation(
             timestamp=self.kube.now(),
@@ -256,9 +258,8 @@ class Observer:
             ),
             foreign_pvc_writers=tuple(_find_other_pods_writing_to_pvcs(ordinals_by_pvc, mounts)),
             nodes=nodes,
-            unschedulable_reasons=self._find_unschedulable_members(
-                {ordinal: pod for ordinal, pod in owned_pods.items() if ordinal in pods}, node_reader, pvcs
-            ),
+            displaced_ordinals=frozenset(obstacles),
+            unschedulable_reasons=self._find_unschedulable_members(member_pods, obstacles, pvcs),
             pvcs_readable=raw_pvcs is not None,
             read_errors=related.list_read_errors() + node_errors,
             profile=self.profile.name,
@@ -268,13 +269,14 @@ class Observer:
         )
 
     def _find_unschedulable_members(
-        self, pods: t.Mapping[int, Object], node_reader: NodeReader, pvcs: t.Mapping[int, Pvc]
+        self, pods: t.Mapping[int, Object], obstacles: t.Mapping[int, str], pvcs: t.Mapping[int, Pvc]
     ) -> dict[int, str]:
         """Return the members whose pod no node would accept if it were recreated, as ordinal -> explanation.
 
         The other nodes are only listed if a member's own node would reject its pod.
+
+        :param obstacles: why a member's own node would reject its pod, by ordinal.
         """
-        obstacles = node_reader.find_scheduling_obstacles(pods)
         node_list = (
             get_value_unless_failed(call_or_return_failure(Reason, self.kube.list_objects, "Node"))
             if obstacles
@@ -295,8 +297,10 @@ class Observer:
             )
             peer_nodes = [pod["spec"].get("nodeName", "") for other, pod in pods.items() if other != ordinal]
             if not scheduling.list_schedulable_nodes(pods[ordinal], volume, node_list.items, peer_nodes):
+                location = scheduling.describe_volume_location(volume)
                 reasons[ordinal] = (
                     f"{obstacle}, and no other node can run pod {self.name}-{ordinal} with its volume."
+                    + (f" The volume needs a node {location}." if location else "")
                 )
         return reasons
 

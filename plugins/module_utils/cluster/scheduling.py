@@ -12,6 +12,8 @@ from ..k8s.selectors import matches_selector
 # The scheduler treats a cordoned node as if it had this taint.
 CORDON_TAINT = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}
 HOSTNAME_LABEL, ZONE_LABEL = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
+# A topology label whose name, after the prefix, is one of these identifies a single node.
+SINGLE_NODE_LABEL_NAMES = frozenset({"host", "hostname", "instance", "node", "nodeid", "node-id", "nodename"})
 OUT_OF_SERVICE_TAINT = "node.kubernetes.io/out-of-service"  # set by an administrator on a node that is down
 REQUIRED_AFFINITY_FIELD = "requiredDuringSchedulingIgnoredDuringExecution"
 BLOCKING_TAINT_EFFECTS = ("NoSchedule", "NoExecute")
@@ -111,6 +113,31 @@ def can_mount_volume(node: Object, volume: Object | None) -> bool:
     """Return whether the node satisfies the PersistentVolume's node affinity."""
     required_affinity = ((volume or {}).get("spec", {}).get("nodeAffinity") or {}).get("required") or {}
     return _matches_node_affinity(node, required_affinity)
+
+
+def describe_volume_location(volume: Object | None) -> str:
+    """Return where a new node could mount the PersistentVolume, such as ``in zone eu-west-1a``.
+
+    Return an empty string if every node can mount the volume, or if the volume belongs to particular nodes.
+    """
+    spec = (volume or {}).get("spec", {})
+    terms = ((spec.get("nodeAffinity") or {}).get("required") or {}).get("nodeSelectorTerms") or ()
+    values_by_label: dict[str, set[str]] = {}
+    for term in terms:
+        for expression in term.get("matchExpressions") or ():
+            if expression["operator"] == "In" and (values := set(filter(None, expression["values"]))):
+                values_by_label.setdefault(expression["key"], set()).update(values)
+
+    # CSI drivers use their own labels, such as topology.ebs.csi.aws.com/zone and topology.topolvm.io/node.
+    short_names = {label: label.rpartition("/")[2].lower() for label in values_by_label}
+    if not short_names or "local" in spec or set(short_names.values()) & SINGLE_NODE_LABEL_NAMES:
+        return ""
+    zones = {zone for label, name in short_names.items() if name == "zone" for zone in values_by_label[label]}
+    if zones:
+        return f"in zone {' or '.join(sorted(zones))}"
+    return "with " + " and ".join(
+        f"the label {label}={' or '.join(sorted(values))}" for label, values in values_by_label.items()
+    )
 
 
 def _matches_node_affinity(node: Object, required_affinity: Object) -> bool:

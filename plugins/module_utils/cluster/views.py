@@ -196,6 +196,7 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
             conditions, "PodScheduled", "PodReadyToStartContainers"
         ),
         seconds_to_ready=_compute_seconds_to_ready(container, container_status, conditions.get("Ready", {})),
+        ready_since=parse_timestamp(conditions["Ready"].get("lastTransitionTime", "")) if ready else None,
     )
 
 

@@ -28,6 +28,7 @@ class MemberMove(t.NamedTuple):
     node: str
     to: tuple[str, ...]
     bound: bool = False  # another node could run the pod, but none of those can access the volume
+    volume_location: str = ""  # where a new node could mount the volume, such as "in zone a"
 
 
 def plan_member_moves(layout: NodeLayout, drained_nodes: t.Collection[str]) -> list[MemberMove]:
@@ -59,6 +60,7 @@ def plan_member_moves(layout: NodeLayout, drained_nodes: t.Collection[str]) -> l
                 node_by_ordinal[ordinal],
                 destinations,
                 not destinations and bool(list_destinations(ordinal, None)),
+                scheduling.describe_volume_location(layout.volumes.get(ordinal)),
             )
         )
         if destinations:
@@ -108,6 +110,14 @@ def check_drain_preconditions(
 
 def _build_no_destination_error(sts_name: str, move: MemberMove) -> Refused:
     message = f"Cannot move member {move.ordinal} off node {move.node}: "
+    if move.volume_location:
+        message += f"its volume needs a node {move.volume_location}, and no other such node can run its pod."
+        hint = (
+            f"Add a node {move.volume_location}, or uncordon a node there with ``kubectl uncordon NODE``. The"
+            " member then keeps its volume. A node autoscaler adds a node only for a Pending pod, so raise"
+            " the minimum size of that node group instead of waiting."
+        )
+        return Refused("nowhere_to_go", message, hint)
     if not move.bound:
         message += "no other node can both run its pod and mount its volume."
         return Refused(
@@ -131,6 +141,8 @@ def format_move_plan(sts_name: str, moves: t.Iterable[MemberMove]) -> list[str]:
 
 def describe_destination_nodes(move: MemberMove) -> str:
     """Describe where a member can move, as a phrase that follows the member's name."""
+    if not move.to and move.volume_location:
+        return f"needs another node {move.volume_location}, where its volume is"
     if not move.to:
         return "needs a new volume on another node" if move.bound else "cannot move to any other node"
     hidden_count = len(move.to) - MAX_NODE_NAMES_SHOWN

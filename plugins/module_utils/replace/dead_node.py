@@ -179,12 +179,27 @@ def _check_other_node_available(state: DeadNodeState, options: DeadNodeOptions) 
     if can_keep_volume(state, options) and not can_schedule_elsewhere(
         state.topology.volumes[options.ordinal]
     ):
-        message = (
-            f"{problem} that can mount its volume. To give the member a new volume instead, set pc_discard to"
-            " the name of its pod."
+        location = scheduling.describe_volume_location(state.topology.volumes[options.ordinal])
+        advice = (
+            f"Add a node {location}, or uncordon a node there."
+            if location
+            else "To give the member a new volume instead, set pc_discard to the name of its pod."
         )
-        return Reason("nowhere_to_go", message, options.ordinal)
+        return Reason("nowhere_to_go", f"{problem} that can mount its volume. {advice}", options.ordinal)
     return None
+
+
+def explain_how_to_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -> list[str]:
+    """Return a warning if the member gets a new volume only because its zone has no other node."""
+    location = scheduling.describe_volume_location(state.topology.volumes.get(options.ordinal))
+    if not location or options.discard_volume or can_keep_volume(state, options):
+        return []
+    message = (
+        f"Member {options.ordinal} keeps its volume only if there is another node {location}. Add a node"
+        " there first, unless that location is lost. If no node autoscaler reports a new node within"
+        f" {REQUIRED_SILENCE_SECONDS:.0f} s after the old pod is gone, the member gets a new volume."
+    )
+    return [message]
 
 
 def build_plan(state: DeadNodeState, options: DeadNodeOptions, pod_name: str) -> list[Object]:
