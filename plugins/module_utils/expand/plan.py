@@ -23,7 +23,7 @@ from ..cluster.pvc_findings import check_pvc_resize_finished
 from ..errors import Refused, end_sentence
 from ..k8s.namespace_limits import QuotaDemand, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
-from ..k8s.quantities import parse_quantity
+from ..k8s.quantities import format_quantity, parse_quantity
 from ..k8s.rest import FIELD_MANAGER
 from ..operation.model import Hold, Wait
 from ..reasons import get_rule
@@ -168,16 +168,8 @@ def _check_storage_quota(
             demand[resource] = demand.get(resource, Fraction(0)) + extra_bytes
 
     for quota_description, extra_bytes in find_exceeded_quotas(quotas, demand):
-        text = f"{quota_description}, but the expansion needs {_format_storage_quantity(extra_bytes)} more."
+        text = f"{quota_description}, but the expansion needs {format_quantity(extra_bytes)} more."
         yield Refused("quota_exceeded", text, "Raise the ResourceQuota, or request a smaller size.")
-
-
-def _format_storage_quantity(quantity: Fraction) -> str:
-    size_bytes = int(quantity)
-    for power, unit in ((3, "Gi"), (2, "Mi"), (1, "Ki")):
-        if size_bytes % 1024**power == 0:
-            return f"{size_bytes // 1024**power}{unit}"
-    return str(size_bytes)
 
 
 def _check_pvc_retention_policy(storage: StorageObservation) -> t.Iterator[Refused]:

@@ -9,7 +9,7 @@ import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
-from .quantities import parse_quantity
+from .quantities import format_quantity, parse_quantity
 from .selectors import matches_selector
 
 # Resource -> the number of its smallest units (millicores, bytes) in a quantity of 1.
@@ -162,7 +162,8 @@ def find_exceeded_quotas(
             used = status.get("used", {}).get(resource, "0")
             would_use = parse_quantity(used) + additional
             if would_use > parse_quantity(hard):
-                yield f"ResourceQuota {name} limits {resource} to {hard} ({used} in use)", additional
+                limit = f"{hard} ({used} in use, {format_quantity(would_use)} needed in total)"
+                yield f"ResourceQuota {name} limits {resource} to {limit}", additional
 
 
 def is_quota_error(error: Exception) -> bool:

@@ -32,3 +32,13 @@ def parse_quantity(value: object) -> Fraction:
             power = Fraction(10) ** int(exponent or 0)
             return Fraction(number) * power * _MULTIPLIER_BY_SUFFIX[suffix]
     raise ValueError(f"{text[:MAX_QUANTITY_LENGTH]!r} is not a valid Kubernetes quantity.")
+
+
+def format_quantity(amount: Fraction) -> str:
+    """Return the shortest exact Kubernetes quantity for an amount, such as ``3Gi``, ``20G`` or ``1500m``."""
+    candidates = [
+        f"{amount / multiplier}{suffix}"
+        for suffix, multiplier in _MULTIPLIER_BY_SUFFIX.items()
+        if (amount / multiplier).denominator == 1
+    ]
+    return min(candidates, key=len, default=str(float(amount)))

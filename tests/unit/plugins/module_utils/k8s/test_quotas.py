@@ -60,3 +60,13 @@ def test_pods_are_counted_under_two_names(name: str) -> None:
     quota = {"metadata": {"name": "q"}, "status": {"hard": {name: "4"}, "used": {name: "2"}}}
     ((said, _more),) = find_exceeded_quotas([quota], {"pods": parse_quantity(3)}, ASKS)
     assert name in said and not list(find_exceeded_quotas([quota], {"pods": parse_quantity(2)}, ASKS))
+
+
+@pytest.mark.parametrize(
+    "used, more, needed",
+    [("1Gi", "2Gi", "3Gi"), ("0", "20G", "20G"), ("1", "500m", "1500m"), ("1Gi", "512Mi", "1536Mi")],
+)
+def test_the_message_names_a_limit_that_is_enough(used: str, more: str, needed: str) -> None:
+    quota = {"metadata": {"name": "q"}, "status": {"hard": {"r": "1"}, "used": {"r": used}}}
+    ((message, _more),) = find_exceeded_quotas([quota], {"r": parse_quantity(more)})
+    assert f" {needed} " in message
