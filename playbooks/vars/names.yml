@@ -166,6 +166,7 @@ upgrade_probes: "{{ pc_probes | default('') | robustmq.placement_center.structur
 upgrade_env: "{{ pc_env | default('') | robustmq.placement_center.structured({}) }}"
 upgrade_grace_period: "{{ pc_shared_grace_period }}"
 upgrade_pre_stop: "{{ pc_shared_pre_stop }}"
+upgrade_member_settings: "{{ pc_shared_labels | combine(pc_shared_pods) }}"
 upgrade_order: "{{ pc_order | default('') | robustmq.placement_center.given('auto') }}"
 upgrade_in_place: "{{ pc_in_place | default('') | robustmq.placement_center.given(true) }}"
 upgrade_canary: "{{ pc_canary | default('') | robustmq.placement_center.given(false) }}"

@@ -14,6 +14,7 @@ options:
   labels:
     description:
       - Labels to add to every object that the module creates, for example to satisfy an admission policy.
+        A StorageClass does not get them, because other clusters share it.
       - A deployment adds them to its objects and to the member pods. If the StatefulSet is new, it also adds
         them to the PVCs. Changing them causes a rolling update of running members.
       - Objects that are created later for an existing StatefulSet, such as helper pods, inherit the

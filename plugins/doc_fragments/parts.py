@@ -107,9 +107,9 @@ options:
         type: str
         default: ssd
       storage_size:
-        description: Size of each member's PVC, as a Kubernetes quantity.
+        description: Size of each member's PVC, as a Kubernetes quantity. If unset, an existing cluster keeps
+          its size, and a new cluster gets V(20Gi).
         type: str
-        default: 20Gi
       probes:
         description:
           - Probes of the member container. Give the name of a preset, one of V(tcp), V(basic), V(tuned) and
@@ -156,12 +156,13 @@ options:
         default: auto
       disruption_budget:
         description: Whether to create a PodDisruptionBudget that allows at most one member to be evicted at a
-          time.
+          time. V(false) deletes the PodDisruptionBudget that an earlier deployment created.
         type: bool
         default: true
       network_policy:
         description: Whether to create a NetworkPolicy that admits only the other members,
-          O(statefulset.clients), O(statefulset.http_clients) and the API server.
+          O(statefulset.clients), O(statefulset.http_clients) and the API server. V(false) deletes the
+          NetworkPolicy that an earlier deployment created.
         type: bool
         default: true
       clients:

@@ -11,11 +11,13 @@ short_description: Stage a new pod template without restarting any member
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Changes the image, configuration, resources, probes, environment, grace period or preStop handler in the
-    members' pod template. The same write raises the StatefulSet's partition to the number of members, so no
-    pod is restarted. Use M(robustmq.placement_center.pc_partition_step) to update the members afterwards.
+  - Changes the image, configuration, resources, probes, environment, grace period, preStop handler, metadata
+    or scheduling settings in the members' pod template. The same write raises the StatefulSet's partition to
+    the number of members, so no pod is restarted. Use M(robustmq.placement_center.pc_partition_step) to
+    update the members afterwards.
   - Only the fields that you set are changed. All other fields stay as they are, whichever field manager set
-    them.
+    them. The exception is a field that the last deployment reported as left over from an earlier release. It
+    is removed with any change other than one of O(resources) alone.
   - A changed configuration is stored in an immutable ConfigMap that the new template refers to, so each
     revision keeps its own configuration.
   - Before it changes anything, the module pulls the image on every node that runs a member. The task fails if
@@ -65,6 +67,41 @@ options:
     description: Kubernetes lifecycle handler (C(preStop)) that runs before a member receives its stop signal.
       It replaces the current handler. An empty dictionary removes the handler.
     type: dict
+  member_settings:
+    description:
+      - Labels, annotations and scheduling settings to add to the members' pod template. Existing entries
+        stay. The top-level options of the same names apply only to the objects that this module creates.
+      - If another tool created the StatefulSet, the module warns and does not apply these settings.
+      - If an earlier release of this collection deployed the StatefulSet, these settings are applied only
+        together with another change. Alone, they fail with V(template_changed).
+    type: dict
+    suboptions:
+      labels:
+        description: Labels of the member pods.
+        type: dict
+        default: {}
+      annotations:
+        description: Annotations of the member pods.
+        type: dict
+        default: {}
+      pull_secrets:
+        description: Names of image pull Secrets.
+        type: list
+        elements: str
+        default: []
+      node_selector:
+        description: Node labels that the members require.
+        type: dict
+        default: {}
+      tolerations:
+        description: Tolerations of the member pods.
+        type: list
+        elements: dict
+        default: []
+      priority_class:
+        description: Name of the members' PriorityClass. If empty, it stays unchanged.
+        type: str
+        default: ""
   order:
     description:
       - Order in which the members are updated.
@@ -184,6 +221,7 @@ SPEC: dict[str, t.Any] = {
     "env": {"type": "dict"},
     "grace_period": {"type": "int"},
     "pre_stop": {"type": "dict"},
+    "member_settings": {"type": "dict", "options": OBJECT_DEFAULTS_SPEC},
     "order": {"type": "str", "choices": ["auto", "ordinal", "leader_last"], "default": "ordinal"},
     "allow_downgrade": {"type": "bool", "default": False},
     "allow_unknown_version": {"type": "bool", "default": False},

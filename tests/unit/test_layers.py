@@ -68,6 +68,7 @@ IO_FILES = {
     "deploy.admin_secret",
     "deploy.apply",
     "deploy.bootstrap_run",
+    "deploy.convergence",
     "deploy.destroy",
     "deploy.destroy_run",
     "deploy.member_startup",

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
-from ..cluster.names import KEY_PREFIX, PROFILE_ANNOTATION, WHEN_SCALED_IN
+from ..cluster.names import DECLARED_FIELDS_ANNOTATION, KEY_PREFIX, PROFILE_ANNOTATION, WHEN_SCALED_IN
 from ..cluster.pvc_findings import check_pvc_resize_finished
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
@@ -200,7 +200,7 @@ def check_source_volume_size(
 _EXPORTED_METADATA_KEYS = ("name", "namespace", "labels", "annotations")
 _DROPPED_ANNOTATION_PREFIXES = (KEY_PREFIX, "kubectl.kubernetes.io/")
 # This collection's annotations that ``deploy`` writes. Its other annotations contain operation state.
-_EXPORTED_ANNOTATIONS = (PROFILE_ANNOTATION, API_SERVERS_ANNOTATION)
+_EXPORTED_ANNOTATIONS = (PROFILE_ANNOTATION, API_SERVERS_ANNOTATION, DECLARED_FIELDS_ANNOTATION)
 
 
 def strip_server_fields(obj: Object, kind: str, api_version: str) -> Object:

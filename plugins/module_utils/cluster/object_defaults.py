@@ -219,8 +219,10 @@ def apply_defaults(
         cluster, so its pods are not members.
     :param limit_ranges: the LimitRanges that a helper pod must satisfy.
     """
-    result = {**obj, "metadata": merge_metadata(obj["metadata"], defaults.labels, defaults.annotations)}
     kind = obj["kind"]
+    if kind == "StorageClass":  # other clusters share it
+        return obj
+    result = {**obj, "metadata": merge_metadata(obj["metadata"], defaults.labels, defaults.annotations)}
     if kind == "Pod":
         owners = obj["metadata"].get("ownerReferences") or ()
         # A pod with a controller stands in for a member, to test whether a member would be admitted.

@@ -20,6 +20,7 @@ from ..operation.pod_specs import build_member_pvc, build_owner_reference
 from ..wait import poll_until_timeout
 from . import plan
 from .plan import ObjectChange
+from .settings import MAX_CLUSTER_NAME_LENGTH
 
 # Policy denials. They can depend on the namespace, so a denial in one namespace says nothing about another.
 POLICY_DENIAL_PATTERN = re.compile(r"denied|admission webhook|\bis forbidden: ")
@@ -111,7 +112,8 @@ def _delete_namespace_if_unused(kube: Kube, namespace: Object, error: PcError) -
 
 def build_copy_for_default_namespace(obj: Object) -> Object:
     """Return a renamed copy of the object for a dry run in the ``default`` namespace, which always exists."""
-    name = f"{obj['metadata']['name']}-rehearsal"
+    suffix = "-rehearsal"
+    name = obj["metadata"]["name"][: MAX_CLUSTER_NAME_LENGTH - len(suffix)] + suffix
     return {**obj, "metadata": {**obj["metadata"], "name": name, "namespace": "default"}}
 
 

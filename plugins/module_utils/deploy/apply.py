@@ -20,7 +20,6 @@ from ..k8s.objects import get_desired_ordinals
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
-from ..volumes.model import EBS_PROVISIONERS
 from . import (
     active_config,
     admin_credentials,
@@ -28,7 +27,9 @@ from . import (
     admission_checks,
     bootstrap,
     config_plan,
+    convergence,
     existing_objects,
+    field_ownership,
     leftover_volumes,
     member_startup,
     network,
@@ -40,6 +41,7 @@ from . import config as deploy_config
 from .plan import DeployFacts, ObjectChange
 from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
+from .storage_class import keep_existing_parameters
 
 
 def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts:
@@ -132,7 +134,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
             driver["metadata"]["name"] for driver in _get_listed_objects_or_empty(drivers_future)
         )
         is_storage_missing = class_name and (
-            storage_class is None or (storage and not driver_names >= {EBS_PROVISIONERS[0]})
+            storage_class is None or (storage and storage_class["provisioner"] not in driver_names)
         )
         facts = DeployFacts(
             namespace=_get_result_or_none(namespace_future),
@@ -185,7 +187,12 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
 
     if storage:
         provisioner = plan.choose_provisioner(storage["provisioner"], facts)
-        objects.append(render.build_storage_class(storage, provisioner))
+        desired_class = render.build_storage_class(storage, provisioner)
+        objects.append(
+            keep_existing_parameters(
+                desired_class, facts.storage_class, storage, facts.statefulset is not None
+            )
+        )
     if (config or sts_options) and params["create_namespace"] and facts.namespace is None:
         objects.append(render.build_namespace(cluster))
     if config:
@@ -236,6 +243,7 @@ def _build_desired_statefulset(
     desired = object_defaults.apply_metadata_to_statefulset(
         desired, object_defaults.parse_object_default_options(params), current
     )
+    desired = field_ownership.record_declared_fields(desired, current, params["statefulset"]["spread"])
     return bootstrap.build_bootstrapping_statefulset(desired, current) if facts.needs_bootstrap else desired
 
 
@@ -284,36 +292,34 @@ def keep_pod_template_if_options_unchanged(
     facts: DeployFacts,
     changes: list[ObjectChange],
     force: bool,
-) -> list[ObjectChange]:
-    """Return the planned changes, without a pod template change that the user did not ask for.
+) -> tuple[list[ObjectChange], list[str]]:
+    """Return the changes without an unrequested pod template change, and the template's leftover fields.
 
-    An older release of this collection built a different pod template from the same options. If the cluster
-    runs that template, it is kept, so upgrading the collection restarts no member. The newer template takes
-    effect with the next change that the user requests.
+    An older release of this collection built a different pod template from the same options, and left fields
+    behind that the options no longer had. If the cluster runs such a template, it is kept, so upgrading the
+    collection restarts no member. The newer template takes effect with the next change that the user
+    requests.
 
     Orphaned pods, whose StatefulSet was deleted, keep their pod template in the same way.
 
     :raises Refused: adopting the orphaned pods would restart them.
     """
+    if not params["statefulset"] or facts.is_first_start_unfinished:
+        return changes, []
+    first_release = _build_desired_statefulset(cluster, params, facts, deploy_config.FIRST_GENERATION)
+    if facts.orphaned_pods:
+        return member_startup.adopt_orphaned_pods(
+            cluster, facts, changes, lambda: _dry_run_object(kube, cluster, first_release, facts, force)
+        ), []
 
-    def dry_run_first_generation() -> ObjectChange:
-        return _dry_run_object(
-            kube,
-            cluster,
-            _build_desired_statefulset(cluster, params, facts, deploy_config.FIRST_GENERATION),
-            facts,
-            force,
-        )
-
-    if facts.orphaned_pods and params["statefulset"]:
-        return member_startup.adopt_orphaned_pods(cluster, facts, changes, dry_run_first_generation)
-    template_change = plan.find_pod_template_change(changes)
-    if template_change is None or facts.is_first_start_unfinished:
-        return changes
-    first_generation_change = dry_run_first_generation()
-    if plan.find_pod_template_change([first_generation_change]):
-        return changes
-    return [first_generation_change if change is template_change else change for change in changes]
+    sts_change = next(change for change in changes if change.desired["kind"] == "StatefulSet")
+    if sts_change.current is None:
+        return changes, []
+    latest = _build_desired_statefulset(cluster, params, facts)
+    settled_change, leftovers = convergence.keep_template_unless_change_is_requested(
+        sts_change, latest["spec"]["template"], first_release["spec"]["template"]
+    )
+    return [settled_change if change is sts_change else change for change in changes], leftovers
 
 
 def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
@@ -328,7 +334,9 @@ def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
         if change.current is not None:
             version = change.current["metadata"]["resourceVersion"]
             obj = {**obj, "metadata": {**obj["metadata"], "resourceVersion": version}}
-        kube.apply(obj, force=force)
+        written = kube.apply(obj, force=force) if change.needs_apply else change.current
+        if written and (change.needs_patch or not change.needs_apply):
+            convergence.patch_object(kube, written, change.dry_run_result)
 
 
 def plan_pvc_finalizer_changes(
@@ -404,6 +412,8 @@ def _dry_run_object(
     ):
         return ObjectChange(obj, current, current)
     desired = existing_objects.preserve_existing_fields(obj, current)
+    if kind == "StatefulSet" and current and not facts.is_first_start_unfinished:
+        return convergence.dry_run_statefulset(kube, desired, current, force)
     return ObjectChange(desired, current, kube.apply(desired, dry_run=True, force=force))
 
 

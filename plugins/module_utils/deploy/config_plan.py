@@ -10,7 +10,7 @@ from dataclasses import replace
 from ..aliases import Object, Options
 from ..errors import Refused
 from ..k8s.option_validation import stringify_values
-from ..server import defaults
+from ..server import defaults, toml
 from ..server.defaults import Settings
 from ..server.profiles import PROFILES, Profile
 from ..volumes import data_annotations
@@ -71,7 +71,11 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     acceptable = [render_files(new_cluster_settings | preserved)]
     # Naming an administrator Secret is a requested change, even if the StatefulSet had no such Secret before.
     if has_started and not config["admin_secret"]:
-        acceptable.append(render_files({}, deploy_config.FIRST_GENERATION))
+        first_release_files = render_files({}, deploy_config.FIRST_GENERATION)
+        acceptable.append(_add_log_settings(profile, first_release_files, config["log_level"]))
+        # Without a logger file, a requested log level would have no effect.
+        if not (config["log_level"] and profile.writes_logs):
+            acceptable.append(first_release_files)
 
     mounted = facts.active_configs.configs[:1]
     existing = [*(candidate.files for candidate in mounted), (facts.config_map or {}).get("data", {})]
@@ -94,6 +98,14 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
         ):
             return render.build_config_maps(cluster, files, config["versioned"])
     return render.build_config_maps(cluster, acceptable[0], config["versioned"])
+
+
+def _add_log_settings(profile: Profile, files: t.Mapping[str, str], level: str) -> dict[str, str]:
+    """Return the first release's files with the log settings that a configuration upgrade adds to them."""
+    parsed = toml.parse(files[profile.config_file])
+    for name, table in profile.build_log_config_section().items():
+        parsed[name] = {**table, **parsed.get(name, {})}
+    return {profile.config_file: toml.render(parsed), **deploy_config.render_logger_config(profile, level)}
 
 
 def _can_use_dns_names(profile: Profile, facts: DeployFacts, settings: Settings) -> bool:

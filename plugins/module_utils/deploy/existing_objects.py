@@ -169,6 +169,17 @@ def keep_current_image(
         ]
 
 
+def keep_current_storage_size(
+    sts_options: t.MutableMapping[str, t.Any] | None, statefulset: Object | None, pvcs: t.Iterable[Object]
+) -> None:
+    """Set an unset ``storage_size`` option to the StatefulSet's size, or else to that of the smallest PVC."""
+    if not sts_options or sts_options["storage_size"] is not None:
+        return
+    templates = statefulset["spec"].get("volumeClaimTemplates") if statefulset else None
+    sizes = [pvc["spec"]["resources"]["requests"]["storage"] for pvc in templates or pvcs]
+    sts_options["storage_size"] = min(sizes, key=parse_quantity, default=None)
+
+
 def set_default_openshift_user(
     sts_options: t.MutableMapping[str, t.Any] | None, namespace: Object | None, statefulset: Object | None
 ) -> None:

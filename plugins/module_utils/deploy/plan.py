@@ -12,6 +12,7 @@ from fractions import Fraction
 from ..aliases import Object, Options
 from ..cluster.members import check_unfinished_operations
 from ..cluster.names import (
+    DECLARED_FIELDS_ANNOTATION,
     PVC_RECORD_ANNOTATION,
     check_server_profile_matches,
     format_pvc_name,
@@ -27,9 +28,9 @@ from ..server import versions
 from ..server.profiles import find_server_container
 from ..volumes import data_annotations
 from ..volumes.data_annotations import DataAnnotation
-from ..volumes.model import EBS_PROVISIONERS
-from . import existing_objects, leftover_volumes, storage_class
+from . import existing_objects, field_ownership, leftover_volumes, storage_class
 from .admin_credentials import AdminSecret
+from .ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER, EBS_DRIVER
 from .leftover_volumes import LeftoverVolume
 from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
@@ -98,6 +99,8 @@ class ObjectChange:
     desired: Object
     current: Object | None
     dry_run_result: Object
+    needs_apply: bool = True  # False if applying ``desired`` is unnecessary, or would change too much
+    needs_patch: bool = False  # the result has metadata that an apply alone does not achieve
 
     @property
     def action(self) -> str:
@@ -125,14 +128,15 @@ def strip_server_fields(obj: Object | None) -> Object:
 def choose_provisioner(requested: str, facts: DeployFacts) -> str:
     """Return the provisioner for the StorageClass.
 
-    The user's choice takes precedence. Otherwise an existing StorageClass keeps its AWS EBS provisioner. In
-    all other cases the default EBS provisioner is used.
+    The user's choice takes precedence. Otherwise an existing StorageClass keeps its AWS EBS provisioner. A
+    new StorageClass gets the EBS driver, or that of EKS Auto Mode if only that one is installed.
     """
     if requested:
         return requested
-    if facts.storage_class is not None and facts.storage_class["provisioner"] in EBS_PROVISIONERS:
+    if facts.storage_class is not None and facts.storage_class["provisioner"] in ALL_EBS_PROVISIONERS:
         return str(facts.storage_class["provisioner"])
-    return EBS_PROVISIONERS[0]
+    is_auto_mode = AUTO_MODE_DRIVER in facts.csi_drivers and EBS_DRIVER not in facts.csi_drivers
+    return AUTO_MODE_DRIVER if is_auto_mode else EBS_DRIVER
 
 
 def check_preconditions(
@@ -473,13 +477,22 @@ def choose_spread_constraints(
     """Return the topology spread constraints for the members.
 
     A running cluster keeps its constraints, so that adding or removing a node does not change the pod
-    template.
+    template. A constraint that is hard only because the user asked for it is returned as soft, and the option
+    ``spread`` makes it hard again if it is still set.
     """
     existing_pods = (
         [facts.statefulset["spec"]["template"]] if facts.statefulset else list(facts.orphaned_pods.values())
     )
     if existing_pods and not facts.is_first_start_unfinished:
-        return spread.extract_own_spread_constraints(existing_pods[0]["spec"], cluster.labels)
+        constraints = spread.extract_own_spread_constraints(existing_pods[0]["spec"], cluster.labels)
+        recorded = field_ownership.read_field_names(facts.statefulset, DECLARED_FIELDS_ANNOTATION)
+        if field_ownership.HARD_SPREAD_ENTRY not in recorded:
+            return constraints
+        requested = spread.build_spread_constraint(
+            spread.HOSTNAME_LABEL, spread.DO_NOT_SCHEDULE, cluster.labels
+        )
+        soft = {**requested, "whenUnsatisfiable": spread.SCHEDULE_ANYWAY}
+        return [soft if constraint == requested else constraint for constraint in constraints]
 
     class_fields = facts.storage_class or {"volumeBindingMode": storage and storage["binding_mode"]}
     volume_follows_pod = class_fields.get(
@@ -580,7 +593,10 @@ def build_objects_for_adoption(objects: t.Sequence[Object], statefulset: Object)
                 for key in ("template", "updateStrategy")
                 if key in statefulset["spec"]
             }
-            obj = {**obj, "spec": {**obj["spec"], **preserved}}
+            annotations = dict(obj["metadata"].get("annotations") or {})
+            annotations.pop(DECLARED_FIELDS_ANNOTATION, None)  # the options' template is not written
+            metadata = {**obj["metadata"], "annotations": annotations}
+            obj = {**obj, "metadata": metadata, "spec": {**obj["spec"], **preserved}}
         if obj["kind"] not in ("ConfigMap", "Secret"):
             to_apply.append(obj)
     return to_apply

@@ -204,7 +204,10 @@ def build_statefulset(
         "spec": _build_pod_spec(cluster, options, config_map, files, generation, credential_env),
     }
 
-    capacity = validate_size("statefulset.storage_size", options["storage_size"])
+    capacity = validate_size(
+        "statefulset.storage_size",
+        settings.DEFAULT_STORAGE_SIZE if options["storage_size"] is None else options["storage_size"],
+    )
     pvc_spec = {
         "accessModes": ["ReadWriteOnce"],
         "storageClassName": options["storage_class"],
@@ -345,7 +348,7 @@ def build_probes(
 
     tcp_handler = build_probe_handler(profile, None)
     probes: Object = {}
-    if generation > FIRST_GENERATION:
+    if generation > FIRST_GENERATION or overrides.get("startup"):
         probes["startupProbe"] = {**tcp_handler, **STARTUP_PROBE_TIMING, **(overrides.get("startup") or {})}
 
     paths = {"readiness": _get_readiness_path(profile, version, generation), "liveness": profile.alive_path}

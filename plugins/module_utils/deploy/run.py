@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
+from ..aliases import Object
 from ..cluster import names, object_defaults
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
@@ -28,13 +29,16 @@ from . import (
     bootstrap_run,
     broker_access,
     config_plan,
+    convergence,
     existing_objects,
+    field_ownership,
     member_startup,
     plan,
     prune,
     redacted_diff,
     render,
     settings,
+    storage_class,
 )
 
 
@@ -47,6 +51,8 @@ class DeployPlan:
     changes: list[plan.ObjectChange]
     pvc_guard_changes: list[plan.ObjectChange]  # guard finalizers to add to PVCs or remove from them
     force_conflicts: bool  # take over fields that other field managers own
+    leftover_fields: list[str] = field(default_factory=list)  # in the pod template, from an earlier release
+    disabled_objects: list[Object] = field(default_factory=list)  # to delete, as the options turn them off
 
     @property
     def template_change(self) -> plan.ObjectChange | None:
@@ -69,7 +75,8 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
         _apply_plan(ctx, deploy_plan)
     revive_actions = _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan)
     with report_changed_on_error(
-        bool(revive_actions) or any(change.action != "unchanged" for change in deploy_plan.changes)
+        bool(revive_actions or deploy_plan.disabled_objects)
+        or any(change.action != "unchanged" for change in deploy_plan.changes)
     ):
         started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
@@ -104,9 +111,11 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
     )
     if not is_image_specified:
         existing_objects.keep_current_image(sts_options, facts.statefulset, cluster.profile.container_name)
+    existing_objects.keep_current_storage_size(
+        sts_options, facts.statefulset, facts.list_member_pvcs(cluster)
+    )
 
-    changes, force = _check_preconditions_and_dry_run(ctx, cluster, facts)
-    deploy_plan = DeployPlan(cluster, facts, changes, [], force)
+    deploy_plan = _check_preconditions_and_dry_run(ctx, cluster, facts)
     if deploy_plan.deferred_template_change and facts.is_scaled_in:
         raise_first(
             [
@@ -132,6 +141,15 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
         deploy_plan.pvc_guard_changes = apply.plan_pvc_finalizer_changes(
             ctx.kube, cluster, sts_options["guard_claims"], facts
         )
+    if sts_options and facts.statefulset:
+        recorded = field_ownership.read_field_names(facts.statefulset, names.DECLARED_FIELDS_ANNOTATION)
+        deploy_plan.changes = convergence.plan_metadata_removal(
+            ctx.kube, cluster, params, deploy_plan.changes, [*recorded, *deploy_plan.leftover_fields]
+        )
+    if sts_options and facts.namespace is not None and not params["adopt"]:
+        deploy_plan.disabled_objects = convergence.plan_deletion_of_disabled_objects(
+            ctx.kube, cluster, sts_options
+        )
     return deploy_plan
 
 
@@ -153,6 +171,8 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     apply.apply_changes(
         ctx.kube, [change for change in changes if change not in sts_changes], deploy_plan.force_conflicts
     )
+    for obj in deploy_plan.disabled_objects:
+        ctx.kube.delete(obj)
     cluster, facts, sts_options = deploy_plan.cluster, deploy_plan.facts, ctx.params["statefulset"]
     if (
         sts_options
@@ -218,6 +238,10 @@ def _finish_deployment_and_build_result(
     pruned = (
         _prune_unused_config_copies(ctx, cluster, facts, deploy_plan.changes, template) if sts_options else []
     )
+    pruned += [
+        {"action": "delete", "kind": obj["kind"], "name": obj["metadata"]["name"]}
+        for obj in deploy_plan.disabled_objects
+    ]
     is_bootstrapping = (
         facts.needs_bootstrap and bool(sts_options) and not _should_continue_bootstrap(ctx, deploy_plan)
     )
@@ -280,6 +304,8 @@ def _finish_deployment_and_build_result(
         "warnings": [
             *(warn_if_kubernetes_too_old(_read_kubernetes_version(ctx)) if sts_options else ()),
             *render.list_option_warnings(cluster, params),
+            *storage_class.list_parameter_warnings(facts.storage_class if params["storage"] else None),
+            *convergence.format_leftover_warnings(ctx.name, deploy_plan.leftover_fields, bool(staged_change)),
             *apply.list_default_credentials_warnings(cluster, params, facts),
             *pvc_record.format_unrecorded_pvc_warnings(pvc_record_result),
             *plan.list_unused_pvc_warnings(cluster, facts),
@@ -356,7 +382,11 @@ def _prune_unused_config_copies(
 
     In check mode, nothing is deleted.
     """
-    current = {(change.desired["kind"], change.desired["metadata"]["name"]) for change in changes}
+    current = {
+        (change.desired["kind"], change.desired["metadata"]["name"])
+        for change in changes
+        if change.desired is not change.current  # an old copy that only loses a label is not in use
+    }
     if facts.config_map is not None and not ctx.params["config"]:  # otherwise ``changes`` has the copy
         current.add(
             ("ConfigMap", render.build_versioned_config_map_name(cluster, facts.config_map.get("data", {})))
@@ -371,11 +401,10 @@ def _prune_unused_config_copies(
 
 def _check_preconditions_and_dry_run(
     ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts
-) -> tuple[list[plan.ObjectChange], bool]:
-    """Check the preconditions and dry-run all objects.
+) -> DeployPlan:
+    """Check the preconditions, dry-run all objects, and return the plan.
 
-    Return the planned changes, and whether server-side apply must force field conflicts. Conflicts are always
-    forced when an existing StatefulSet is adopted.
+    Field conflicts are always forced when an existing StatefulSet is adopted.
 
     :raises Refused: a precondition failed, or another tool created the StatefulSet and ``adopt`` is not set.
     """
@@ -394,9 +423,10 @@ def _check_preconditions_and_dry_run(
             admission_checks.check_pod_and_pvc_admission(
                 ctx.kube, changes, bool(facts.orphaned_pods or facts.list_reusable_pvcs(cluster))
             )
-        return apply.keep_pod_template_if_options_unchanged(
+        changes, leftovers = apply.keep_pod_template_if_options_unchanged(
             ctx.kube, cluster, params, facts, changes, params["force"]
-        ), params["force"]
+        )
+        return DeployPlan(cluster, facts, changes, [], params["force"], leftovers)
     changes = apply.dry_run_objects(
         ctx.kube, cluster, plan.build_objects_for_adoption(objects, statefulset), facts, force=True
     )
@@ -405,7 +435,7 @@ def _check_preconditions_and_dry_run(
     if not params["adopt"]:
         template = next(obj["spec"]["template"] for obj in objects if obj["kind"] == "StatefulSet")
         raise_first([plan.build_adoption_required_error(statefulset, changes, template)])
-    return changes, True
+    return DeployPlan(cluster, facts, changes, [], True)
 
 
 def _build_diff(change: plan.ObjectChange, mask_secret_name: t.Callable[[str], str]) -> dict[str, str]:

@@ -23,6 +23,7 @@ MAX_CLUSTER_NAME_LENGTH = 52
 
 DEFAULT_REPLICAS = 3  # for a new cluster
 DEFAULT_IMAGE = "robustmq/placement-center:0.3.0"  # for a new cluster
+DEFAULT_STORAGE_SIZE = "20Gi"  # for a new cluster
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 
 STORAGE_SPEC: dict[str, t.Any] = {
@@ -47,7 +48,7 @@ CONFIG_SPEC: dict[str, t.Any] = {
 STATEFULSET_SPEC: dict[str, t.Any] = {
     "image": {"type": "str"},
     "storage_class": {"type": "str", "default": "ssd"},
-    "storage_size": {"type": "str", "default": "20Gi"},
+    "storage_size": {"type": "str"},
     "probes": {"type": "raw", "default": "tuned"},
     "resources": {"type": "dict"},
     "config_versioned": {"type": "bool", "default": True},

@@ -4,7 +4,20 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ..aliases import Object
+
+
+def build_merge_patch(old: object, new: object) -> t.Any:
+    """Return the JSON merge patch (RFC 7386) that turns ``old`` into ``new``."""
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return new
+    patch: Object = {key: None for key in old if key not in new}
+    for key, value in new.items():
+        if old.get(key) != value:
+            patch[key] = build_merge_patch(old.get(key), value)
+    return patch
 
 
 def get_desired_ordinals(statefulset: Object) -> range:

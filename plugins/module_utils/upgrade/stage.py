@@ -278,7 +278,10 @@ def build_changed_config_maps(
     preserved_settings = upgrade_template.find_settings_to_preserve(
         spec, MemberConfig(name, current_data, current_image), overrides, version
     )
-    if overrides or log_level or preserved_settings:
+    is_change_requested = (overrides or log_level) and not upgrade_template.has_config_values(
+        spec, current_data, overrides, log_level, version
+    )
+    if is_change_requested or preserved_settings:
         return upgrade_template.build_config_maps(
             spec, current_data, overrides, log_level, version, preserved_settings
         )

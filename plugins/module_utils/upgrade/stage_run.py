@@ -19,7 +19,7 @@ from ..operation.lease import check_for_unfinished_restore
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import run_with_lease
 from ..progress import Progress
-from . import resize_run, stage
+from . import member_settings, resize_run, stage
 from . import template as upgrade_template
 from .forecast import build_rollout_plan, format_rollout_plan
 from .pull import pre_pull_image
@@ -54,6 +54,11 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     )
     options = stage.StageOptions(params["allow_downgrade"], params["allow_unknown_version"])
     staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
+    requested = staged.patched_statefulset["spec"]["template"]
+    completed, warnings = member_settings.complete_template(statefulset, requested, params)
+    if completed != requested:
+        template = completed
+        staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
     config_maps = [*config_maps, *rebuilt_config_maps]
     observation, health = stage.observe_health_after_transient_problems(
         ctx, records_installs=not ctx.check_mode
@@ -69,7 +74,6 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         staged = stage.dry_run_pod_template_patch(
             kube, statefulset, template, replace(options, leader_last=True)
         )
-    warnings: list[str] = []
     if staged.changed:
         change = active_config.TemplateChange(
             kube, ctx.profile, statefulset, staged.patched_statefulset["spec"]["template"], config_maps
@@ -80,7 +84,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         )
         raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
         stage.apply_config_maps(kube, config_maps, params["force"], dry_run=True)
-        backup_errors, warnings = _check_recent_backup(ctx)
+        backup_errors, backup_warnings = _check_recent_backup(ctx)
         raise_first(
             [
                 *stage.check_preconditions(
@@ -89,7 +93,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
                 *backup_errors,
             ]
         )
-        warnings += change.open_engine_port(dry_run=True)
+        warnings += backup_warnings + change.open_engine_port(dry_run=True)
         for line in format_rollout_plan(plan):
             progress.log(line)
         if not ctx.check_mode:

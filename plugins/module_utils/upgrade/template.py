@@ -19,9 +19,10 @@ from ..cluster.names import (
     STAGED_ANNOTATION,
     STATE_ANNOTATION,
 )
-from ..deploy import config, render, settings
+from ..deploy import config, field_ownership, render, settings
 from ..deploy.preserved_settings import MemberConfig
 from ..deploy.settings import ClusterSpec
+from ..k8s.objects import build_merge_patch
 from ..k8s.option_validation import stringify_values, validate_resources
 from ..server import defaults, toml, versions
 from ..server.config_keys import KEYS_BY_PROFILE
@@ -69,10 +70,7 @@ def build_updated_template(
 
     if params.get("env"):
         config.validate_user_env(spec.profile, params["env"])
-        user_env = stringify_values("env", params["env"])
-        env = [variable for variable in container.get("env", []) if variable["name"] not in user_env]
-        env += [{"name": name, "value": value} for name, value in user_env.items()]
-        container["env"] = env
+        _merge_env(container, params["env"])
 
     if params.get("grace_period") is not None:
         updated["spec"]["terminationGracePeriodSeconds"] = params["grace_period"]
@@ -89,6 +87,30 @@ def build_updated_template(
     return updated
 
 
+def _merge_env(container: Object, requested: Options) -> None:
+    """Set the requested environment variables in the container, unless it already has all of them."""
+    if not _has_env_values(container, requested):
+        user_env = stringify_values("env", requested)
+        env = [variable for variable in container.get("env", []) if variable["name"] not in user_env]
+        container["env"] = env + [{"name": name, "value": value} for name, value in user_env.items()]
+
+
+def _has_env_values(container: Object, requested: Options) -> bool:
+    """Return whether the container already has the requested environment variables, in any order.
+
+    The collection's first release wrote booleans as ``True`` and ``False``. Those spellings count as equal.
+    """
+    current = {
+        variable["name"]: variable.get("value", "")
+        for variable in container.get("env", [])
+        if "valueFrom" not in variable
+    }
+    strings = stringify_values("env", requested)
+    return all(
+        current.get(str(name)) in (strings[str(name)], str(value)) for name, value in requested.items()
+    )
+
+
 def _has_legacy_probes(spec: ClusterSpec, template: Object, option: str | Options) -> bool:
     """Return whether the template still has the probes that this collection's first release generated.
 
@@ -98,10 +120,18 @@ def _has_legacy_probes(spec: ClusterSpec, template: Object, option: str | Option
     if not isinstance(option, str) and "startup" in option:
         return False
     container = views.find_server_container(template["spec"], spec.profile.container_name)
-    first_release_probes = render.build_probes(
-        spec.profile, option, versions.parse_image_version(container["image"]), config.FIRST_GENERATION
+    version = versions.parse_image_version(container["image"])
+    # An image update may have switched the readiness probe to the latest handler since.
+    return any(
+        _get_probes_with_defaults(container)
+        == _get_probes_with_defaults(
+            {kind: probe for kind, probe in probes.items() if kind != "startupProbe"}
+        )
+        for probes in (
+            render.build_probes(spec.profile, option, version, generation)
+            for generation in (config.FIRST_GENERATION, config.LATEST_GENERATION)
+        )
     )
-    return _get_probes_with_defaults(container) == _get_probes_with_defaults(first_release_probes)
 
 
 def _get_probes_with_defaults(container: Object) -> Object:
@@ -110,6 +140,23 @@ def _get_probes_with_defaults(container: Object) -> Object:
         if "httpGet" in probe:
             probe["httpGet"] = {"scheme": "HTTP", **probe["httpGet"]}
     return probes
+
+
+def has_config_values(
+    spec: ClusterSpec, data: t.Mapping[str, str], overrides: Options, log_level: str, version: Version | None
+) -> bool:
+    """Return whether a ConfigMap's data already has the requested settings and log level.
+
+    :raises BadInput: the profile or the version does not support a key, or ``data`` contains invalid TOML.
+    """
+    current = parse_server_config(spec, data)
+    if toml.parse(config.render_config_with_overrides(spec, current, overrides, version)) != current:
+        return False
+    if not log_level:
+        return True
+    if "level" in KEYS_BY_PROFILE[spec.profile.name]["log"]:  # ``overrides`` take precedence
+        return "level" in overrides.get("log", {}) or current.get("log", {}).get("level") == log_level
+    return config.render_logger_config(spec.profile, log_level).items() <= data.items()
 
 
 def build_config_maps(
@@ -214,6 +261,8 @@ def build_template_patch_without_restart(
         ROLLBACK_ANNOTATION: rollback_revision or None,
         RESTARTING_ANNOTATION: None,
     }
+    if not rollback_revision:  # an earlier revision can have fields that no option declared
+        annotations |= field_ownership.build_annotation_patch_for_update(statefulset, template)
     return {
         "metadata": {
             "resourceVersion": statefulset["metadata"]["resourceVersion"],
@@ -232,17 +281,6 @@ def get_previous_revision(statefulset: Object) -> str:
     During an unfinished rollout, that is the revision that the pods ran before the rollout.
     """
     return str(statefulset.get("status", {}).get("currentRevision", ""))
-
-
-def build_merge_patch(old: object, new: object) -> t.Any:
-    """Return the JSON merge patch (RFC 7386) that turns ``old`` into ``new``."""
-    if not isinstance(old, dict) or not isinstance(new, dict):
-        return new
-    patch: Object = {key: None for key in old if key not in new}
-    for key, value in new.items():
-        if old.get(key) != value:
-            patch[key] = build_merge_patch(old.get(key), value)
-    return patch
 
 
 def build_state_annotation_patch(

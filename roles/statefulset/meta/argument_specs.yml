@@ -39,7 +39,7 @@ argument_specs:
         type: str
         default: ssd
       statefulset_storage_size:
-        description: Size of each PVC.
+        description: Size of each PVC. If unset, an existing cluster keeps its size, and a new cluster gets 20Gi.
         type: str
       statefulset_probes:
         description: A probe preset (tcp, basic, tuned or update), or a dictionary with the keys preset, readiness and liveness.

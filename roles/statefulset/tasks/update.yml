@@ -9,7 +9,13 @@
         name: "{{ statefulset_name }}"
         profile: "{{ statefulset_profile }}"
         template: "{{ statefulset_applied.template }}"
+        max_lag: "{{ statefulset_max_lag | default(omit) }}"
         min_free_percent: "{{ statefulset_min_free_percent }}"
+        # These variables of the upgrade role apply here too, like those of the steps below.
+        allow_downgrade: "{{ upgrade_allow_downgrade | default(omit) }}"
+        allow_unknown_version: "{{ upgrade_allow_unknown_version | default(omit) }}"
+        bring_image: "{{ upgrade_bring_image | default(omit) }}"
+        image_timeout: "{{ upgrade_image_timeout | default(omit) }}"
       register: statefulset_staged
 
     - name: Update the members

@@ -46,6 +46,10 @@ argument_specs:
       upgrade_grace_period:
         description: The termination grace period in seconds. By default, the current value is kept.
         type: int
+      upgrade_member_settings:
+        description: >-
+          Settings to add to the member pods, with the keys labels, annotations, node_selector, tolerations, priority_class and pull_secrets.
+        type: dict
       upgrade_pre_stop:
         description: The container's preStop lifecycle handler. By default, the current handler is kept. C({}) removes it.
         type: dict

@@ -23,6 +23,7 @@
         env: "{{ upgrade_env | default(omit, true) }}"
         grace_period: "{{ upgrade_grace_period | default(omit) }}"
         pre_stop: "{{ upgrade_pre_stop | default(omit) }}"
+        member_settings: "{{ upgrade_member_settings | default(omit) }}"
         # Only a partition keeps evicted pods off the canary's revision and lets a second member restart on its old revision.
         order: "{{ 'ordinal' if upgrade_order == 'auto' and upgrade_partitioned else upgrade_order }}"
         allow_downgrade: "{{ upgrade_allow_downgrade }}"

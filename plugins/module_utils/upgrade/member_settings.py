@@ -1,0 +1,131 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Adds labels, annotations and scheduling settings to a pod template, and removes leftovers. Pure."""
+
+from __future__ import annotations
+
+import copy
+import typing as t
+
+from ..aliases import Object, Options
+from ..cluster import history, object_defaults
+from ..cluster.names import DECLARED_FIELDS_ANNOTATION
+from ..cluster.object_defaults import ObjectDefaults
+from ..deploy import field_ownership, plan, template_fields
+from ..deploy.template_fields import FieldPath, format_path, get_field, set_field
+from ..errors import Refused
+from ..k8s.rest import FIELD_MANAGER
+from .resize import is_resource_only_change
+
+EMPTY_TOLERATION_VALUES = (None, "")  # the API server drops such fields
+
+
+def complete_template(statefulset: Object, requested: Object, params: Options) -> tuple[Object, list[str]]:
+    """Return the pod template with the option ``member_settings`` applied, and the warnings about that.
+
+    If the members are restarted anyway, the leftover fields that the last deployment reported are removed.
+
+    :param requested: the template with all other options applied, as the API server would store it.
+    :raises BadInput: a label or annotation is invalid.
+    :raises Refused: only these settings differ, and an earlier release may have ignored the same settings.
+    """
+    if params["template"]:  # a deployment has already completed it
+        return requested, []
+    current = statefulset["spec"]["template"]
+    configured = object_defaults.parse_object_default_options(params["member_settings"] or {})
+    leftovers = field_ownership.find_reported_leftovers(statefulset)
+    if template_fields.copy_fields(requested, current, leftovers) == current:
+        requested = current
+
+    template = _merge_settings(requested, configured)
+    warnings = []
+    if template != requested and (
+        obstacle := _check_settings_can_be_applied(statefulset, requested, template)
+    ):
+        template, configured, warnings = requested, ObjectDefaults(), [obstacle]
+    object_defaults.reject_selector_label_override(_get_selector_labels(statefulset), configured)
+    # A change of resources alone needs no restart, and removing a leftover would add one.
+    if template == current or is_resource_only_change(current, template):
+        return template, warnings
+
+    cleaned = copy.deepcopy(requested)
+    for path in leftovers:
+        if get_field(requested, path) == get_field(current, path) and not _is_set_by_option(path, params):
+            set_field(cleaned, path, None)
+    return _merge_settings(cleaned, configured), warnings
+
+
+def _is_set_by_option(path: FieldPath, params: Options) -> bool:
+    section = path[0]
+    if section == "env":
+        return path[1] in map(str, params["env"] or ())
+    option_by_section = {"resources": "resources", "lifecycle": "pre_stop"}
+    option = "probes" if section in template_fields.PROBE_SECTIONS else option_by_section.get(section)
+    return option is not None and params[option] is not None
+
+
+def _merge_settings(template: Object, configured: ObjectDefaults) -> Object:
+    """Return a copy of the template with the settings added. No existing entry is removed."""
+    result = copy.deepcopy(template)
+    for section, entries in (("labels", configured.labels), ("annotations", configured.annotations)):
+        for key, value in entries.items():
+            set_field(result, (section, key), value)
+
+    spec = result["spec"]
+    for section, value in configured.configured_pod_spec.items():
+        merged: t.Any = value
+        if isinstance(value, dict):
+            merged = {**spec.get(section, {}), **value}
+        elif isinstance(value, list):
+            existing = spec.get(section, [])
+            items = history.drop_empty_fields(value, EMPTY_TOLERATION_VALUES)
+            merged = [*existing, *(item for item in items if item not in existing)]
+        spec[section] = merged
+    return result
+
+
+def _check_settings_can_be_applied(statefulset: Object, requested: Object, template: Object) -> str:
+    """Return a warning if the settings must not be applied to the members; otherwise an empty string.
+
+    Earlier releases applied these settings only to helper pods. So a difference is a request only if this
+    release has deployed the pod template.
+
+    :raises Refused: the settings would be the only reason to restart the members.
+    """
+    recorded = field_ownership.read_field_names(statefulset, DECLARED_FIELDS_ANNOTATION)
+    selector_fields = {format_path(("labels", key)) for key in _get_selector_labels(statefulset)}
+    if selector_fields and selector_fields <= recorded:
+        return ""
+
+    fields = ", ".join(
+        format_path(path)
+        for path in template_fields.list_optional_fields(template)
+        if get_field(template, path) != get_field(requested, path)
+    )
+    name = statefulset["metadata"]["name"]
+    selector_owners = field_ownership.list_field_owners(statefulset, ("spec", "selector"))
+    if plan.is_externally_created(statefulset) or any(
+        owner != FIELD_MANAGER for owner, _op in selector_owners
+    ):
+        return (
+            f"Another tool created StatefulSet {name}, so these settings apply only to helper pods and not to"
+            f" the members: {fields}. To give them to the members, change the pod template with that tool."
+        )
+    if requested != statefulset["spec"]["template"]:
+        return ""
+    if history.has_unfinished_rollout(statefulset):
+        return (
+            f"These settings are not applied to the members of StatefulSet {name}, because an update is"
+            f" unfinished: {fields}. Run the deploy playbook with the same variables afterwards."
+        )
+    raise Refused(
+        "template_changed",
+        f"The members of StatefulSet {name} do not have these settings: {fields}. An earlier release of this"
+        " collection wrote the pod template, so an upgrade does not restart the members only to add them.",
+        "To add the settings, run the ``deploy`` playbook with all of the cluster's variables. Otherwise"
+        " remove the settings from the variables.",
+    )
+
+
+def _get_selector_labels(statefulset: Object) -> dict[str, str]:
+    return dict(statefulset["spec"]["selector"].get("matchLabels") or {})

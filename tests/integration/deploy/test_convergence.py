@@ -1,0 +1,149 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A deployment removes what the variables no longer declare, and unchanged variables restart no member."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import typing as t
+
+import pytest
+
+from tests.integration.support.cluster import (
+    NAME,
+    QUICK_VARIABLES,
+    Cluster,
+    Object,
+    PlaybookResult,
+    kubectl,
+    wait_healthy,
+)
+from tests.integration.support.playbooks import releases
+from tests.integration.support.playbooks.backup_runs import create_backup
+
+pytestmark = pytest.mark.long
+
+MARK = "short-lived"
+TOLERATIONS = [{"key": MARK, "operator": "Exists"}]
+METADATA: Object = {"pc_labels": {"team": MARK}, "pc_annotations": {"example.com/note": MARK}}
+EXTRAS: Object = {
+    **METADATA,
+    "pc_env": {"FEATURE": MARK},
+    "pc_tolerations": TOLERATIONS,
+    "pc_node_selector": {"kubernetes.io/os": "linux"},
+    "pc_spread": "DoNotSchedule",
+    "pc_pre_stop": {"sleep": {"seconds": 1}},
+    "pc_probes": {**QUICK_VARIABLES["pc_probes"], "preset": "tcp"},  # another handler, and no liveness probe
+    "pc_resources": {
+        "requests": QUICK_VARIABLES["pc_resources"]["requests"],
+        "limits": {**QUICK_VARIABLES["pc_resources"]["limits"], "ephemeral-storage": "100Mi"},
+    },
+}
+
+
+def run(cluster: Cluster, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
+    result = cluster.play(playbook, *flags, **variables)
+    assert result.exit_code == 0, result.output
+    return result
+
+
+def read_template(cluster: Cluster) -> Object:
+    return t.cast(Object, cluster.get("statefulset", NAME)["spec"]["template"])
+
+
+def read_pod_uids(cluster: Cluster) -> set[str]:
+    return {pod["metadata"]["uid"] for pod in cluster.get("pod")["items"]}
+
+
+def list_marked_objects(cluster: Cluster) -> list[str]:
+    """Return the cluster's objects that have ``MARK`` anywhere."""
+    objects = cluster.get("statefulset,pod,service,configmap,pdb,networkpolicy,lease")["items"]
+    return sorted(
+        f"{obj['kind']}/{obj['metadata']['name']}"
+        for obj in objects
+        if MARK in json.dumps([obj["metadata"], obj.get("spec")])
+    )
+
+
+def test_a_deployment_removes_what_deploy_upgrade_and_rollback_have_added(cluster: Cluster) -> None:
+    run(cluster, "deploy")
+    original = read_template(cluster)
+    run(cluster, "deploy", **EXTRAS)
+    assert {f"Pod/{NAME}-0", f"Service/{NAME}", f"StatefulSet/{NAME}"} <= set(list_marked_objects(cluster))
+    assert MARK not in kubectl("get", "storageclass", "ssd", "-o", "json")
+    for playbook in ("deploy", "upgrade"):
+        assert run(cluster, playbook, **EXTRAS).changed == 0, playbook
+
+    # Another manager adds an annotation and a label. The size is omitted from here on.
+    foreign = {"metadata": {"annotations": {"mesh": "on"}}}
+    patch = json.dumps({"spec": {"template": foreign}})
+    kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", patch)
+    kubectl("label", "service", NAME, "-n", cluster.namespace, "owner=platform")
+    kubectl("rollout", "status", f"statefulset/{NAME}", "-n", cluster.namespace, "--timeout=110s")
+    wait_healthy(cluster)
+    original["metadata"] |= foreign["metadata"]
+
+    versions = cluster.read_resource_versions()
+    planned = run(cluster, "deploy", "--check", pc_storage_size="").last_result("pc_apply")
+    assert planned["template"] == original and cluster.read_resource_versions() == versions
+    run(cluster, "deploy", pc_storage_size="")
+    assert read_template(cluster) == original and list_marked_objects(cluster) == []
+    assert cluster.get("service", NAME)["metadata"]["labels"]["owner"] == "platform"
+    assert run(cluster, "deploy").changed == 0
+
+    run(cluster, "rollback")
+    assert run(cluster, "deploy", "--check").last_result("pc_apply")["template"] == original
+
+    run(cluster, "upgrade", pc_annotations={"from": "upgrade"}, pc_env={"FROM": "upgrade"})
+    assert all(pod["metadata"]["annotations"]["from"] == "upgrade" for pod in cluster.get("pod")["items"])
+    assert run(cluster, "deploy", "--check").last_result("pc_apply")["template"] == original
+
+
+def test_a_deployment_after_a_restore_removes_only_what_was_declared(cluster: Cluster) -> None:
+    run(cluster, "deploy", pc_replicas=1, **METADATA)
+    patch = json.dumps({"spec": {"template": {"metadata": {"annotations": {"mesh": "on"}}}}})
+    kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", patch)
+    kubectl("rollout", "status", f"statefulset/{NAME}", "-n", cluster.namespace, "--timeout=110s")
+    wait_healthy(cluster)
+    backup_id = create_backup(cluster)["id"]
+    run(cluster, "destroy", pc_confirm=NAME)
+    run(cluster, "restore", pc_backup_id=backup_id, pc_confirm=NAME, pc_confirm_backup=backup_id)
+
+    pods = read_pod_uids(cluster)
+    unchanged = run(cluster, "deploy", pc_network_policy=False, **METADATA)
+    assert read_pod_uids(cluster) == pods and "annotations.mesh" in unchanged.output
+    assert not cluster.find("networkpolicy", NAME)
+    planned = run(cluster, "deploy", "--check", pc_network_policy=False).last_result("pc_apply")
+    assert MARK not in json.dumps(planned["template"]) and planned["template"]
+    assert {"action": "change", "kind": "Service", "name": NAME} in planned["actions"]
+
+
+@pytest.mark.parametrize("commit", ["a44cf7e2", "eb03803c"])
+def test_unchanged_variables_of_an_earlier_release_restart_no_member(
+    cluster: Cluster, tmp_path: pathlib.Path, commit: str
+) -> None:
+    variables: Object = {
+        "pc_profile": "v0_4",
+        "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11",
+        "pc_env": {"DEBUG": True},
+        "pc_config": {"runtime": {"server_worker_threads": 8}},
+    }
+    cluster.env = releases.install_release(commit, tmp_path)
+    run(cluster, "deploy", **variables)
+    run(cluster, "deploy", **{**variables, "pc_tolerations": TOLERATIONS})
+    cluster.env = {}
+    pods, template = read_pod_uids(cluster), read_template(cluster)
+
+    assert not run(cluster, "upgrade", **variables).last_result("pc_stage")["changed"]
+    refusal = cluster.play("upgrade", **variables, pc_annotations={"a": "b"}).failure()
+    assert refusal["reason"] == "template_changed" and "annotations.a" in refusal["msg"]
+    assert "tolerations" in run(cluster, "deploy", **variables).output
+    assert run(cluster, "deploy", **variables).changed == 0
+    assert (read_pod_uids(cluster), read_template(cluster)) == (pods, template)
+
+    planned = run(cluster, "deploy", "--check", **variables, pc_grace_period=20).last_result("pc_apply")
+    assert "tolerations" not in planned["template"]["spec"]
+    run(cluster, "upgrade", **variables, pc_grace_period=20)
+    assert list_marked_objects(cluster) == []
+    assert not run(cluster, "deploy", "--check", **variables, pc_grace_period=20).changed

@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A first deployment with a missing CSI driver, an unencrypted StorageClass, or the longest valid name."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+import pytest
+
+from tests.integration.support.cluster import Cluster, kubectl
+from tests.integration.support.playbooks.hint_follower import follow_hint
+
+
+@pytest.fixture
+def class_name(cluster: Cluster) -> t.Iterator[str]:
+    yield cluster.namespace
+    kubectl("delete", "storageclass", cluster.namespace, "--ignore-not-found")
+
+
+def test_the_longest_name_passes_the_dry_run_for_a_new_namespace(cluster: Cluster) -> None:
+    run = cluster.play("deploy", "--check", pc_name="n" * 52)
+    assert run.exit_code == 0, run.output
+
+
+def test_the_hint_for_a_missing_driver_selects_an_existing_class(cluster: Cluster, class_name: str) -> None:
+    assert cluster.run_module("pc_apply", storage={}).get("actions")
+    given = {"pc_storage_class": class_name, "pc_storage_provisioner": "csi.example.com"}
+    refused = cluster.play("deploy", "--check", **given).failure()
+    assert refused["reason"] == "driver_missing" and "ssd (ebs.csi.aws.com" in refused["hint"]
+    followed = follow_hint(cluster, refused, "deploy", "--check", **given)
+    assert followed.exit_code == 0, followed.output
+
+
+def test_a_class_that_does_not_encrypt_can_be_recreated_as_the_hint_says(
+    cluster: Cluster, class_name: str
+) -> None:
+    earlier = {
+        "apiVersion": "storage.k8s.io/v1",
+        "kind": "StorageClass",
+        "metadata": {"name": class_name},
+        "provisioner": "ebs.csi.aws.com",
+        "parameters": {"encrypted": "True"},
+        "reclaimPolicy": "Retain",
+        "volumeBindingMode": "WaitForFirstConsumer",
+    }
+    kubectl("create", "-f", "-", text=json.dumps(earlier))
+    options = {"storage": {"name": class_name, "parameters": {"encrypted": True}}, "labels": {"team": "a"}}
+    refused = cluster.run_module("pc_apply", **options)
+    assert refused["reason"] == "class_differs" and "not encrypted" in refused["msg"]
+    assert f"delete storageclass {class_name}" in refused["hint"]
+
+    kubectl("delete", "storageclass", class_name)
+    assert cluster.run_module("pc_apply", **options)["changed"]
+    recreated = cluster.get("storageclass", class_name)
+    assert recreated["parameters"] == {"encrypted": "true"} and "labels" not in recreated["metadata"]
