@@ -1,0 +1,46 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A stored measurement is used only if it is well-formed, recent and about the same storage."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import storage_timings
+
+NOW = 1_800_000_000.0
+VALID = {"storage": "ssd", "measured_at": NOW - 60, "snapshot": 180, "clone": 2.5}
+
+
+def read(text: str) -> dict[str, float]:
+    annotations = {storage_timings.get_timings_annotation("copy"): text}
+    return storage_timings.read_storage_timings(annotations, "copy", "ssd", ("snapshot", "clone"), NOW)
+
+
+def test_a_valid_measurement_is_returned() -> None:
+    assert read(json.dumps({**VALID, "added_by_a_later_release": []})) == {"snapshot": 180.0, "clone": 2.5}
+
+
+def test_a_missing_annotation_means_not_measured() -> None:
+    assert not storage_timings.read_storage_timings({}, "copy", "ssd", ("snapshot",), NOW)
+
+
+@pytest.mark.parametrize("text", ["", "{", "[]", "7", "[" * 5000])
+def test_text_that_is_not_a_json_object_means_not_measured(text: str) -> None:
+    assert not read(text)
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"storage": "hdd"},
+        {"measured_at": NOW - 31 * 86400},
+        {"measured_at": NOW + 86400},
+        {"measured_at": "today"},
+        *({"snapshot": value} for value in (None, -1, True, "180", [], 10**30, float("nan"), float("inf"))),
+    ],
+    ids=str,
+)
+def test_one_unusable_value_discards_the_whole_measurement(change: dict[str, object]) -> None:
+    assert not read(json.dumps({**VALID, **change}))
