@@ -119,16 +119,22 @@ def test_a_deployment_after_a_restore_removes_only_what_was_declared(cluster: Cl
     assert {"action": "change", "kind": "Service", "name": NAME} in planned["actions"]
 
 
-@pytest.mark.parametrize("commit", ["a44cf7e2", "eb03803c"])
+VARIABLES_BY_RELEASE: dict[str, Object] = {
+    "a44cf7e2": {"pc_config": {"raft": {"heartbeat_interval_ms": 250}}},
+    "eb03803c": {
+        "pc_profile": "v0_4",
+        "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11",
+        "pc_config": {"runtime": {"server_worker_threads": 8}},
+        "pc_log_level": "warn",
+    },
+}
+
+
+@pytest.mark.parametrize("commit", VARIABLES_BY_RELEASE)
 def test_unchanged_variables_of_an_earlier_release_restart_no_member(
     cluster: Cluster, tmp_path: pathlib.Path, commit: str
 ) -> None:
-    variables: Object = {
-        "pc_profile": "v0_4",
-        "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11",
-        "pc_env": {"DEBUG": True},
-        "pc_config": {"runtime": {"server_worker_threads": 8}},
-    }
+    variables = {**VARIABLES_BY_RELEASE[commit], "pc_env": {"DEBUG": True}}
     cluster.env = releases.install_release(commit, tmp_path)
     run(cluster, "deploy", **variables)
     run(cluster, "deploy", **{**variables, "pc_tolerations": TOLERATIONS})

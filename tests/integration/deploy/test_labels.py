@@ -25,13 +25,6 @@ KINDS = {
 }
 
 
-@pytest.fixture
-def own_class(cluster):
-    """The labels go onto the StorageClass too, and the deployments of other tests would remove them."""
-    yield {"pc_storage_class": cluster.namespace}
-    kubectl("delete", "storageclass", cluster.namespace, "--ignore-not-found")
-
-
 @contextlib.contextmanager
 def wanted(cluster: Cluster) -> t.Iterator[None]:
     """Nothing is made in the namespace without the label, but by Kubernetes itself."""
@@ -76,16 +69,16 @@ def probe(cluster: Cluster) -> str:
         return str(refused)
 
 
-def test_everything_that_is_made_has_the_labels_that_are_told(cluster, own_class):
+def test_everything_that_is_made_has_the_labels_that_are_told(cluster):
     kubectl("create", "namespace", cluster.namespace)
     login = ("--docker-server=r.example", "--docker-username=u", "--docker-password=p")
     kubectl("create", "secret", "docker-registry", "registry", *login, "-n", cluster.namespace)
     with wanted(cluster):
-        refused = cluster.play("deploy", **own_class).failure()
+        refused = cluster.play("deploy").failure()
         assert f"a label {LABEL} is wanted" in refused["msg"], refused
-        deployed = cluster.play("deploy", **GIVEN, **own_class)
+        deployed = cluster.play("deploy", **GIVEN)
         assert deployed.exit_code == 0, deployed.output
-        again = cluster.play("deploy", **GIVEN, **own_class)
+        again = cluster.play("deploy", **GIVEN)
         assert again.exit_code == 0 and again.changed == 0, again.output
         wait_healthy(cluster)
         create_backup(cluster)  # nothing is told here: what it makes is like the set
@@ -95,13 +88,13 @@ def test_everything_that_is_made_has_the_labels_that_are_told(cluster, own_class
 
 
 @pytest.mark.long
-def test_a_set_that_is_there_gets_labels_member_by_member_and_is_left_alone_then(cluster, own_class):
-    assert cluster.play("deploy", **own_class).exit_code == 0
+def test_a_set_that_is_there_gets_labels_member_by_member_and_is_left_alone_then(cluster):
+    assert cluster.play("deploy").exit_code == 0
     wait_healthy(cluster)
-    first = cluster.play("deploy", **GIVEN, **own_class)
+    first = cluster.play("deploy", **GIVEN)
     assert first.exit_code == 0, first.output
     before = [read_pod_uid(cluster, ordinal) for ordinal in range(3)]
-    again = cluster.play("deploy", **GIVEN, **own_class)
+    again = cluster.play("deploy", **GIVEN)
     assert again.exit_code == 0 and again.changed == 0, again.output
     assert [read_pod_uid(cluster, ordinal) for ordinal in range(3)] == before
     found: Object = cluster.get("statefulset", NAME)
