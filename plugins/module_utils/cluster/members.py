@@ -151,20 +151,21 @@ def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[
     if SCALING_ANNOTATION in annotations:
         yield Reason("scale_unfinished", "A scaling operation was started and has not finished.")
     if FENCED_ANNOTATION in annotations:
-        member = _name_fenced_member(annotations[FENCED_ANNOTATION])
+        ordinal = read_fenced_ordinal(annotations)
+        member = "A member" if ordinal is None else f"Member {ordinal}"
         text = (
             f"{member} is fenced (kept from starting), so the cluster cannot afford to lose another member."
         )
         yield Reason("member_fenced", text)
 
 
-def _name_fenced_member(annotation: str) -> str:
-    """Return the subject of a message about the member that the annotation names, even if it is damaged."""
+def read_fenced_ordinal(annotations: t.Mapping[str, str]) -> int | None:
+    """Return the ordinal of the fenced member; None if there is none, or if the annotation is damaged."""
     with contextlib.suppress(ValueError):
-        ordinal = parse_json_object(annotation).get("ordinal")
+        ordinal = parse_json_object(annotations.get(FENCED_ANNOTATION, "")).get("ordinal")
         if isinstance(ordinal, int) and not isinstance(ordinal, bool):
-            return f"Member {ordinal}"
-    return "A member"
+            return ordinal
+    return None
 
 
 def find_restart_obstacle(member: Member, observation: Observation) -> str:

@@ -35,6 +35,8 @@ RESTARTING_ANNOTATION = f"{KEY_PREFIX}restarting"
 SCALING_ANNOTATION, HIBERNATION_ANNOTATION, FENCED_ANNOTATION = (
     KEY_PREFIX + suffix for suffix in ("scaling", "asleep", "fenced")
 )
+# While a cold backup has stopped a member: the number of replicas to go back to.
+COLD_REPLICAS_ANNOTATION = f"{KEY_PREFIX}cold-replicas"
 # On the PodDisruptionBudget: what it allowed before an operation blocked evictions.
 EVICTIONS_BLOCKED_ANNOTATION = f"{KEY_PREFIX}closed"
 PVC_RECORD_ANNOTATION = f"{KEY_PREFIX}claims"  # the PVC and the volume that each member uses

@@ -134,6 +134,17 @@ def check_pvc_volume_unchanged(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.
     yield build_pvc_finding(pvc, "claim_unknown", text)
 
 
+def format_hint_to_accept_volumes(statefulset_name: str, namespace: str) -> str:
+    """Return the hint for a cluster in which half of the members or more use unrecorded volumes."""
+    return (
+        "Comparing the members cannot show whether the new volumes have all the data, so check that yourself."
+        f" If they do, run ``kubectl annotate statefulset {statefulset_name} -n {namespace}"
+        f" {PVC_RECORD_ANNOTATION}-`` to forget the earlier volumes. Then run the ``deploy`` playbook, which"
+        ' records the new volumes. If the new volumes started empty instead, see "All lost" in the disaster'
+        " runbook."
+    )
+
+
 def check_pvc_not_recreated(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
     """Yield a finding if the PVC was recreated but is still bound to the same volume.
 

@@ -32,6 +32,7 @@ from . import (
     convergence,
     existing_objects,
     field_ownership,
+    manual_scaling,
     member_startup,
     plan,
     prune,
@@ -410,6 +411,12 @@ def _check_preconditions_and_dry_run(
     """
     params, statefulset = ctx.params, facts.statefulset
     raise_first(member_startup.check_statefulset_not_terminating(statefulset))
+    if statefulset and not (
+        facts.is_scaled_in or facts.is_first_start_unfinished or facts.restoring_backup_id
+    ):
+        scaling = manual_scaling.detect_manual_scaling(ctx, statefulset, list(facts.pvcs.values()))
+        if scaling and (params["statefulset"] or cluster.replicas != scaling.member_count):
+            raise scaling.reason.to_error()
     objects = apply.build_desired_objects(cluster, params, facts)
     require_driver = bool(params["storage"] and params["storage"]["require_driver"])
     refusals = [

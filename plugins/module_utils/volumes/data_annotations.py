@@ -62,6 +62,14 @@ def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: t.It
     The PVC annotations take precedence, because they do not change when the StatefulSet is scaled by hand.
     Only an odd member count is valid. Return None if neither source has an odd count.
     """
+    replicas = statefulset["spec"].get("replicas", 1) if statefulset else 0
+    return read_recorded_member_count(cluster_name, statefulset, pvcs) or (replicas if replicas % 2 else None)
+
+
+def read_recorded_member_count(
+    cluster_name: str, statefulset: Object | None, pvcs: t.Iterable[Object]
+) -> int | None:
+    """Return the largest member count in the PVCs' annotations; None if there is none, or if it is even."""
     annotations = [
         read_data_annotation(pvc) for pvc in filter_cluster_pvcs(pvcs, cluster_name, statefulset, ())
     ]
@@ -69,9 +77,9 @@ def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: t.It
         annotation.members
         for annotation in annotations
         if annotation and annotation.members <= MAX_PLAUSIBLE_MEMBERS
-    } - {0}
-    replicas = statefulset["spec"].get("replicas", 1) if statefulset else 0
-    return next((count for count in (max(annotated_counts, default=0), replicas) if count % 2), None)
+    }
+    count = max(annotated_counts, default=0)
+    return count if count % 2 else None
 
 
 def build_annotation_patch(pvc: Object, annotation: DataAnnotation) -> Object | None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..cluster import content, names, pvc_findings
+from ..cluster import content, pvc_findings
 from ..cluster.model import Health, Observation, Pvc, Reason
 from ..cluster.pvc_findings import PvcBinding
 from ..reasons import get_rule
@@ -77,20 +77,11 @@ def find_reasons_not_to_record_pvcs(
             " recorded on the StatefulSet. Comparing the members cannot rule out data loss, because they may"
             " all have lost the same records."
         )
-        hint = (
-            "Restore a backup with the ``restore`` playbook. If you are sure that no data was lost, you can"
-            " instead remove the annotation that records the volumes with"
-            f" ``{_format_command_to_remove_pvc_record(observation, namespace)}``,"
-            " and then run the ``deploy``"
-            " playbook."
+        hint = pvc_findings.format_hint_to_accept_volumes(
+            observation.sts.name if observation.sts else "", namespace
         )
         return (Reason(UNKNOWN_PVC_CODE, f"{message} {hint}"),)
     return content.check_members_have_same_records(observation)
-
-
-def _format_command_to_remove_pvc_record(observation: Observation, namespace: str) -> str:
-    name = observation.sts.name if observation.sts else ""
-    return f"kubectl annotate statefulset {name} -n {namespace} {names.PVC_RECORD_ANNOTATION}-"
 
 
 def build_result_entries_for_updated_record(

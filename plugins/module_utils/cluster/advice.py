@@ -1,0 +1,60 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gives health findings a hint that fits the cluster's state, if their usual hint would mislead. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from . import names, pvc_findings
+from .members import read_fenced_ordinal
+from .model import Health, Observation, Reason
+
+
+def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: str) -> Health:
+    """Return a copy of the health result in which findings have a hint of their own where they need one."""
+    if observation.sts is None:
+        return health
+
+    unrecorded_count = sum(reason.code == "claim_unknown" for reason in health.reasons)
+    fenced_ordinal = read_fenced_ordinal(observation.sts.annotations)
+    reasons = []
+    for reason in health.reasons:
+        hint = ""
+        if reason.code == "claim_unknown" and 2 * unrecorded_count >= len(observation.members):
+            hint = pvc_findings.format_hint_to_accept_volumes(observation.sts.name, namespace)
+        elif reason.code == "asleep" and observation.members:
+            reason = _describe_start_during_hibernation(observation.sts.name, len(observation.members))
+        elif fenced_ordinal is not None and reason.code in ("pod_missing", "pod_unschedulable"):
+            hint = _build_hint_for_pod_during_fence(reason, fenced_ordinal)
+        reasons.append(replace(reason, hint=hint or reason.hint))
+    return replace(health, reasons=tuple(reasons))
+
+
+def _describe_start_during_hibernation(name: str, replicas: int) -> Reason:
+    message = (
+        f"The cluster is marked as hibernating (annotation {names.HIBERNATION_ANNOTATION}), but StatefulSet"
+        f" {name} has {replicas} replicas. Unless hibernating or waking is unfinished, another user or tool,"
+        " such as a GitOps controller, has started the members."
+    )
+    hint = (
+        "Run the ``wake`` playbook, which checks the members and lets clients in again. To keep the cluster"
+        " stopped instead, first stop the tool that scales the StatefulSet, and then use"
+        " ``robustmq.placement_center.hibernate``."
+    )
+    return Reason("asleep", message, hint=hint)
+
+
+def _build_hint_for_pod_during_fence(reason: Reason, fenced_ordinal: int) -> str:
+    """Return the hint for a pod that is down because a member is fenced; empty for any other cause."""
+    if reason.member == fenced_ordinal:
+        return (
+            "The member is stopped on purpose, because it is fenced. To let it start again, run the ``fence``"
+            f" playbook with ``pc_fence=false`` and ``pc_ordinal={fenced_ordinal}``."
+        )
+    if reason.code == "pod_missing" and (reason.member or 0) > fenced_ordinal:
+        return (
+            "Kubernetes does not recreate a pod while a member with a lower ordinal is fenced. Run the"
+            f" ``fence`` playbook again with ``pc_ordinal={fenced_ordinal}``; it creates the missing pod."
+        )
+    return ""
