@@ -42,6 +42,12 @@ options:
     description: Desired number of members, which must be odd. If unset, the module uses the StatefulSet's
       current replica count.
     type: int
+  force:
+    description: Whether to take ownership of the server configuration, which lists the members, if another
+      field manager such as Helm or kubectl has set it. Otherwise the module fails with C(field_conflict)
+      before it changes anything.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -94,7 +100,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
-SPEC: dict[str, t.Any] = {"replicas": {"type": "int"}, **GATHER_SPEC, **SEED_SPEC}
+SPEC: dict[str, t.Any] = {
+    "replicas": {"type": "int"},
+    "force": {"type": "bool", "default": False},
+    **GATHER_SPEC,
+    **SEED_SPEC,
+}
 
 
 def main() -> None:

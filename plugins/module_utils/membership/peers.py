@@ -79,15 +79,12 @@ def choose_action_to_update_peer_list(state: StepState, replicas: int) -> Action
 
     Return None once every newly created pod would get the updated list.
     """
-    sts, config_map = state.sts, get_mounted_config_map(state)
-    desired_peers = build_peer_addresses(state, replicas)
-    if config_map is None or not desired_peers:
+    sts = state.sts
+    if not build_peer_addresses(state, replicas):
         message = f"ConfigMap {sts.config_map} is missing or does not list the members by their pod names."
         return steps.decide_wait_or_stop(state, Reason("named_missing", message))
-    if read_configured_peers(state) != desired_peers:
-        return _build_config_update(
-            state, config.replace_peer_addresses(state.profile, config_map["data"], desired_peers), replicas
-        )
+    if config_update := plan_peer_list_update(state, replicas):
+        return config_update
 
     for member in members.list_outdated_members(state.observation, sts) if sts.generation_observed else ():
         if pod := state.find_pod(member.ordinal):
@@ -101,10 +98,17 @@ def choose_action_to_update_peer_list(state: StepState, replicas: int) -> Action
     return None
 
 
-def _build_config_update(
-    state: StepState, config_data: t.Mapping[str, str], replicas: int
-) -> ApplyPeerConfig:
-    sts = state.sts
+def plan_peer_list_update(state: StepState, replicas: int) -> ApplyPeerConfig | None:
+    """Return the action that makes the server configuration list ``replicas`` members.
+
+    Return None if the configuration already lists them, or if their addresses cannot be derived.
+    """
+    sts, config_map = state.sts, get_mounted_config_map(state)
+    desired_peers = build_peer_addresses(state, replicas)
+    if config_map is None or desired_peers in ({}, read_configured_peers(state)):
+        return None
+
+    config_data = config.replace_peer_addresses(state.profile, config_map["data"], desired_peers)
     cluster = ClusterSpec(state.namespace, sts.name, replicas, "", state.profile)
     config_maps = render.build_config_maps(
         cluster, config_data, versioned=sts.config_map != cluster.config_map_name

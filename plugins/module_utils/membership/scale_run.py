@@ -17,19 +17,22 @@ from ..context import ModuleContext
 from ..copies.seed_options import build_volume_copier, parse_discard_messages_option
 from ..copies.snapshot_clone import VolumeCopier
 from ..deploy import admission_checks
+from ..deploy.manual_scaling import detect_manual_scaling
 from ..deploy.settings import require_odd_replicas
-from ..errors import Conflict, raise_first, retry_on_conflict
+from ..errors import Conflict, FieldConflict, raise_first, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..k8s.volume_commands import format_delete_pv_command
 from ..operation import state_annotations
+from ..operation.lease import check_for_unfinished_restore
 from ..operation.reconcile import Iteration
 from ..operation.steps import PV_KIND, PVC_KIND, Action, Patch, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
 from ..server.profiles import SNAPSHOT_EMPTY
-from . import joins, scale
+from ..upgrade.stage import apply_config_maps
+from . import joins, peers, scale
 from .gather_run import run_after_moving_leaders_if_needed
 from .joins import CloneVolumeForNewMember, ReserveVolumeForNewMember, ScaleOptions
 from .peers import ApplyPeerConfig
@@ -166,7 +169,10 @@ class ScaleOperation(StepwiseOperation):
 
     def check_preconditions(self, state: StepState) -> list[Reason]:
         """Return the reasons why scaling cannot proceed, including admission, quotas and message loss."""
-        reasons = list(scale.check_preconditions(state, self.scale_options))
+        reasons = [
+            *self._check_config_ownership(state),
+            *scale.check_preconditions(state, self.scale_options),
+        ]
         new_member_count = len(scale.list_ordinals_to_add(state, self.scale_options))
         if new_member_count and state.sts.has_pvc_template and not scale.read_scaling_progress(state):
             reasons += self._check_admission_and_quota(state.statefulset, new_member_count)
@@ -181,6 +187,22 @@ class ScaleOperation(StepwiseOperation):
         return reasons + shard_loss.check_message_loss_confirmed(
             self.message_loss, self.ctx.name, confirmed_ordinals, action, remark
         )
+
+    def _check_config_ownership(self, state: StepState) -> t.Iterator[Reason]:
+        """Dry-run the new list of members, and yield a reason if another field manager owns that setting."""
+        update = peers.plan_peer_list_update(state, self.scale_options.replicas)
+        if update is None or not scale.build_plan(state, self.scale_options):
+            return
+        try:
+            apply_config_maps(self.ctx.kube, update.config_maps, self.ctx.params["force"], dry_run=True)
+        except FieldConflict as conflict:
+            message = f"Scaling must change the list of members in the server configuration. {conflict}"
+            hint = (
+                "Set ``pc_force=true`` to take ownership of the configuration. Then also change the list of"
+                " members and their number in the other tool's chart or manifest, or that tool will revert"
+                " them."
+            )
+            yield Reason(conflict.reason, message, hint=hint)
 
     def _check_admission_and_quota(self, statefulset: Object, new_member_count: int) -> t.Iterator[Reason]:
         kube = self.ctx.kube
@@ -228,8 +250,7 @@ class ScaleOperation(StepwiseOperation):
                 action.record.seed, state.sts.pvc_name(action.record.joining)
             )
         elif isinstance(action, ApplyPeerConfig):
-            for config_map in action.config_maps:
-                self.ctx.kube.apply(config_map)
+            apply_config_maps(self.ctx.kube, action.config_maps, self.ctx.params["force"])
         super().apply_write(action, state)
 
     def _save_cloned_volume_name(self, record: state_annotations.ScalingRecord, volume_name: str) -> None:
@@ -272,7 +293,13 @@ def scale_cluster(ctx: ModuleContext) -> Object:
     if requested_replicas is not None:
         require_odd_replicas(requested_replicas)
 
-    current_ordinals = get_desired_ordinals(require_statefulset(ctx.kube, ctx.namespace, ctx.name))
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    scaling = detect_manual_scaling(ctx, statefulset)
+    if scaling and not (requested_replicas and requested_replicas <= scaling.member_count < scaling.replicas):
+        raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
+        raise scaling.reason.to_error()
+
+    current_ordinals = get_desired_ordinals(statefulset)
     replicas = requested_replicas or require_odd_replicas(len(current_ordinals))
     return run_after_moving_leaders_if_needed(
         ctx, current_ordinals[replicas:], lambda: ScaleOperation(ctx, replicas).execute()

@@ -4,4 +4,5 @@
 scale_namespace: robustmq
 scale_name: placement-center
 scale_profile: auto
+scale_force: false
 scale_gather: false

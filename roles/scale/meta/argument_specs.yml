@@ -22,6 +22,10 @@ argument_specs:
       scale_replicas:
         description: Number of members. It must be odd. The default is the current number.
         type: int
+      scale_force:
+        description: Take over the configuration if another field manager has set it.
+        type: bool
+        default: false
       scale_gather:
         description: First move all raft leaders to one member, if no member could join or leave otherwise.
         type: bool

@@ -9,6 +9,7 @@
         name: "{{ scale_name }}"
         profile: "{{ scale_profile }}"
         replicas: "{{ scale_replicas | default(omit) }}"
+        force: "{{ scale_force }}"
         gather: "{{ scale_gather }}"
         confirm: "{{ scale_confirm | default(omit) }}"
         discard_messages: "{{ scale_discard_messages | default(omit) }}"
