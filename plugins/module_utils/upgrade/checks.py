@@ -11,7 +11,7 @@ from ..cluster.model import Health, Member, Observation
 from ..cluster.names import STAGED_ANNOTATION
 from ..errors import Refused, end_sentence
 from ..volumes.data_annotations import is_bootstrap_incomplete
-from . import candidates
+from . import candidates, repair
 
 
 def check_external_template_change(observation: Observation, namespace: str) -> t.Iterator[Refused]:
@@ -49,6 +49,37 @@ def check_members_schedulable(observation: Observation, ordinals: t.Container[in
             )
 
 
+def must_repair_first(observation: Observation, health: Health) -> bool:
+    """Return whether a new pod template must go to crashed members before the others can be updated."""
+    return repair.can_new_template_repair_cluster(observation, health) and any(
+        check_cluster_health(observation, health, observation.members[-1:])
+    )
+
+
+def check_update_can_start(
+    observation: Observation, health: Health, statefulset: Object, image: str
+) -> t.Iterator[Refused]:
+    """Yield an error if the cluster's health or another rollout does not allow a new pod template.
+
+    Members that crash do not block the template, because the template may be what repairs them.
+
+    :param image: the server image in the new template.
+    """
+    is_repair = must_repair_first(observation, health)
+    if not is_repair or any(group.writes_possible for group in health.groups):
+        yield from check_external_template_change(observation, statefulset["metadata"]["namespace"])
+    if not is_repair or _is_first_deployment_unfinished(observation, statefulset):
+        yield from check_cluster_health(observation, health, observation.members[-1:], statefulset)
+    elif blockers := repair.find_repair_blockers(observation, health, image):
+        yield blockers[0].to_error()
+
+
+def _is_first_deployment_unfinished(observation: Observation, statefulset: Object) -> bool:
+    return is_bootstrap_incomplete(
+        statefulset, [member.pvc.volume for member in observation.members if member.pvc]
+    )
+
+
 def check_cluster_health(
     observation: Observation,
     health: Health,
@@ -71,9 +102,7 @@ def check_cluster_health(
     ):
         reason = health.reasons[0]
         hint = "Repair the cluster first. The ``status`` playbook shows each problem and how to fix it."
-        if statefulset and is_bootstrap_incomplete(
-            statefulset, [member.pvc.volume for member in observation.members if member.pvc]
-        ):
+        if statefulset and _is_first_deployment_unfinished(observation, statefulset):
             hint = (
                 "Repair the cluster first. Because its first deployment never finished, you can also start"
                 " over: run the ``destroy`` playbook, which keeps the PVCs, and then the ``deploy`` playbook."
@@ -81,5 +110,5 @@ def check_cluster_health(
         yield Refused(
             reason.code,
             f"Cannot restart members while the cluster is not healthy: {reason.code}: {reason.message}",
-            hint,
+            reason.hint or hint,
         )

@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..cluster import history, views
 from ..cluster.model import Observation
 from ..context import ModuleContext
 from ..deploy import active_config, plan, settings
-from ..errors import raise_first
+from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.run_context import run_with_lease
@@ -93,11 +94,12 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
         with run_with_lease(ctx, "rollback"):
             pre_pull_rollback_image(kube, ctx.profile, staged.patched_statefulset, target_image, pods, log)
             change.open_engine_port(dry_run=False)
-            stage.apply_config_maps(
-                kube,
-                rebuilt_config_maps or stage.build_rollback_config_map(kube, spec, template),
-                force=False,
-            )
+            stage.apply_config_maps(kube, rebuilt_config_maps, force=False)
+            # The revision mounts its own copy, so another tool may keep the cluster's main ConfigMap.
+            with contextlib.suppress(FieldConflict):
+                stage.apply_config_maps(
+                    kube, stage.build_rollback_config_map(kube, spec, template), force=False
+                )
             stage.write_pod_template(kube, staged)
 
     def build_options(observation: Observation) -> t.Any:

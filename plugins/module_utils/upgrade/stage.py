@@ -108,7 +108,6 @@ def check_preconditions(
     :param planned_config_maps: the ConfigMaps that will be written together with the template.
     """
     template = staged.patched_statefulset["spec"]["template"]
-    namespace = staged.statefulset["metadata"]["namespace"]
     container = views.find_server_container(template["spec"], profile.container_name)
     running_images = {member.pod.image for member in observation.members if member.pod}
     requests = container.get("resources", {}).get("requests", {})
@@ -121,11 +120,10 @@ def check_preconditions(
             options.allow_downgrade,
             options.allow_unknown_version,
         ),
-        *checks.check_external_template_change(observation, namespace),
         *checks.check_members_schedulable(observation, {member.ordinal for member in observation.members}),
         *check_pods_can_start(kube, staged, planned_config_maps),
         *check_resource_requests_fit_on_a_node(requests, kube.list_objects("Node").items),
-        *checks.check_cluster_health(observation, health, observation.members[-1:], staged.statefulset),
+        *checks.check_update_can_start(observation, health, staged.statefulset, container["image"]),
     ]
     return drop_node_size_error_if_autoscaled(kube, refusals)
 

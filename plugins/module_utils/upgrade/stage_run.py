@@ -9,17 +9,20 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import members, views
-from ..cluster.model import Observation
+from ..cluster.advice import adapt_hints_to_cluster
+from ..cluster.model import Health, Observation
 from ..context import ModuleContext
 from ..deploy import active_config, config, render, settings
 from ..deploy import plan as deploy_plan
+from ..deploy.manual_scaling import detect_manual_scaling
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
+from ..operation.downtime_estimates import RestartCosts
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import run_with_lease
 from ..progress import Progress
-from . import member_settings, resize_run, stage
+from . import checks, member_settings, repair, resize_run, stage
 from . import template as upgrade_template
 from .forecast import build_rollout_plan, format_rollout_plan
 from .pull import pre_pull_image
@@ -67,9 +70,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     container = views.find_server_container(
         staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
     )
-    plan = build_rollout_plan(
-        observation, health, container["image"], params["order"], costs, ctx.profile.client_impact_warning
-    )
+    plan = _build_plan(ctx, observation, health, container["image"], costs)
     if plan["order"] == "leader_last":
         staged = stage.dry_run_pod_template_patch(
             kube, statefulset, template, replace(options, leader_last=True)
@@ -83,6 +84,8 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
             ctx, statefulset, staged.patched_statefulset["spec"]["template"]
         )
         raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
+        _raise_if_scaled_manually(ctx, statefulset, observation, health)
+        health = adapt_hints_to_cluster(observation, health, ctx.namespace)
         stage.apply_config_maps(kube, config_maps, params["force"], dry_run=True)
         backup_errors, backup_warnings = _check_recent_backup(ctx)
         raise_first(
@@ -117,6 +120,27 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         "plan": plan,
         "warnings": warnings,
     }
+
+
+def _build_plan(
+    ctx: ModuleContext, observation: Observation, health: Health, image: str, costs: RestartCosts
+) -> dict[str, t.Any]:
+    """Return the plan of the update. If members have crashed, the plan starts with their repair."""
+    warning = ctx.profile.client_impact_warning
+    if not checks.must_repair_first(observation, health):
+        return build_rollout_plan(observation, health, image, ctx.params["order"], costs, warning)
+    # The order leader_last uses the strategy OnDelete, which lets any member get the new template first.
+    plan = build_rollout_plan(observation, health, image, "leader_last", costs, warning)
+    return repair.put_stopped_members_first(plan, observation)
+
+
+def _raise_if_scaled_manually(
+    ctx: ModuleContext, statefulset: Object, observation: Observation, health: Health
+) -> None:
+    if not health.healthy and (
+        scaling := detect_manual_scaling(ctx, statefulset, observed=(observation, health))
+    ):
+        raise scaling.reason.to_error()
 
 
 def _check_recent_backup(ctx: ModuleContext) -> tuple[list[Refused], list[str]]:

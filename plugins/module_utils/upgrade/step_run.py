@@ -10,6 +10,7 @@ from ..cluster.model import Observation
 from ..context import ModuleContext
 from ..errors import BadInput, report_changed_on_error
 from ..k8s.client import require_statefulset
+from .repair_run import repair_crashed_members
 from .resize_run import resize_pods_in_place
 from .run import build_upgrade_options, run_rollout, validate_timing_options
 
@@ -20,6 +21,11 @@ def update_requested_members(ctx: ModuleContext) -> dict[str, t.Any]:
     The module option ``to`` sets how many members are updated, for example ``next`` or ``all``.
     """
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    if not ctx.check_mode:
+        validate_timing_options(ctx)
+    repair_result = repair_crashed_members(ctx, statefulset)
+    if repair_result and not ctx.check_mode:
+        statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     leader_last = statefulset["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
 
     def build_options(observation: Observation) -> t.Any:
@@ -28,20 +34,20 @@ def update_requested_members(ctx: ModuleContext) -> dict[str, t.Any]:
         )
 
     if ctx.check_mode:
-        return run_rollout(ctx, build_options, "rolling", "update")
+        preview = run_rollout(ctx, build_options, "rolling", "update")
+        return {**preview, "changed": True, "next_action": "move"} if repair_result else preview
 
-    validate_timing_options(ctx)
-    resize_result = (
-        resize_pods_in_place(ctx, statefulset) if ctx.params["in_place"] and ctx.params["to"] == "all" else {}
-    )
-    with report_changed_on_error(changed=bool(resize_result.get("changed"))):
+    with report_changed_on_error(changed=bool(repair_result.get("changed"))):
+        can_resize = ctx.params["in_place"] and ctx.params["to"] == "all"
+        earlier_result = (resize_pods_in_place(ctx, statefulset) if can_resize else {}) or repair_result
+    with report_changed_on_error(changed=bool(earlier_result.get("changed"))):
         result = run_rollout(ctx, build_options, "rolling", "update")
     return {
         **result,
         **{
-            key: resize_result[key]
+            key: earlier_result[key]
             for key in ("changed", "receipt_path")
-            if resize_result and not result[key]
+            if earlier_result and not result[key]
         },
     }
 

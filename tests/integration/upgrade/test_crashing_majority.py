@@ -1,0 +1,152 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A new memory limit or configuration reaches members that crash, even if the cluster has no quorum."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import typing as t
+
+import pytest
+
+from tests.integration.membership.support import (
+    KILLED_RUN_OPTIONS,
+    deploy_generation,
+    expect_no_lost_writes,
+    run_successfully,
+)
+from tests.integration.support.cluster import NAME, Cluster, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.killed_runs import run_until_killed
+from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_annotation, read_pod_uid
+from tests.messages import mentions
+from tests.real.support.members import RealCluster
+
+pytestmark = pytest.mark.long
+
+MORE_MEMORY = {"requests": {"cpu": "20m", "memory": "64Mi"}, "limits": {"cpu": "2000m", "memory": "2Gi"}}
+HAS_OLD_LIMIT = 'string(dyn(object).spec.containers[0].resources.limits.memory) == "1Gi"'
+TOO_LITTLE_MEMORY = ", ".join(
+    f'JSONPatch{{op: "replace", path: "/spec/containers/0/resources/{kind}/memory", value: "4Mi"}}'
+    for kind in ("limits", "requests")
+)
+UNREADABLE_CONFIG = (
+    'JSONPatch{op: "add", path: "/spec/containers/0/command", '
+    'value: ["/robustmq/libs/placement-center", "--conf=/missing.toml"]}'
+)
+
+
+@contextlib.contextmanager
+def break_new_pods(cluster: Cluster, condition: str, patches: str) -> t.Iterator[None]:
+    """Make new member pods crash if they meet the condition, as if the data had outgrown their template."""
+    name = f"crash-{cluster.namespace}"
+    policy = {
+        "failurePolicy": "Fail",
+        "reinvocationPolicy": "Never",
+        "matchConstraints": {
+            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": cluster.namespace}},
+            "resourceRules": [
+                {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
+            ],
+        },
+        "matchConditions": [
+            {"name": "member", "expression": f"has(object.spec.hostname) && {condition}"},
+        ],
+        "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": f"[{patches}]"}}],
+    }
+    specs = {"MutatingAdmissionPolicy": policy, "MutatingAdmissionPolicyBinding": {"policyName": name}}
+    template = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
+    probe = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "probe"}}
+    dry_run = ["create", "--dry-run=server", "-n", cluster.namespace, "-o", "jsonpath={.spec.containers}"]
+    volumes = [*template["volumes"], {"name": "data", "emptyDir": {}}]
+    text = json.dumps({**probe, "spec": {**template, "hostname": "probe", "volumes": volumes}})
+    unchanged = kubectl(*dry_run, "-f", "-", text=text)
+    try:
+        for kind, spec in specs.items():
+            obj = {"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": name}}
+            kubectl("create", "-f", "-", text=json.dumps({**obj, "spec": spec}))
+        wait_until(
+            lambda: kubectl(*dry_run, "-f", "-", text=text),
+            lambda containers: (
+                ("4Mi" in containers or "missing.toml" in containers) and containers != unchanged
+            ),
+        )
+        yield
+    finally:
+        kubectl("delete", ",".join(specs), name, "--ignore-not-found")
+
+
+def crash_members(cluster: RealCluster, *ordinals: int) -> None:
+    """Delete the pods at once, and wait until the first has crashed. The others may never be recreated."""
+    pod_names = [f"{NAME}-{ordinal}" for ordinal in ordinals]
+    kubectl("delete", "pod", *pod_names, "-n", cluster.namespace, "--grace-period=1")
+    wait_until(lambda: count_restarts(cluster, ordinals[0]) > 1, seconds=120)
+
+
+def count_restarts(cluster: Cluster, ordinal: int) -> int:
+    statuses = cluster.find("pod", f"{NAME}-{ordinal}").get("status", {}).get("containerStatuses", ())
+    return sum(status["restartCount"] for status in statuses)
+
+
+def list_memory_limits(cluster: RealCluster) -> list[str]:
+    return [
+        pod["spec"]["containers"][0]["resources"]["limits"]["memory"] for pod in cluster.list_member_pods()
+    ]
+
+
+def test_a_higher_memory_limit_goes_to_the_crashed_majority_first_and_survives_kills(
+    cluster: Cluster,
+) -> None:
+    three = deploy_generation(cluster, "contract")
+    with expect_no_lost_writes(three), break_new_pods(three, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
+        crash_members(three, 1, 2)
+        assert three.find("pod", f"{NAME}-2") == {}, "OrderedReady creates no pod above the crashed member"
+        survivor_uid = read_pod_uid(three, 0)
+        generation = three.get("statefulset", NAME)["metadata"]["generation"]
+
+        failure = three.play("upgrade", pc_resources=MORE_MEMORY, pc_image=f"{IMAGE_PREFIX}0.4.1").failure()
+        assert mentions(failure["hint"], f"pc_image={three.server.image}"), failure
+        plan = run_successfully(three, "upgrade", "--check", pc_resources=MORE_MEMORY).last_result("pc_stage")
+        assert plan["changed"] and plan["plan"]["members"][-1]["ordinal"] == 0
+        assert three.get("statefulset", NAME)["metadata"]["generation"] == generation
+
+        staged = three.run_module("pc_stage", resources=MORE_MEMORY)
+        assert staged["changed"], staged
+        kill_points: list[str] = []
+        while write := run_until_killed(
+            three,
+            "pc_partition_step",
+            kill_points,
+            to="all",
+            in_place=False,
+            **{**KILLED_RUN_OPTIONS, "wait_patience": 30},
+        ):
+            kill_points.append(write)
+            assert read_pod_uid(three, 0) == survivor_uid and list_memory_limits(three)[0] == "1Gi"
+        assert any(write.startswith("Delete") for write in kill_points), kill_points
+        assert list_memory_limits(three) == ["2Gi"] * 3 and read_annotation(three, "state") == "done"
+    assert run_successfully(three, "upgrade", pc_resources=MORE_MEMORY).changed == 0
+
+
+@pytest.mark.parametrize("profile", ["contract", "v0_4"])
+def test_deploy_gives_a_corrected_configuration_to_members_that_are_all_down(
+    cluster: Cluster, profile: str
+) -> None:
+    three = deploy_generation(cluster, profile)
+    volumes = three.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+    config_map = next(volume["configMap"]["name"] for volume in volumes if "configMap" in volume)
+    has_old_config = f'object.spec.volumes.exists(v, has(v.configMap) && v.configMap.name == "{config_map}")'
+    with expect_no_lost_writes(three), break_new_pods(three, has_old_config, UNREADABLE_CONFIG):
+        crash_members(three, *three.ordinals)
+        crash = wait_until(
+            lambda: [
+                reason for reason in three.probe_health()["reasons"] if reason["code"] == "pod_crashing"
+            ],
+            seconds=120,
+        )[0]
+        assert mentions(crash["next"], "OOMKilled", "pc_resources", "pc_config")
+
+        run = three.play_successfully("deploy", pc_log_level="debug")
+        print(run.output)
+    assert three.wait_until_healthy() and three.play_successfully("deploy", pc_log_level="debug").changed == 0

@@ -1,0 +1,137 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which pods a repair replaces, and when a new pod template is accepted for an unhealthy cluster."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import checks, repair
+
+from ..cluster.test_evaluation import claim, pod
+from ..membership.looks import describe, look, silent, well
+
+
+def crashed(ordinal: int, **pod_fields: t.Any) -> Member:
+    fields = {"container_running": False, "problem_code": "pod_crashing", "restart_count": 3, **pod_fields}
+    return replace(silent(ordinal), pod=replace(pod(ordinal, ready=False), **fields))
+
+
+def missing(ordinal: int) -> Member:
+    return replace(silent(ordinal), pod=None)
+
+
+def updated(member: Member) -> Member:
+    return replace(member, pod=member.pod and replace(member.pod, revision="new"))
+
+
+def staged(*members: Member, strategy: str = "OnDelete", count: int = 3, **overrides: t.Any) -> StepState:
+    """Return the state after a new template was staged. Members that are not given are healthy."""
+    gone = [f"pc-{member.ordinal}" for member in members if member.pod is None]
+    state = look(count, instead=members, gone=gone, **overrides)
+    sts = replace(state.sts, update_revision="new", strategy=strategy, partition=count, image="img:1")
+    return replace(state, observation=replace(state.observation, sts=sts))
+
+
+STOPPING = crashed(2, terminating=True)
+DOOMED_PVC = replace(crashed(2), pvc=replace(claim(2), terminating=True))
+OTHER_VOLUME = pvc_findings.build_pvc_bindings_annotation(
+    {}, {"data-pc-3": pvc_findings.PvcBinding("a", "b")}
+)
+# state -> whether a repair starts, and its next action
+CASES = {
+    "all have crashed": (staged(crashed(1), crashed(2), crashed(3)), True, "Delete pc-1"),
+    "the running member is left alone": (staged(crashed(2), crashed(3)), True, "Delete pc-2"),
+    "two of five have crashed": (staged(crashed(2), crashed(4), count=5), True, "Delete pc-2"),
+    "a partition is in the way": (staged(crashed(2), strategy="RollingUpdate"), True, "Patch type=OnDelete"),
+    "the controller would not create the pod": (
+        staged(silent(1), missing(2), missing(3)),
+        True,
+        "CreateMemberPod ordinal=2",
+    ),
+    "a run was killed while a pod stops": (staged(silent(1), STOPPING), True, "Wait pod_terminating"),
+    "a member that still crashes blocks no other": (
+        staged(updated(crashed(1)), crashed(2)),
+        True,
+        "Delete pc-2",
+    ),
+    "a pod that holds a deleted PVC stays": (staged(DOOMED_PVC, crashed(3)), True, "Delete pc-3"),
+    "the new template does not help": (
+        staged(updated(crashed(2)), updated(crashed(3)), waited=99),
+        False,
+        "Hold pod_crashing",
+    ),
+    "members that hang may still vote": (staged(silent(2), silent(3)), False, "Wait"),
+    "the rolling update handles one member": (staged(crashed(2)), False, "Delete pc-2"),
+    "a volume is not the recorded one": (
+        staged(crashed(2), crashed(3), noted=OTHER_VOLUME),
+        False,
+        "Wait claim_unknown",
+    ),
+    "a missing pod has no PVC": (
+        staged(crashed(2), replace(missing(3), pvc=None)),
+        False,
+        "Wait claim_missing",
+    ),
+    "updates are paused": (
+        staged(crashed(2), crashed(3), noted={names.PAUSED_ANNOTATION: "true"}),
+        True,
+        "Wait paused",
+    ),
+    "the quorum is back": (staged(updated(well(2)), updated(well(3))), False, "Done"),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_a_repair_replaces_only_crashed_members(case: str) -> None:
+    state, is_needed, action = CASES[case]
+    assert repair.is_repair_needed(state) == is_needed
+    assert describe(repair.decide_next_repair_action(state, state.sts.template_hash)) >= set(action.split())
+
+
+def test_a_repair_stops_if_another_tool_changes_the_template() -> None:
+    action = repair.decide_next_repair_action(staged(crashed(2), crashed(3)), "another")
+    assert describe(action) == {"Hold", "foreign_change"}
+
+
+@pytest.mark.parametrize(
+    ("member", "has_crashed"),
+    [
+        (crashed(1, problem_code=""), True),
+        (crashed(1, problem_code="", container_running=True), True),
+        (crashed(1, problem_code="", container_running=True, restart_count=1), False),
+        (crashed(1, problem_code="", restart_count=0), False),
+        (replace(crashed(1, container_running=True), raft=well(1).raft), False),
+    ],
+    ids=["just exited", "between crashes", "restarted once", "first start", "only its sidecar crashes"],
+)
+def test_a_member_has_crashed_only_if_it_keeps_failing_and_cannot_vote(
+    member: Member, has_crashed: bool
+) -> None:
+    assert repair.has_crashed(member) == has_crashed
+
+
+@pytest.mark.parametrize(
+    ("members", "image", "codes"),
+    [
+        ([crashed(1), crashed(2), crashed(3)], "img:1", []),
+        ([crashed(2)], "img:1", []),
+        ([crashed(1), missing(2), missing(3)], "mirror/img:1", []),
+        ([crashed(2), crashed(3, revision="theirs")], "img:1", []),
+        ([crashed(2), crashed(3)], "img:2", ["pod_crashing"]),
+        ([crashed(1), crashed(2), crashed(3, image="img:2")], "img:2", ["pod_crashing"]),
+        ([silent(2), silent(3)], "img:1", ["pod_not_ready"]),
+        ([crashed(2), replace(missing(3), pvc=None)], "img:1", ["claim_missing"]),
+    ],
+)
+def test_a_template_is_accepted_for_crashed_members_unless_it_has_a_new_version(
+    members: list[Member], image: str, codes: list[str]
+) -> None:
+    state = look(instead=members)
+    errors = checks.check_update_can_start(state.observation, state.health, state.statefulset, image)
+    assert [error.reason for error in errors] == codes
