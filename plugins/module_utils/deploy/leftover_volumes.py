@@ -34,13 +34,18 @@ class LeftoverVolume(t.NamedTuple):
 
 
 def find_leftover_volumes(
-    cluster: ClusterSpec, existing_pvc_names: t.Container[str], volumes: t.Iterable[Object]
+    cluster: ClusterSpec,
+    existing_pvc_names: t.Container[str],
+    volumes: t.Iterable[Object],
+    include_given_up: bool = False,
 ) -> dict[str, LeftoverVolume]:
     """Return the PersistentVolume that each deleted member PVC left behind, by PVC name.
 
     If a PVC left several volumes, one that will bind to a new PVC is preferred, and otherwise the newest. A
     volume is ignored if it is deleted together with its PVC, or if the ``destroy`` playbook marked it as no
     longer needed.
+
+    :param include_given_up: also return the volumes with that mark, unless their member had left raft.
     """
     candidates = []
     for volume in volumes:
@@ -53,8 +58,9 @@ def find_leftover_volumes(
             and pv.pvc not in existing_pvc_names
         )
         awaits_new_pvc = not pv.pvc_uid
-        is_retained = (
-            pv.reclaim_policy == "Retain" and annotations.get(names.RETIRED_VOLUME_ANNOTATION) != pv.pvc_uid
+        is_retained = pv.reclaim_policy == "Retain" and (
+            annotations.get(names.RETIRED_VOLUME_ANNOTATION) != pv.pvc_uid
+            or (include_given_up and names.LEFT_RAFT_ANNOTATION not in annotations)
         )
         if (
             is_for_deleted_pvc
@@ -111,7 +117,7 @@ def _check_terminating_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
         hint = "Wait until the PVC is gone, then run the playbook again."
         if names.has_guard_or_replacement_finalizer(finalizers):
             hint = (
-                "Run the ``restore`` playbook, which replaces the PVC with data from a backup. To start"
+                "Run the ``recover`` playbook, which gives the PVC's volume to a new PVC. To start"
                 f" again without the data, {START_OVER_HINT}."
             )
         yield Refused("claim_terminating", f"{text}, so no member can start on it.", hint)
@@ -137,8 +143,9 @@ def _build_released_volumes_error(volumes: t.Mapping[str, str]) -> Refused:
         f" exist: {listing}."
     )
     reuse_hint = (
-        f"To reuse the volumes, run ``{format_unbind_pv_command(volumes.values())}`` and set ``pc_image`` to"
-        " the image that wrote them."
+        "To reuse the volumes, set ``pc_image`` to the image that wrote them, and run"
+        " ``robustmq.placement_center.recover`` with the variables of this deployment. To do the same by"
+        f" hand, run ``{format_unbind_pv_command(volumes.values())}`` and repeat the deployment."
     )
     return Refused(
         "volumes_left",

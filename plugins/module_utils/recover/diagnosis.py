@@ -250,7 +250,17 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
         yield from pvc_findings.check_retention_policy([WHEN_SCALED_IN])
 
     member_count, peer_count = len(damage.ordinals), len(peers.read_configured_peers(state))
-    if not damage.surviving_ordinals:
+    if not damage.surviving_ordinals and state.can_accept_writes:
+        message = (
+            "Cannot recover the cluster: no member could restart on its PVC, but the cluster is still"
+            " serving."
+        )
+        hint = (
+            "Keep the pods running, because they may have the only copy of the data. Run the ``status``"
+            " playbook, which reports what is wrong with each PVC."
+        )
+        yield Reason("quorum_lives", message, hint=hint)
+    elif not damage.surviving_ordinals:
         yield Reason("no_survivor", "Cannot recover the cluster: every member has lost its volume.")
     if state.sts.replicas > member_count or peer_count not in (0, member_count):
         message = (

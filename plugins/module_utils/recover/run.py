@@ -7,6 +7,7 @@ If other playbooks must finish the recovery, the result lists them under ``then`
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import typing as t
 from dataclasses import replace
@@ -19,18 +20,17 @@ from ..backup.run import build_backup_run
 from ..backup.store import BackupStore
 from ..cluster import names, shard_loss
 from ..cluster.model import Reason
+from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
-from ..deploy import leftover_volumes, settings
+from ..deploy import settings
 from ..deploy.active_config import has_shard_failover
-from ..errors import Refused, raise_first, report_changed_on_error
+from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
 from ..expand import decide
 from ..k8s import option_validation
+from ..k8s.namespaces import is_namespace_terminating
 from ..k8s.quantities import parse_quantity
-from ..k8s.volume_commands import format_unbind_pv_command
-from ..k8s.volume_specs import build_pv_reservation_patch
-from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..membership import peers
 from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..operation.lease import check_for_unfinished_restore
@@ -38,15 +38,21 @@ from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
-from ..server.shards import has_message_storage
-from ..volumes import data_annotations
+from ..upgrade import repair
+from ..volumes import member_count, pvc_record_act
 from ..volumes.observe import StorageObserver
-from . import diagnosis, survivors
+from . import diagnosis, survivors, unrecorded_volumes, without_statefulset
 from .diagnosis import VolumeLossAssessment
 from .examine import SurvivingVolumeInspector
 
 SURVIVOR_BACKUP_OPTIONS = BackupOptions(
     "snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=True
+)
+CRASHED_MEMBERS_HINT = (
+    "If the members run out of memory (OOMKilled) or their configuration is wrong, run"
+    " ``robustmq.placement_center.upgrade`` with corrected ``pc_resources``, ``pc_config`` or ``pc_env``;"
+    " that works without a quorum. If their logs show that their volumes are damaged, list their ordinals in"
+    " ``pc_lost``. For any other cause, run the ``status`` playbook and follow its advice."
 )
 RESULT_DEFAULTS: Object = {"then": [], "id": "", "entries": []}
 
@@ -63,6 +69,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
 
     # An unconfirmed run only plans. Unlike real check mode, it may create and inspect volume copies for that.
     effective_ctx = replace(ctx, check_mode=not is_operation_confirmed(ctx) or ctx.check_mode)
+    is_terminating = is_namespace_terminating(effective_ctx.kube, ctx.namespace)
     if backup_id := _find_backup_id_of_unfinished_recovery(effective_ctx):
         result = _log_plan_and_build_result(
             effective_ctx,
@@ -76,7 +83,15 @@ def recover_cluster(ctx: ModuleContext) -> Object:
             id=backup_id,
         )
     elif not effective_ctx.kube.exists("StatefulSet", ctx.name, ctx.namespace):
-        result = _recover_without_statefulset(effective_ctx)
+        plan, changed = without_statefulset.prepare_volumes_for_deployment(effective_ctx, is_terminating)
+        result = _build_result(plan, "deploy", changed=changed)
+    elif is_terminating:
+        raise Refused(
+            "namespace_terminating",
+            f"Cannot recover the cluster yet: namespace {ctx.namespace} is being deleted, and StatefulSet"
+            f" {ctx.name} still exists.",
+            "Wait until Kubernetes has deleted the StatefulSet, then run the playbook again.",
+        )
     else:
         result = Recovery(effective_ctx).recover(may_copy=not ctx.check_mode)
 
@@ -91,6 +106,10 @@ def _log_plan_and_build_result(
     ctx: ModuleContext, plan: list[str], *next_playbooks: str, **extra_results: t.Any
 ) -> Object:
     ctx.progress.log_changes([f"plan: {line}" for line in plan])
+    return _build_result(plan, *next_playbooks, **extra_results)
+
+
+def _build_result(plan: list[str], *next_playbooks: str, **extra_results: t.Any) -> Object:
     return {
         "changed": False,
         "state": "done",
@@ -122,122 +141,6 @@ def _find_backup_id_of_unfinished_recovery(ctx: ModuleContext) -> str:
     return backup_id
 
 
-def _recover_without_statefulset(ctx: ModuleContext) -> Object:
-    """Prepare the remaining volumes of a cluster whose StatefulSet was deleted, and return the result.
-
-    Each volume whose PVC is gone is reserved for a new PVC with the same name. The ``deploy`` playbook then
-    creates those PVCs.
-    """
-    kube = ctx.kube
-    pvcs = {pvc["metadata"]["name"]: pvc for pvc in kube.list_objects(PVC_KIND, ctx.namespace).items}
-    member_count = ctx.params["replicas"] or data_annotations.infer_member_count(
-        ctx.name, None, pvcs.values()
-    )
-    spec = settings.ClusterSpec(
-        ctx.namespace, ctx.name, member_count or settings.DEFAULT_REPLICAS, "", ctx.profile
-    )
-    volumes = kube.list_objects(PV_KIND).items
-    leftovers = leftover_volumes.find_leftover_volumes(spec, pvcs, volumes)
-    raise_first(
-        list(
-            _check_leftover_volumes_are_unambiguous(
-                spec, pvcs, volumes, is_member_count_known=bool(member_count)
-            )
-        )
-    )
-
-    reserved_leftovers = {
-        pvc_name: leftover._replace(awaits_new_pvc=True) for pvc_name, leftover in leftovers.items()
-    }
-    if not any(
-        pvc["spec"].get("volumeName")
-        for pvc in leftover_volumes.list_reusable_pvcs(spec, pvcs, reserved_leftovers)
-    ):
-        raise Refused(
-            "no_survivor",
-            f"Cannot recover cluster {ctx.namespace}/{ctx.name}: its StatefulSet and all its volumes are"
-            " gone.",
-        )
-    raise_first(leftover_volumes.check_leftover_storage(spec, pvcs, reserved_leftovers))
-
-    volumes_to_reserve = {
-        pvc_name: leftover.pv_name for pvc_name, leftover in leftovers.items() if not leftover.awaits_new_pvc
-    }
-    plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
-    plan += [
-        f"PVC {pvc_name} gets its PersistentVolume {volume_name} back"
-        for pvc_name, volume_name in volumes_to_reserve.items()
-    ]
-    bound_pvc_names = {
-        pvc["metadata"]["name"]
-        for pvc in leftover_volumes.list_reusable_pvcs(spec, pvcs, reserved_leftovers)
-        if pvc["spec"].get("volumeName")
-    }
-    lost_ordinals = [
-        ctx.profile.first_ordinal + index
-        for index, name in enumerate(spec.pvcs)
-        if name not in bound_pvc_names
-    ]
-    if lost_ordinals and has_message_storage(ctx.profile):
-        plan += shard_loss.format_message_loss_lines(
-            shard_loss.MessageLoss(tuple(lost_ordinals), unknown=True), ctx.name
-        )
-    for pvc_name, volume_name in volumes_to_reserve.items():
-        patch = {"spec": build_pv_reservation_patch("", ctx.namespace, pvc_name)["spec"]}
-        patch_pv_after_owner_check(
-            kube,
-            volume_name,
-            patch,
-            make_claim_ref_matcher(ClaimRef(ctx.namespace, pvc_name)),
-            ctx.check_mode,
-        )
-    return _log_plan_and_build_result(ctx, plan, "deploy", changed=bool(volumes_to_reserve))
-
-
-def _check_leftover_volumes_are_unambiguous(
-    spec: settings.ClusterSpec,
-    pvc_names: t.Container[str],
-    volumes: t.Sequence[Object],
-    is_member_count_known: bool,
-) -> t.Iterator[Refused]:
-    """Yield an error if it is unclear which leftover volumes belong to the cluster.
-
-    Without the StatefulSet, nothing records the members' last volumes or the number of members. That matters
-    in two cases:
-
-    - Several leftover volumes were bound to PVCs with the same name.
-    - A leftover volume suggests that the cluster had more members than expected.
-    """
-    newest_by_pvc = leftover_volumes.find_leftover_volumes(spec, pvc_names, volumes)
-    newest_volume_names = {leftover.pv_name for leftover in newest_by_pvc.values()}
-    other_volumes = [volume for volume in volumes if volume["metadata"]["name"] not in newest_volume_names]
-    search_spec = replace(spec, replicas=spec.replicas + (not is_member_count_known))
-
-    for pvc_name, other in leftover_volumes.find_leftover_volumes(
-        search_spec, pvc_names, other_volumes
-    ).items():
-        if pvc_name not in newest_by_pvc:
-            yield Refused(
-                "replicas_changed",
-                f"Cannot determine how many members the cluster had: a PersistentVolume of the deleted PVC"
-                f" {pvc_name} still exists, so there may have been more than {spec.replicas} members.",
-                "Set ``pc_replicas`` to the number of members that the cluster had.",
-            )
-        elif not newest_by_pvc[pvc_name].awaits_new_pvc:
-            message = (
-                f"Cannot determine which volume has the data of PVC {pvc_name}: a PVC with that name was"
-                f" first bound to PersistentVolume {other.pv_name}, and later to PersistentVolume"
-                f" {newest_by_pvc[pvc_name].pv_name}."
-            )
-            command = format_unbind_pv_command([newest_by_pvc[pvc_name].pv_name])
-            hint = (
-                "Find out which PersistentVolume has the member's data, and clear the UID in its claimRef so"
-                " that a new PVC can bind to it. Then run the playbook again."
-                f" For the newer volume, the command is ``{command}``."
-            )
-            yield Refused("volumes_left", message, hint)
-
-
 class Recovery(StepwiseOperation):
     """The operation that recovers a cluster whose StatefulSet still exists."""
 
@@ -264,7 +167,15 @@ class Recovery(StepwiseOperation):
             )
 
         damage = self.damage = diagnosis.assess_volume_loss(state, ordinals, params["lost"])
-        raise_first([Refused(reason.code, reason.message) for reason in self.check_preconditions(state)])
+        intact_ordinals = unrecorded_volumes.list_members_on_intact_volumes(state, ordinals, params["lost"])
+        raise_first(self._check_volumes_are_really_lost(state, intact_ordinals))
+        raise_first([reason.to_error() for reason in self.check_preconditions(state)])
+        if (
+            intact_ordinals
+            and damage.lost_members.keys() == set(intact_ordinals)
+            and (recorded_result := self._record_intact_volumes(state, intact_ordinals))
+        ):
+            return recorded_result
         if (
             not damage.lost_members
             and not damage.released_volumes
@@ -296,6 +207,53 @@ class Recovery(StepwiseOperation):
             "concerns": concerns,
             "changed": result["changed"] or bool(follow_up_result),
         }
+
+    def _check_volumes_are_really_lost(self, state: StepState, intact_ordinals: list[int]) -> list[Refused]:
+        """Return an error if there is another explanation for the members that seem to have lost volumes."""
+        ctx, damage = self.ctx, self.damage
+        scaling = member_count.find_manual_scaling(
+            state.statefulset, state.pvcs, state.observation, state.health
+        )
+        if scaling and scaling.replicas > scaling.member_count:
+            return [scaling.reason.to_error()]
+
+        reasons = unrecorded_volumes.check_majority_uses_recorded_volumes(state, damage, intact_ordinals)
+        if (refusals := [reason.to_error() for reason in reasons]) or damage.has_surviving_majority:
+            return refusals
+
+        spec = settings.ClusterSpec(ctx.namespace, ctx.name, len(damage.ordinals), "", state.profile)
+        accounted_for = {
+            *diagnosis.read_last_known_good_volumes(state),
+            *(pvc["metadata"]["name"] for pvc in state.pvcs),
+            *map(state.sts.pvc_name, ctx.params["lost"]),
+        }
+        if not accounted_for.issuperset(spec.pvcs):
+            with contextlib.suppress(Forbidden):
+                volumes = ctx.kube.list_objects(PV_KIND).items
+                return without_statefulset.check_for_unused_volumes(spec, accounted_for, volumes)
+        return []
+
+    def _record_intact_volumes(self, state: StepState, ordinals: list[int]) -> Object | None:
+        """Record the current volumes of these members on the StatefulSet, and return the module's result.
+
+        Return None, without writing, unless the cluster is healthy and all members have the same records.
+        """
+        observer = self.ctx.create_observer(content=COMPARE_IF_LOG_PURGED)
+        if not pvc_record_act.record_pvcs_on_statefulset(observer, check_mode=True).changed:
+            return None
+
+        plan = [
+            f"{state.get_pod_name(ordinal)}  keeps its new volume, which has the same records as the others"
+            " and is recorded on the StatefulSet"
+            for ordinal in ordinals
+        ]
+        result = _log_plan_and_build_result(self.ctx, plan, changed=True)
+        if not self.ctx.check_mode:
+            with self.run_context as run:
+                run.take_lease()
+                blockers = pvc_record_act.record_pvcs_on_statefulset(observer, check_mode=False).blockers
+            raise_first([reason.to_error() for reason in blockers])
+        return result
 
     def _describe_message_loss(
         self, state: StepState, ordinals: t.Collection[int], shards_can_fail_over: bool
@@ -355,11 +313,15 @@ class Recovery(StepwiseOperation):
             )
 
         if state.health.reasons and not self.describe_plan(state):
-            reason = state.health.reasons[0]
+            crashed_ordinals = {
+                member.ordinal for member in repair.list_repairable_members(state.observation, state.health)
+            }
+            reason = min(state.health.reasons, key=lambda problem: problem.member not in crashed_ordinals)
             raise Refused(
                 "nothing_to_recover",
                 "Cannot recover the cluster: a recovery repairs lost volumes, and no volume appears to be"
                 f" lost. The health check reports {reason.code}: {reason.message}",
+                CRASHED_MEMBERS_HINT if crashed_ordinals else None,
             )
         return None
 

@@ -122,7 +122,7 @@ def test_what_to_do_about_a_claim_that_goes_depends_on_who_keeps_it(finalizer: s
     (found,) = leftover_volumes.check_leftover_storage(
         WHERE, {"data-pc-0": claim(0, finalizers=[finalizer], **GOING)}, {}
     )
-    assert finalizer in str(found) and found.hint and mentions(found.hint, "restore") is ours
+    assert finalizer in str(found) and found.hint and mentions(found.hint, "recover") is ours
 
 
 def test_a_single_member_is_a_cluster_too() -> None:

@@ -1,0 +1,96 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells apart a lost volume and an intact volume that is not the one recorded on the StatefulSet. Pure.
+
+A PVC can be bound to an unrecorded volume for two reasons. The StatefulSet controller may have recreated the
+PVC, so that the volume started empty. Or a tool such as Velero may have recreated the PVC with its data.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import members, names, pvc_findings
+from ..cluster.model import Reason
+from ..operation.steps import StepState
+from ..volumes import data_annotations
+from .diagnosis import DAMAGED_VOLUME_CODES, VolumeLossAssessment, read_last_known_good_volumes
+
+
+def list_members_on_intact_volumes(
+    state: StepState, ordinals: range, declared_lost: t.Container[int]
+) -> list[int]:
+    """Return the ordinals of the members whose volume is not the recorded one, but shows no sign of loss.
+
+    Such a member either serves without any problem, or has a PVC that was created with data.
+    """
+    recorded_volumes = read_last_known_good_volumes(state)
+    replacement = names.read_unfinished_replacement(state.sts.annotations)
+    intact = []
+    for ordinal in ordinals:
+        pvc = state.find_pvc(ordinal)
+        if (
+            pvc is None
+            or names.is_terminating(pvc)
+            or pvc.get("status", {}).get("phase") != "Bound"
+            or recorded_volumes.get(pvc["metadata"]["name"]) in (None, pvc["spec"]["volumeName"])
+            or (replacement and replacement.ordinal == ordinal)
+        ):
+            continue
+        codes = {reason.code for reason in state.health.reasons if reason.member == ordinal}
+        is_serving = (
+            state.can_accept_writes
+            and members.is_pod_ready_at_ordinal(state.observation, ordinal)
+            and codes <= {"claim_unknown"}
+        )
+        is_damaged = ordinal in declared_lost or not codes.isdisjoint((*DAMAGED_VOLUME_CODES, "member_empty"))
+        if is_serving or (_was_created_with_data(pvc) and not is_damaged):
+            intact.append(ordinal)
+    return intact
+
+
+def _was_created_with_data(pvc: Object | None) -> bool:
+    """Return whether the PVC has a data source, or is a copy of a PVC that this collection had annotated."""
+    if pvc is None:
+        return False
+    spec = pvc["spec"]
+    return bool(
+        spec.get("dataSource") or spec.get("dataSourceRef") or data_annotations.read_data_annotation(pvc)
+    )
+
+
+def check_majority_uses_recorded_volumes(
+    state: StepState, damage: VolumeLossAssessment, intact_ordinals: t.Sequence[int]
+) -> t.Iterator[Reason]:
+    """Yield a reason if the cluster depends on unrecorded volumes, which only the user can vouch for.
+
+    Yield nothing if the PVCs were recreated empty and the recorded volumes can be bound again.
+    """
+    has_data = any(_was_created_with_data(state.find_pvc(ordinal)) for ordinal in intact_ordinals)
+    earlier_volumes = [
+        volume["metadata"]["name"]
+        for ordinal, volume in damage.released_volumes.items()
+        if ordinal in intact_ordinals
+    ]
+    verified_ordinals = set(damage.surviving_ordinals) - set(intact_ordinals)
+    if (
+        not intact_ordinals
+        or 2 * len(verified_ordinals) > len(damage.ordinals)
+        or (earlier_volumes and not has_data)
+    ):
+        return
+
+    condition = "is serving" if state.can_accept_writes else "may be intact"
+    message = (
+        f"The cluster {condition}, but members {list(intact_ordinals)} use other volumes than those"
+        f" recorded on StatefulSet {state.sts.name}. This is expected after a tool such as Velero has"
+        " recreated the PVCs with their data. Nothing was changed."
+    )
+    hint = pvc_findings.format_hint_to_accept_volumes(state.sts.name, state.namespace)
+    if earlier_volumes:
+        hint += (
+            f" To return to the earlier PersistentVolumes instead ({', '.join(earlier_volumes)}), set the"
+            " StatefulSet's replicas to zero, delete the new PVCs and repeat the recovery."
+        )
+    yield Reason("claim_unknown", message, hint=hint)

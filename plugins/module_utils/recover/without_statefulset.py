@@ -1,0 +1,233 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recovers a cluster whose StatefulSet was deleted, by preparing its volumes for a new deployment."""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+from dataclasses import replace
+
+from ..aliases import Object
+from ..cluster import members, names, shard_loss
+from ..context import ModuleContext
+from ..deploy import leftover_volumes, settings
+from ..errors import Refused, raise_first, report_changed_on_error, retry_on_conflict
+from ..k8s.volume_commands import format_unbind_pv_command
+from ..k8s.volume_specs import build_pv_reservation_patch
+from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..operation.steps import PV_KIND, PVC_KIND
+from ..server.shards import has_message_storage
+from ..volumes import data_annotations
+from . import terminating
+
+
+def prepare_volumes_for_deployment(
+    ctx: ModuleContext, is_namespace_terminating: bool
+) -> tuple[list[str], bool]:
+    """Reserve each volume whose PVC is gone or Terminating for a new PVC with the same name.
+
+    The ``deploy`` playbook then creates those PVCs. Return the plan, and whether it changes anything.
+
+    :raises Refused: too few volumes are left, or it is unclear which volumes belong to the cluster.
+    """
+    pvcs = {pvc["metadata"]["name"]: pvc for pvc in ctx.kube.list_objects(PVC_KIND, ctx.namespace).items}
+    member_count = ctx.params["replicas"] or data_annotations.infer_member_count(
+        ctx.name, None, pvcs.values()
+    )
+    spec = settings.ClusterSpec(
+        ctx.namespace, ctx.name, member_count or settings.DEFAULT_REPLICAS, "", ctx.profile
+    )
+    terminating_pvcs = [
+        pvcs.pop(name)
+        for name in spec.pvcs
+        if name in pvcs and (is_namespace_terminating or names.is_terminating(pvcs[name]))
+    ]
+    if terminating_pvcs and not is_namespace_terminating:
+        _raise_if_members_still_run(ctx)
+    volumes = _predict_volumes_after_deletion(ctx.kube.list_objects(PV_KIND).items, terminating_pvcs)
+    if terminating_pvcs and not ctx.params["replicas"] and pvcs.keys().isdisjoint(spec.pvcs):
+        _raise_if_member_count_would_be_lost(spec)
+    raise_first(list(_check_leftover_volumes_are_unambiguous(spec, pvcs, volumes, bool(member_count))))
+
+    leftovers = leftover_volumes.find_leftover_volumes(spec, pvcs, volumes)
+    reserved = {name: leftover._replace(awaits_new_pvc=True) for name, leftover in leftovers.items()}
+    bound_pvc_names = {
+        pvc["metadata"]["name"]
+        for pvc in leftover_volumes.list_reusable_pvcs(spec, pvcs, reserved)
+        if pvc["spec"].get("volumeName")
+    }
+    refusals = leftover_volumes.check_leftover_storage(spec, pvcs, reserved)
+    if not bound_pvc_names:
+        message = (
+            f"Cannot recover cluster {ctx.namespace}/{ctx.name}: its StatefulSet and all its volumes are"
+            " gone."
+        )
+        refusals = [Refused("no_survivor", message)]
+    if refusals:
+        raise_first(check_for_unused_volumes(spec, {*pvcs, *leftovers}, volumes) or refusals)
+
+    to_reserve = {
+        name: leftover.pv_name for name, leftover in leftovers.items() if not leftover.awaits_new_pvc
+    }
+    plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
+    plan += _describe_deletions(ctx.namespace, terminating_pvcs, is_namespace_terminating)
+    plan += [f"PVC {name} gets its PersistentVolume {volume} back" for name, volume in to_reserve.items()]
+    lost_ordinals = tuple(
+        ctx.profile.first_ordinal + index
+        for index, name in enumerate(spec.pvcs)
+        if name not in bound_pvc_names
+    )
+    if lost_ordinals and has_message_storage(ctx.profile):
+        plan += shard_loss.format_message_loss_lines(
+            shard_loss.MessageLoss(lost_ordinals, unknown=True), ctx.name
+        )
+    ctx.progress.log_changes([f"plan: {line}" for line in plan])
+
+    if terminating_pvcs:
+        terminating.release_terminating_pvcs(ctx, terminating_pvcs)
+    if (terminating_pvcs or is_namespace_terminating) and not ctx.check_mode:
+        with report_changed_on_error(changed=bool(terminating_pvcs)):
+            terminating.wait_for_deletions(ctx, terminating_pvcs)
+    for pvc_name, volume_name in to_reserve.items():
+        _reserve_volume(ctx, volume_name, pvc_name)
+    return plan, bool(to_reserve or terminating_pvcs)
+
+
+def _reserve_volume(ctx: ModuleContext, volume_name: str, pvc_name: str) -> None:
+    """Let the volume bind to a new PVC. Retry after a conflict, because Kubernetes is releasing it."""
+    patch = {"spec": build_pv_reservation_patch("", ctx.namespace, pvc_name)["spec"]}
+    is_own_pvc = make_claim_ref_matcher(ClaimRef(ctx.namespace, pvc_name))
+    retry_on_conflict(
+        lambda: patch_pv_after_owner_check(ctx.kube, volume_name, patch, is_own_pvc, ctx.check_mode)
+    )
+
+
+def _raise_if_members_still_run(ctx: ModuleContext) -> None:
+    pods = members.find_orphaned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, ctx.name)
+    if pod_names := sorted(pod["metadata"]["name"] for pod in pods.values()):
+        raise Refused(
+            "claim_terminating",
+            f"Cannot replace the Terminating PVCs while these pods still run: {', '.join(pod_names)}.",
+            "When the cluster may stop, delete the pods with ``robustmq.placement_center.destroy``, which"
+            " keeps the volumes. Then repeat the recovery.",
+        )
+
+
+def _raise_if_member_count_would_be_lost(spec: settings.ClusterSpec) -> None:
+    if spec.replicas != settings.DEFAULT_REPLICAS:
+        raise Refused(
+            "replicas_changed",
+            f"Only the Terminating PVCs record that the cluster has {spec.replicas} members, and the new"
+            " deployment needs that number after they are gone.",
+            f"Set ``pc_replicas={spec.replicas}``.",
+        )
+
+
+def _predict_volumes_after_deletion(
+    volumes: t.Iterable[Object], terminating_pvcs: t.Iterable[Object]
+) -> list[Object]:
+    """Return the volumes as they will be once those of the Terminating PVCs are set to ``Retain``.
+
+    Older volumes of such a PVC are left out, because the PVC still shows which volume is the member's.
+    """
+    bound = [pvc["metadata"] for pvc in terminating_pvcs if pvc["spec"].get("volumeName")]
+    uids = {(meta["namespace"], meta["name"]): meta["uid"] for meta in bound}
+    predicted = []
+    for volume in volumes:
+        ref = get_claim_ref(volume)
+        if (ref.namespace, ref.name) not in uids:
+            predicted.append(volume)
+        elif uids[ref.namespace, ref.name] == ref.uid:
+            predicted.append(
+                {**volume, "spec": {**volume["spec"], "persistentVolumeReclaimPolicy": "Retain"}}
+            )
+    return predicted
+
+
+def _describe_deletions(
+    namespace: str, terminating_pvcs: t.Sequence[Object], is_namespace_terminating: bool
+) -> list[str]:
+    lines = [
+        f"PVC {pvc['metadata']['name']} is Terminating, so its volume is retained and its deletion is allowed"
+        " to finish"
+        for pvc in terminating_pvcs
+    ]
+    if is_namespace_terminating:
+        lines.append(f"namespace {namespace} is Terminating, so it is created again once it is gone")
+    annotations = filter(None, map(data_annotations.read_data_annotation, terminating_pvcs))
+    lines += [
+        f"the deployment needs the image that wrote the volumes: pc_image={shlex.quote(image)}"
+        for image in sorted({annotation.image for annotation in annotations})
+    ]
+    return lines
+
+
+def check_for_unused_volumes(
+    spec: settings.ClusterSpec, pvc_names_with_volume: t.Container[str], volumes: t.Iterable[Object]
+) -> list[Refused]:
+    """Return an error if volumes of deleted PVCs still exist that a recovery does not use by itself.
+
+    Such a volume was given up by the ``destroy`` playbook, or is not recorded on the StatefulSet.
+    """
+    unused = leftover_volumes.find_leftover_volumes(
+        spec, pvc_names_with_volume, volumes, include_given_up=True
+    )
+    released = {name: volume.pv_name for name, volume in sorted(unused.items()) if not volume.awaits_new_pvc}
+    if not released:
+        return []
+    listing = ", ".join(f"{volume} (PVC {name})" for name, volume in released.items())
+    message = (
+        f"These PersistentVolumes of cluster {spec.namespace}/{spec.name} still exist: {listing}. They are"
+        " not used automatically, because they were given up when the cluster was destroyed, or are not"
+        " recorded as the members' current volumes."
+    )
+    hint = (
+        f"To use the volumes, run ``{format_unbind_pv_command(released.values())}``. Then run the ``deploy``"
+        " playbook, with ``pc_image`` set to the image that wrote them."
+    )
+    return [Refused("volumes_left", message, hint)]
+
+
+def _check_leftover_volumes_are_unambiguous(
+    spec: settings.ClusterSpec,
+    pvc_names: t.Container[str],
+    volumes: t.Sequence[Object],
+    is_member_count_known: bool,
+) -> t.Iterator[Refused]:
+    """Yield an error if it is unclear which leftover volumes belong to the cluster.
+
+    Without the StatefulSet, nothing records the members' last volumes or the number of members. That matters
+    in two cases:
+
+    - Several leftover volumes were bound to PVCs with the same name.
+    - A leftover volume suggests that the cluster had more members than expected.
+    """
+    newest_by_pvc = leftover_volumes.find_leftover_volumes(spec, pvc_names, volumes)
+    newest_volume_names = {leftover.pv_name for leftover in newest_by_pvc.values()}
+    other_volumes = [volume for volume in volumes if volume["metadata"]["name"] not in newest_volume_names]
+    search_spec = replace(spec, replicas=spec.replicas + (not is_member_count_known))
+
+    for pvc_name, other in leftover_volumes.find_leftover_volumes(
+        search_spec, pvc_names, other_volumes
+    ).items():
+        if pvc_name not in newest_by_pvc:
+            yield Refused(
+                "replicas_changed",
+                f"Cannot determine how many members the cluster had: a PersistentVolume of the deleted PVC"
+                f" {pvc_name} still exists, so there may have been more than {spec.replicas} members.",
+                "Set ``pc_replicas`` to the number of members that the cluster had.",
+            )
+        elif not newest_by_pvc[pvc_name].awaits_new_pvc:
+            message = (
+                f"Cannot determine which volume has the data of PVC {pvc_name}: a PVC with that name was"
+                f" first bound to PersistentVolume {other.pv_name}, and later to PersistentVolume"
+                f" {newest_by_pvc[pvc_name].pv_name}."
+            )
+            command = format_unbind_pv_command([newest_by_pvc[pvc_name].pv_name])
+            hint = (
+                "Find out which PersistentVolume has the member's data, and clear the UID in its claimRef so"
+                " that a new PVC can bind to it. Then run the playbook again."
+                f" For the newer volume, the command is ``{command}``."
+            )
+            yield Refused("volumes_left", message, hint)

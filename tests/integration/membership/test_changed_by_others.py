@@ -1,0 +1,195 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster that another tool has created, scaled, restored or deleted: the advice leads to a healthy one."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.hint_follower import follow_hint
+from tests.messages import mentions
+from tests.real.support.members import RealCluster
+
+from .support import (
+    assert_member_count,
+    deploy_generation,
+    expect_no_lost_writes,
+    list_pod_restarts,
+    read_pv_name,
+    run_successfully,
+    stop_all_members,
+)
+
+pytestmark = pytest.mark.long
+
+
+def read_config_versions(cluster: Cluster) -> dict[str, object]:
+    """Return what any write to the StatefulSet or a ConfigMap changes. A status update does not count."""
+    meta = cluster.get("statefulset", NAME)["metadata"]
+    config_maps = {
+        item["metadata"]["name"]: item["metadata"]["resourceVersion"]
+        for item in cluster.get("configmap")["items"]
+    }
+    return {"generation": meta["generation"], "annotations": meta.get("annotations"), **config_maps}
+
+
+def test_scale_names_the_owner_of_the_configuration_and_takes_it_over_on_request(cluster: Cluster) -> None:
+    three = deploy_generation(cluster, "contract")
+    # As in a chart: one mutable ConfigMap that Helm owns, and the update strategy OnDelete.
+    config_map = three.get("configmap", f"{NAME}-config")
+    chart_config = {**config_map, "metadata": {"name": f"{NAME}-config"}}
+    apply = ["apply", "--server-side", "--field-manager=helm", "-n", three.namespace, "-f", "-"]
+    kubectl(*apply, text=json.dumps(chart_config))
+    strategy = {"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}}}
+    kubectl("patch", "statefulset", NAME, "-n", three.namespace, "--type=merge", "-p", json.dumps(strategy))
+
+    before, pods = read_config_versions(three), list_pod_restarts(three)
+    for flags in (["--check"], []):
+        failure = three.play("scale", *flags, quick=False, pc_replicas=5).failure()
+        assert failure["reason"] == "field_conflict" and '"helm"' in failure["msg"], failure
+    assert read_config_versions(three) == before
+
+    run = follow_hint(three, failure, "scale", pc_replicas=5)
+    assert run.exit_code == 0, run.output
+    assert_member_count(three, 5)
+    assert list_pod_restarts(three)[:3] == pods
+    assert three.get("statefulset", NAME)["spec"]["updateStrategy"]["type"] == "OnDelete"
+
+
+def expect_the_same_way_back(cluster: RealCluster, *runs: tuple[str, Object]) -> Object:
+    """Assert that each playbook reports the manual scaling without writing. Return the last failure."""
+    before = read_config_versions(cluster)
+    for playbook, variables in runs:
+        failure = cluster.play(playbook, quick=playbook == "deploy", **variables).failure()
+        assert failure["reason"] == "replicas_changed", (playbook, failure)
+        assert "pc_replicas=3" in failure["hint"] or "--replicas=3" in failure["hint"], (playbook, failure)
+    assert read_config_versions(cluster) == before
+    return failure
+
+
+def test_a_statefulset_that_was_scaled_by_hand_has_a_way_back(cluster: Cluster) -> None:
+    three = deploy_generation(cluster, "contract")
+    status = ("status", {"pc_must_pass": True, "pc_min_free_percent": 0})
+    with expect_no_lost_writes(three):
+        three.scale(5)
+        wait_until(lambda: three.find("pod", f"{NAME}-3").get("status", {}).get("containerStatuses"))
+        failure = expect_the_same_way_back(
+            three,
+            status,
+            ("recover", {"pc_wait_patience": 1}),
+            ("scale", {"pc_replicas": 5}),
+            ("deploy", {"pc_replicas": 5}),
+            ("deploy", {}),
+        )
+        assert mentions(failure["hint"], "scale", "pc_replicas=3")
+        run_successfully(three, "scale", pc_replicas=3)
+        assert_member_count(three, 3)
+        assert len(three.get("pvc")["items"]) == 3
+
+        three.scale(1)
+        wait_until(lambda: len(three.get("pods")["items"]) == 1)
+        failure = expect_the_same_way_back(
+            three, status, ("scale", {"pc_replicas": 3}), ("deploy", {"pc_replicas": 1})
+        )
+        assert follow_hint(three, failure, "status").exit_code == 0
+        assert_member_count(three, 3)
+
+
+def test_pods_that_joined_raft_after_a_manual_scale_up_are_removed_from_raft(cluster: Cluster) -> None:
+    three = deploy_generation(cluster, "v0_4")
+    three.scale(4)
+    wait_until(lambda: all(4 in voters for voters in three.read_voters(1).values()), seconds=120)
+    failure = three.play("deploy").failure()
+    assert failure["reason"] == "replicas_changed" and "kubectl" not in failure["hint"], failure
+    run = follow_hint(three, failure, "scale", pc_gather=True)
+    assert run.exit_code == 0, run.output
+    assert_member_count(three, 3)
+
+
+def recreate_pvcs_from_snapshots(cluster: RealCluster) -> None:
+    """Give the stopped members new PVCs with their data, as a backup tool does. The old volumes remain."""
+    pvcs = cluster.get("pvc")["items"]
+    create = ["create", "-n", cluster.namespace, "-f", "-"]
+    for pvc in pvcs:
+        name = pvc["metadata"]["name"]
+        spec = {"volumeSnapshotClassName": "ebs-snapshots", "source": {"persistentVolumeClaimName": name}}
+        snapshot = {"apiVersion": "snapshot.storage.k8s.io/v1", "kind": "VolumeSnapshot", "spec": spec}
+        kubectl(*create, text=json.dumps({**snapshot, "metadata": {"name": name}}))
+    wait_until(
+        lambda: all(
+            item.get("status", {}).get("readyToUse") for item in cluster.get("volumesnapshot")["items"]
+        ),
+        seconds=120,
+    )
+    kubectl("delete", "pvc", "--all", "-n", cluster.namespace)
+    for pvc in pvcs:
+        name = pvc["metadata"]["name"]
+        del pvc["spec"]["volumeName"]
+        source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": name}
+        metadata = {"name": name, "labels": pvc["metadata"]["labels"]}
+        kubectl(
+            *create,
+            text=json.dumps({**pvc, "metadata": metadata, "spec": {**pvc["spec"], "dataSource": source}}),
+        )
+
+
+def test_volumes_that_another_tool_restored_are_not_called_lost(cluster: Cluster) -> None:
+    three = deploy_generation(cluster, "contract")
+    three.write_key("before", "kept")
+    stop_all_members(three)
+    recreate_pvcs_from_snapshots(three)
+    three.scale(3)
+    wait_until(
+        lambda: {reason["code"] for reason in three.probe_health()["reasons"]} == {"claim_unknown"},
+        seconds=150,
+    )
+    volumes = [read_pv_name(three, ordinal) for ordinal in three.ordinals]
+
+    failure = three.play("deploy", pc_wait_patience=2).failure()
+    assert "kubectl annotate" in failure["hint"], failure
+    failure = three.play("recover", quick=False, pc_confirm=NAME).failure()
+    assert (
+        failure["reason"] == "claim_unknown" and not failure["changed"] and "restore " not in failure["hint"]
+    )
+    run = follow_hint(three, failure, "deploy")
+    assert run.exit_code == 0, run.output
+
+    # A single unrecorded volume can be compared with the others, so the recovery records it.
+    key = "placement-center.robustmq.io/claims"
+    record = json.loads(three.get("statefulset", NAME)["metadata"]["annotations"][key])
+    one_unknown = json.dumps({**record, f"data-{NAME}-1": ["earlier", "earlier"]})
+    kubectl("annotate", "statefulset", NAME, "-n", three.namespace, "--overwrite", f"{key}={one_unknown}")
+    assert run_successfully(three, "recover", pc_confirm=NAME).changed
+    assert json.loads(three.get("statefulset", NAME)["metadata"]["annotations"][key]) == record
+    assert [read_pv_name(three, ordinal) for ordinal in three.ordinals] == volumes
+    assert three.list_values(2, "before") == ["kept"]
+
+
+def test_a_deleted_namespace_with_guarded_pvcs_and_given_up_volumes_are_recovered(cluster: Cluster) -> None:
+    three = deploy_generation(cluster, "contract", pc_guard_claims=True)
+    three.write_key("before", "kept")
+    volumes = [read_pv_name(three, ordinal) for ordinal in three.ordinals]
+    kubectl("patch", "pv", volumes[0], "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
+    kubectl("delete", "namespace", three.namespace, "--wait=false")
+    wait_until(lambda: not three.find("statefulset", NAME) and not three.get("pods")["items"], seconds=120)
+
+    cause = three.probe_health()["reasons"][0]
+    assert cause["code"] == "namespace_terminating" and mentions(cause["next"], "recover")
+    plan = run_successfully(three, "recover").last_result("pc_recover")["plan"]
+    assert mentions(" ".join(plan), three.namespace, three.server.image, *volumes)
+    assert len(three.get("pvc")["items"]) == 3
+
+    three.play_successfully("recover", pc_confirm=NAME, pc_image=three.server.image, pc_guard_claims=True)
+    assert [read_pv_name(three, ordinal) for ordinal in three.ordinals] == volumes
+
+    run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    failure = three.play("recover", quick=False).failure()
+    assert failure["reason"] == "volumes_left" and mentions(failure["msg"], *volumes), failure
+    run = follow_hint(three, failure, "deploy")
+    assert run.exit_code == 0, run.output
+    assert [read_pv_name(three, ordinal) for ordinal in three.ordinals] == volumes
+    assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]

@@ -1,0 +1,73 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A recovery does not call a volume lost merely because the StatefulSet records another one."""
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import pvc_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
+    PVC_KIND,
+    StepState,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import (
+    diagnosis,
+    unrecorded_volumes,
+)
+
+from ..membership.looks import look, silent, thing
+
+ORDINALS = range(1, 4)
+RECORD = pvc_findings.build_pvc_bindings_annotation(
+    {}, {f"data-pc-{i}": pvc_findings.PvcBinding(f"claim-{i}", f"pv-{i}") for i in ORDINALS}
+)
+OLD_VOLUMES = ["pv-1", "pv-2", "pv-3"]
+DOWN = [silent(ordinal) for ordinal in ORDINALS]
+
+
+def new_pvcs(*ordinals: int, phase: str = "Bound", **spec: t.Any) -> list[Object]:
+    return [
+        thing(PVC_KIND, f"data-pc-{ordinal}", spec={"volumeName": "new", **spec}, status={"phase": phase})
+        for ordinal in ordinals
+    ]
+
+
+RESTORED, RECREATED = new_pvcs(*ORDINALS, dataSource={"name": "snapshot"}), new_pvcs(*ORDINALS)
+# state, the ordinals in pc_lost, and whether the user is asked to vouch for the volumes
+CASES: dict[str, tuple[StepState, list[int], bool]] = {
+    "restored and serving": (look(noted=RECORD, more=RESTORED, gone=OLD_VOLUMES), [], True),
+    "restored, and the old volumes exist": (look(noted=RECORD, more=RESTORED), [], True),
+    "restored and not started": (look(noted=RECORD, more=RESTORED, gone=OLD_VOLUMES, instead=DOWN), [], True),
+    "restored and declared lost": (look(noted=RECORD, more=RESTORED, instead=DOWN), [1, 2, 3], False),
+    "of unknown origin and serving": (look(noted=RECORD, more=RECREATED, gone=OLD_VOLUMES), [], True),
+    "recreated empty, and the old volumes exist": (look(noted=RECORD, more=RECREATED), [], False),
+    "recreated empty and down": (
+        look(noted=RECORD, more=RECREATED, gone=OLD_VOLUMES, instead=DOWN),
+        [],
+        False,
+    ),
+    "a majority is recorded": (look(noted=RECORD, more=RESTORED[:1]), [], False),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_the_user_is_asked_to_vouch_for_volumes_that_may_be_intact(case: str) -> None:
+    state, declared_lost, is_asked = CASES[case]
+    damage = diagnosis.assess_volume_loss(state, ORDINALS, declared_lost)
+    intact = unrecorded_volumes.list_members_on_intact_volumes(state, ORDINALS, declared_lost)
+    reasons = list(unrecorded_volumes.check_majority_uses_recorded_volumes(state, damage, intact))
+    assert [reason.code for reason in reasons] == ["claim_unknown"] * is_asked
+    assert all("kubectl annotate" in reason.hint and "restore" not in reason.hint for reason in reasons)
+
+
+def test_a_cluster_that_serves_without_usable_pvcs_is_not_advised_a_restore() -> None:
+    state = look(noted=RECORD, more=new_pvcs(*ORDINALS, phase="Lost"), gone=OLD_VOLUMES)
+    (reason,) = [
+        reason
+        for reason in diagnosis.check_preconditions(state, diagnosis.assess_volume_loss(state, ORDINALS, []))
+        if reason.code in ("no_survivor", "quorum_lives")
+    ]
+    assert reason.code == "quorum_lives" and "restore" not in reason.to_error().hint
