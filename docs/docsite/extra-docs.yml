@@ -10,7 +10,7 @@ sections:
   - title: When it is bad
     toctree: [disaster, reason_codes]
   - title: How it works
-    toctree: [gates, content, message_shards, node_addresses, nodes, profiles, server_versions, kubernetes_versions, admin, permissions,
+    toctree: [gates, content, message_shards, node_addresses, nodes, network, profiles, server_versions, kubernetes_versions, admin, permissions,
               compatibility, dependencies, options]
   - title: Working on it
     toctree: [testbed, extending]

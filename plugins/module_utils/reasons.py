@@ -312,12 +312,33 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "no_answer": Rule(
-        "If the pod is Ready, check the network and the NetworkPolicy first. If the API server reaches pods"
-        " through a tunnel, as on GKE and AKS, set ``pc_api_server_cidrs`` to the addresses of the tunnel's"
-        " pods. Kubernetes restarts a hung member only if it has a liveness probe, as in the ``contract``"
+        "If the pod is Ready, check its node's network, and that the NetworkPolicy admits the API server."
+        " Kubernetes restarts a hung member only if it has a liveness probe, as in the ``contract``"
         " profile. If there is no such probe, save the member's log. Then delete its pod, but only when"
         " ``restart_safe`` in the result of the ``pc_health`` module shows that this is safe.",
         fixable_by_new_pod=True,
+    ),
+    "proxy_blocked": Rule(
+        "Grant this account the RBAC verbs get and create on pods/portforward if it lacks them; no"
+        " NetworkPolicy affects that path. To unblock the proxy, run the"
+        " ``robustmq.placement_center.deploy`` playbook with the cluster's usual variables, which renews the"
+        " API server's addresses in the policy. If that does not help, also set ``pc_api_server_cidrs`` to"
+        " the addresses or NetworkPolicy peers that the API server's traffic comes from, but never to the"
+        " range of all pods.",
+        sort_rank=-1,
+        is_stuck=True,
+        blocks_backup=True,
+        needs_intervention=True,
+    ),
+    "policy_stale": Rule(
+        "Run the ``robustmq.placement_center.deploy`` playbook with the cluster's usual variables. It renews"
+        " the API server's addresses in the NetworkPolicy and restarts no member. If the addresses change"
+        " regularly, as on EKS, grant the RBAC verbs get and create on pods/portforward, which no"
+        " NetworkPolicy affects.",
+        sort_rank=-2,
+        is_stuck=True,
+        blocks_backup=True,
+        needs_intervention=True,
     ),
     "connection_cut": Rule(
         "Read the member's log. If you use a service mesh, check whether it enforces strict mTLS, which also"

@@ -111,6 +111,8 @@ optional:
       Where an empty member would never get all records, replace_member fails before it changes anything.
   - rights: ["drain: *", "drill: *", "membership: *", "placement: *", "protect: *"]
     without: These files belong to playbooks, modules and options that release a44cf7e2 does not have.
+  - rights: ["port-forward: *"]
+    without: Members are reached only through the pod proxy, as before. If that is blocked, the error names this right (k8s/pod_routes.py).
   - rights: ["restore-lost: *"]
     without: Release a44cf7e2 has these rights in restore.yml, or asks for them in that file's comment.
 

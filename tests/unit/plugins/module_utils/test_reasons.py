@@ -10,6 +10,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 
 # These codes are reported first, in this order.
 RANKED = [
+    "policy_stale",
+    "proxy_blocked",
     "founded_apart",
     "split_brain",
     "claim_shared",
@@ -40,18 +42,21 @@ CODES = {
     ),
     "is_side_effect": "join_blocked budget_exhausted",
     "is_stuck": (
+        "policy_stale proxy_blocked "
         "pod_cannot_be_created pod_unschedulable pod_image pod_config pod_crashing content_missing"
         " content_surplus content_stale filled_by_snapshot claim_unknown founded_apart service_missing"
         " snapshot_unfinished asleep scale_unfinished member_fenced"
     ),
     "blocks_backup": (
+        "policy_stale proxy_blocked "
         "set_missing set_not_observed split_brain no_leader quorum_stale membership_changing"
         " membership_differs leader_deposed wrong_id founded_apart asleep scale_unfinished"
     ),
     "is_transient": (
         "set_not_observed no_leader quorum_stale membership_changing membership_differs leader_deposed"
     ),
-    "needs_intervention": "founded_apart join_blocked member_leads split_brain too_few_voters woke_behind",
+    "needs_intervention": "policy_stale proxy_blocked "
+    "founded_apart join_blocked member_leads split_brain too_few_voters woke_behind",
     "unsafe_for_writes": (
         "volume_full free_space_unknown claim_missing claim_lost claim_pending content_missing"
         " content_surplus content_stale filled_by_snapshot claim_unknown"
