@@ -282,8 +282,11 @@ RULES: t.Mapping[str, Rule] = {
         volume_intact=True,
     ),
     "pod_crashing": Rule(
-        "Before you change anything, read the crashed container's log to find out why it exits. If only this"
-        " member crashes and its data is damaged, give it a new volume with the"
+        "Before you change anything, read the crashed container's log to find out why it exits. If the"
+        " container was OOMKilled, raise the memory limit in ``pc_resources``. If the configuration is wrong,"
+        " correct ``pc_config`` or ``pc_env``. Apply the change with ``robustmq.placement_center.upgrade`` or"
+        " ``robustmq.placement_center.deploy``; both start with the members that are down, and work without"
+        " a quorum. If only this member crashes and its data is damaged, give it a new volume with the"
         " ``robustmq.placement_center.replace_member`` playbook.",
         fixable_by_new_pod=True,
         is_stuck=True,
@@ -371,7 +374,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "no_leader": Rule(
         "Do not restart any member. If a majority of the members is running, they will elect a leader."
-        " Otherwise run the ``recover`` playbook, which reports what data is left.",
+        " If members crash, follow the advice for their pods. Otherwise run the ``recover`` playbook, which"
+        " reports what data is left.",
         sort_rank=7,
         blocks_backup=True,
         is_transient=True,
