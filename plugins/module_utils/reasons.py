@@ -179,8 +179,8 @@ RULES: t.Mapping[str, Rule] = {
         "No action is needed. To roll back an upgrade that has finished, unset ``pc_unfinished_only``."
     ),
     "nothing_to_replace": Rule(
-        "The member does not need a new volume. To discard its volume anyway, set ``pc_discard`` to the name"
-        " of its pod."
+        "To discard the member's volume although it has its data, set ``pc_discard`` to the name of its pod."
+        " This is the way to replace a PVC that is Lost or terminating while the member still runs."
     ),
     "messages_at_risk": Rule(
         "If a replica of a message shard is still catching up, wait and run the playbook again. Otherwise"
@@ -564,7 +564,7 @@ RULES: t.Mapping[str, Rule] = {
     "claim_lost": Rule(
         "Do not restart any member: the other members still have the data. Bring the lost volume back, or"
         " run the ``replace_member`` playbook with ``pc_ordinal`` set to this member to give it a new"
-        " volume.",
+        " volume. If the member is still running, also set ``pc_discard`` to the name of its pod.",
         sort_rank=6,
         unsafe_for_writes=True,
     ),
