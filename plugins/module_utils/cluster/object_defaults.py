@@ -299,19 +299,21 @@ def _apply_defaults_to_helper_pod(
     if spec.get("nodeName"):  # the node is already chosen, so these fields could only get the pod rejected
         for field_name in ("nodeSelector", "affinity"):
             spec.pop(field_name, None)
-        # Anti-affinity is kept, because it also keeps other pods away.
-        if anti_affinity := pod["spec"].get("affinity", {}).get("podAntiAffinity"):
-            spec["affinity"] = {"podAntiAffinity": anti_affinity}
+        # Pod affinity and anti-affinity are kept, because they also decide where other pods are scheduled.
+        own_rules = pod["spec"].get("affinity", {})
+        if pod_rules := {kind: rules for kind, rules in own_rules.items() if kind != "nodeAffinity"}:
+            spec["affinity"] = pod_rules
 
-    spec["containers"] = [
-        {
-            **container,
-            "resources": fit_resources_to_limit_ranges(
-                _add_default_resources(container.get("resources"), defaults.resources), limit_ranges
-            ),
-        }
-        for container in spec["containers"]
-    ]
+    for kind in spec.keys() & {"initContainers", "containers"}:
+        spec[kind] = [
+            {
+                **container,
+                "resources": fit_resources_to_limit_ranges(
+                    _add_default_resources(container.get("resources"), defaults.resources), limit_ranges
+                ),
+            }
+            for container in spec[kind]
+        ]
     return {**pod, "metadata": {**metadata, "labels": labels}, "spec": spec}
 
 
