@@ -87,7 +87,8 @@ class RecordStreamDecoder:
         if status.code not in (0, None):
             error_class = NotImplementedByServer if status.code == GRPC_UNIMPLEMENTED else MalformedReply
             raise error_class(f"The member answered with grpc-status {status.code}: {status.message}")
-        if self._frame_bytes_left or self._buffer:
+        # A stream that is cut between two frames looks complete. Only the status shows that it has ended.
+        if status.code is None or self._frame_bytes_left or self._buffer:
             raise MalformedReply("The member's list of records is truncated.")
         return self.hashes
 

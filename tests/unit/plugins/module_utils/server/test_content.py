@@ -90,6 +90,17 @@ def test_what_is_no_list_is_told() -> None:
     assert cut_in_a_record == cut_in_a_header and are_distinct(cut_in_a_record, *others)
 
 
+@pytest.mark.parametrize("reply", [listed(["a", "b"]), streamed(["a", "b", "c"]), streamed([])])
+def test_a_reply_that_is_cut_at_any_byte_is_not_a_complete_list(reply: bytes) -> None:
+    for length in range(len(reply)):
+        with pytest.raises(MalformedReply):
+            decode(reply[:length])
+
+
+def test_an_empty_list_may_have_its_status_in_the_headers() -> None:
+    assert not RecordStreamDecoder().finish({"Grpc-Status": "0"})
+
+
 def test_a_call_that_fails_says_so_among_the_headers() -> None:
     with pytest.raises(MalformedReply, match="12: unknown"):
         RecordStreamDecoder().finish({"Grpc-Status": "12", "Grpc-Message": "unknown"})

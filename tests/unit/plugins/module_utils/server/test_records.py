@@ -66,7 +66,7 @@ class Member:
         found = self.lists.get(method, []) if method != "GetPrefix" or body.endswith(b"/") else []
         for record in found() if callable(found) else found:
             how["sink"](protocol.encode_frame(protocol.encode_message_field(1, record)))
-        return HttpResponse(200, {}, b"")
+        return HttpResponse(200, {"grpc-status": "0"}, b"")
 
 
 @pytest.fixture(autouse=True)
