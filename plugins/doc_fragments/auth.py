@@ -12,7 +12,8 @@ class ModuleDocFragment:
 options:
   kubeconfig:
     description: Path of a kubeconfig file, or its content as a dictionary. If unset, the module uses
-      E(K8S_AUTH_KUBECONFIG), and then the Kubernetes client's default location.
+      E(K8S_AUTH_KUBECONFIG), E(KUBECONFIG) and C(~/.kube/config), in this order. In a pod that has none of
+      these, the module uses the pod's service account.
     type: raw
   context:
     description: Name of the kubeconfig context to use. Can also be set with E(K8S_AUTH_CONTEXT).
@@ -21,8 +22,8 @@ options:
     description: URL of the Kubernetes API server. Can also be set with E(K8S_AUTH_HOST).
     type: str
   api_key:
-    description: Bearer token for authenticating with the API server. Can also be set with
-      E(K8S_AUTH_API_KEY).
+    description: Bearer token for authenticating with the API server. It replaces a kubeconfig's token or
+      credential plugin. Can also be set with E(K8S_AUTH_API_KEY).
     type: str
   username:
     description: User name for authenticating with the API server. Can also be set with E(K8S_AUTH_USERNAME).
@@ -50,7 +51,7 @@ options:
     type: path
     aliases: [key_file]
   proxy:
-    description: URL of an HTTP proxy for the connection to the API server. Can also be set with
+    description: URL of an HTTP or SOCKS proxy for the connection to the API server. Can also be set with
       E(K8S_AUTH_PROXY).
     type: str
   no_proxy:
@@ -82,7 +83,7 @@ options:
     type: str
   impersonate_groups:
     description: Groups to impersonate in API requests. Can also be set with E(K8S_AUTH_IMPERSONATE_GROUPS),
-      as a comma-separated list.
+      as a comma-separated list. Requires O(impersonate_user), or C(as) in the kubeconfig.
     type: list
     elements: str
 """

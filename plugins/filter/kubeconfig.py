@@ -14,7 +14,8 @@ author: The robustmq.placement_center developers (@robustmq)
 description:
   - Modules run in the playbook's directory, which is inside the collection. Without this filter, a relative
     path would be resolved from there.
-  - Each path in a colon-separated list is resolved. A kubeconfig that is not a path is returned unchanged.
+  - Each path in a colon-separated list is resolved. The text of a kubeconfig is parsed as kubectl parses it,
+    and a dictionary is returned unchanged.
 options:
   _input:
     description: The kubeconfig that the user set, or an empty string.
@@ -43,8 +44,12 @@ _value:
   type: raw
 """
 
+import contextlib
 import os
 import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import kubeconfig
 
 
 def resolve_kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:
@@ -58,6 +63,11 @@ def resolve_kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:
     """
     if given and not isinstance(given, str):
         return given
+    if given and ("\n" in given.strip() or "\r" in given.strip() or given.lstrip("\ufeff ").startswith("{")):
+        # The unvault lookup keeps bytes that are not UTF-8 as surrogates.
+        with contextlib.suppress(Unreachable):
+            return kubeconfig.parse_kubeconfig(given.encode(errors="surrogateescape"), "(given inline)")
+        return given  # the first module reports the error
     if given:
         return _resolve_paths(here, given)
     found = _resolve_paths(here, environment)
@@ -66,8 +76,10 @@ def resolve_kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:
 
 def _resolve_paths(folder: str, paths: str) -> str:
     """Resolve each relative path in a colon-separated list against ``folder``, and return the new list."""
-    named = [os.path.expanduser(path) for path in paths.split(os.pathsep) if path]
-    return os.pathsep.join(os.path.normpath(os.path.join(folder, path)) for path in named)
+    resolved = (
+        os.path.normpath(os.path.join(folder, path)) for path in kubeconfig.split_paths(paths.strip())
+    )
+    return os.pathsep.join(resolved)
 
 
 class FilterModule:

@@ -18,6 +18,7 @@ PIP_PACKAGE_BY_MODULE = {
     "jmespath": "jmespath",
     "markupsafe": "jinja2",
     "openshift_client": "openshift-client",
+    "socks": "PySocks",
 }
 ALL_PIP_PACKAGES = "kubernetes jmespath openshift-client drawsvg jinja2"
 INSTALL_COLLECTION_COMMAND = "ansible-galaxy collection install kubernetes.core"
@@ -50,7 +51,8 @@ def _format_install_hint(package: str) -> str:
     marker_path = os.path.join(sysconfig.get_path("stdlib"), "EXTERNALLY-MANAGED")
     if sys.prefix == sys.base_prefix and os.path.exists(marker_path):
         venv = shlex.quote(os.path.expanduser("~/placement-center-python"))
-        command = f"{python} -m venv {venv} && {venv}/bin/python -m pip install {ALL_PIP_PACKAGES}"
+        packages = " ".join(dict.fromkeys([*ALL_PIP_PACKAGES.split(), package]))
+        command = f"{python} -m venv {venv} && {venv}/bin/python -m pip install {packages}"
         return (
             "This Python does not allow installing packages. Create a virtual environment with"
             f" ``{command}``, then run the playbook with ``-e ansible_python_interpreter={venv}/bin/python``."

@@ -11,6 +11,8 @@ import shlex
 import typing as t
 
 from .aliases import ReadOnlyDict
+from .errors import PcError
+from .k8s import auth, kubeconfig
 
 T = t.TypeVar("T")
 KUBECTL_VERBS = "annotate|config|cordon|create|delete|describe|exec|patch|rollout|scale|taint|uncordon"
@@ -41,19 +43,20 @@ def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
     An inline kubeconfig, such as one decrypted by ansible-vault, has no path for ``--kubeconfig``. The
     command then uses ``--server`` instead.
     """
-
-    def get_option(name: str) -> t.Any:
-        return options.get(name) or env.get(f"K8S_AUTH_{name.upper()}")
-
-    config, context, host = get_option("kubeconfig"), get_option("context"), get_option("host")
+    config, context, host = (
+        auth.get_option(options, env, name) for name in ("kubeconfig", "context", "host")
+    )
     words = ["kubectl"]
     if isinstance(config, t.Mapping):
         host, context = host or _find_server_url(config, context), ""
     elif config:
-        default_path = env.get("KUBECONFIG") or "~/.kube/config"
-        config = os.path.expanduser(config)  # a shell does not expand ~ after "--kubeconfig="
-        if os.path.realpath(config) != os.path.realpath(os.path.expanduser(default_path)):
-            words.append(f"--kubeconfig={config}")
+        paths = kubeconfig.split_paths(str(config))  # a shell does not expand ~ after "--kubeconfig="
+        default_paths = kubeconfig.split_paths(env.get("KUBECONFIG") or kubeconfig.DEFAULT_PATH)
+        is_default = list(map(os.path.realpath, paths)) == list(map(os.path.realpath, default_paths))
+        if not is_default and len(paths) == 1:
+            words.append(f"--kubeconfig={paths[0]}")
+        elif not is_default:  # the flag takes only one file
+            words = ["env", f"KUBECONFIG={os.pathsep.join(paths)}", "kubectl"]
     if host:
         words.append(f"--server={host}")
     if context:
@@ -70,13 +73,10 @@ def format_secret_patch_command(secret: str, namespace: str, keys: t.Iterable[st
 def _find_server_url(config: ReadOnlyDict, context: str | None) -> str:
     """Return the API server URL of a kubeconfig's context, or an empty string if it is not found."""
     try:
-        context_name = context or config["current-context"]
-        selected = next(entry["context"] for entry in config["contexts"] if entry["name"] == context_name)
-        cluster = next(
-            entry["cluster"] for entry in config["clusters"] if entry["name"] == selected["cluster"]
+        return kubeconfig.select_context([kubeconfig.Document(config)], context or "").cluster.get_text(
+            "server"
         )
-        return str(cluster["server"])
-    except (KeyError, TypeError, StopIteration):
+    except PcError:
         return ""
 
 

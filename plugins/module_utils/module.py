@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import traceback
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -14,7 +15,7 @@ from .aliases import Options
 from .connection import AUTH_SPEC
 from .context import CLUSTER_SPEC, ModuleContext
 from .errors import BadInput, PcError
-from .k8s import auth
+from .k8s import auth, credentials
 from .redact import Redactor, sanitize_line, sanitize_result
 
 KUBECONFIG_PLACEHOLDER = "the content of a kubeconfig"  # Ansible sees this instead of the content
@@ -109,12 +110,40 @@ def _strip_message_markup(result: dict[str, t.Any]) -> dict[str, t.Any]:
     }
 
 
+def _hide_secrets_in_messages(result: dict[str, t.Any]) -> dict[str, t.Any]:
+    return {
+        key: credentials.hide_secrets(value) if key in MESSAGE_KEYS else value
+        for key, value in result.items()
+    }
+
+
+def _call_or_return_error(work: t.Callable[[], dict[str, t.Any]]) -> dict[str, t.Any] | PcError:
+    """Return the result of ``work``, or its error. Secrets are removed from an unexpected exception."""
+
+    def redact(text: str) -> str:
+        return Redactor().redact_text(credentials.hide_secrets(text))
+
+    try:
+        return work()
+    except PcError as exc:
+        return exc
+    except Exception as exc:
+        frame = traceback.extract_tb(exc.__traceback__)[-1]
+        return PcError(
+            f"The module failed unexpectedly in {os.path.basename(frame.filename)}, line {frame.lineno}, with"
+            f" {type(exc).__name__}: {redact(str(exc))}",
+            "This is a defect in the collection. To report it, run again with the environment variable"
+            " ``ANSIBLE_DISPLAY_TRACEBACK=error``, and send the output.",
+            {"exception": redact(traceback.format_exc())},
+        )
+
+
 def run(
     work: t.Callable[[ModuleContext], dict[str, t.Any]],
     spec: dict[str, t.Any],
     read_only: bool | t.Callable[[Options], bool] = False,
 ) -> None:
-    """Run ``work`` with a module context and exit with its result. A PcError becomes a module failure.
+    """Run ``work`` with a module context and exit with its result. Any exception becomes a module failure.
 
     :param read_only: whether the module leaves the StatefulSet and its members unchanged with these options.
         Only a read-only module accepts a StatefulSet that another controller owns.
@@ -126,18 +155,27 @@ def run(
     invocation = {"invocation": {"module_args": redact_options(module.params)}}
     contents = {} if kubeconfig.content is None else {"kubeconfig": kubeconfig.content}
     kubectl = kubectl_commands.build_kubectl_prefix({**module.params, **contents}, os.environ)
+    credentials.remember_secrets(
+        str(auth.get_option(module.params, os.environ, name) or "") for name in ("api_key", "password")
+    )
 
-    try:
+    def check_options_and_work() -> dict[str, t.Any]:
         reject_negative_numbers(options, module.params)
         is_read_only = read_only(module.params) if callable(read_only) else read_only
-        result = work(ModuleContext({**module.params, **contents}, module.check_mode, is_read_only))
-    except PcError as exc:
-        messages = {"msg": sanitize_line(exc.full_message), "hint": sanitize_line(exc.hint)}
-        facts = sanitize_result({"changed": False, **exc.partial_result})
+        return work(ModuleContext({**module.params, **contents}, module.check_mode, is_read_only))
+
+    # The module fails outside any exception handler. Ansible would otherwise add the exception's own text.
+    result = _call_or_return_error(check_options_and_work)
+    if isinstance(result, PcError):
+        texts = credentials.hide_secrets({"msg": result.full_message, "hint": result.hint})
+        messages = {key: sanitize_line(text) for key, text in texts.items()}
+        facts = _hide_secrets_in_messages(sanitize_result({"changed": False, **result.partial_result}))
         failure = kubectl_commands.add_kubectl_flags({**facts, **messages}, kubectl)
         if literals := kubectl_commands.list_backticked_texts(failure["hint"]):
             failure["hint_literals"] = literals  # the summary derives its commands from these
-        module.fail_json(reason=exc.reason, **_strip_message_markup(failure), **sanitize_result(invocation))
+        module.fail_json(
+            reason=result.reason, **_strip_message_markup(failure), **sanitize_result(invocation)
+        )
     else:
         for text in result.pop("warnings", ()):
             module.warn(kubectl_commands.strip_backticks(sanitize_line(text)))

@@ -8,16 +8,10 @@ would change a different cluster. The playbooks therefore pin the context.
 
 from __future__ import annotations
 
-import os
 import typing as t
 
-import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-
-CONTEXT_OVERRIDES = (
-    "K8S_AUTH_HOST",
-    "K8S_AUTH_CONTEXT",
-)  # these override the current context and cannot change
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import auth, kubeconfig
 
 
 def find_current_context(config: t.Any, env: t.Mapping[str, str]) -> str:
@@ -29,33 +23,13 @@ def find_current_context(config: t.Any, env: t.Mapping[str, str]) -> str:
     :param config: the modules' ``kubeconfig`` option: a path, the file's content, or empty for the default.
     :raises Refused: several kubeconfig files name different current contexts.
     """
-    named = config or env.get("K8S_AUTH_KUBECONFIG")
-    in_cluster = not named and "KUBERNETES_SERVICE_HOST" in env  # the pod's own account
-    if in_cluster or isinstance(named, t.Mapping) or any(env.get(name) for name in CONTEXT_OVERRIDES):
+    options = {"kubeconfig": config or None}
+    location, origin = auth.locate_kubeconfig(options, env)
+    is_overridden = any(auth.get_option(options, env, name) for name in ("host", "context"))
+    # In a pod, a pinned context would make the modules prefer the kubeconfig to the pod's service account.
+    if is_overridden or isinstance(location, t.Mapping) or auth.may_use_pod_account(options, env):
         return ""
-
-    paths = str(named or env.get("KUBECONFIG") or "~/.kube/config").split(os.pathsep)
-    context_by_path = {path: _read_current_context_from_file(path) for path in paths if path}
-    found = list(dict.fromkeys(filter(None, context_by_path.values())))
-    if len(found) > 1:
-        listing = ", ".join(f"{context} ({path})" for path, context in context_by_path.items() if context)
-        text = f"The kubeconfig files have different current contexts: {listing}."
-        hint = (
-            "Ansible would take the context from the last kubeconfig file, but ``kubectl`` takes it from"
-            " the first. Choose a context explicitly, for example with"
-        )
-        raise Refused("bad_input", text, f"{hint} ``pc_context={found[0]}``.")
-    return next(iter(found), "")
-
-
-def _read_current_context_from_file(path: str) -> str:
-    """Return the current context of one kubeconfig file, or an empty string if it has none.
-
-    An unreadable or invalid file also gives an empty string. The modules report that error later.
-    """
     try:
-        with open(os.path.expanduser(path), encoding="utf-8") as file:
-            found = yaml.load(file, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-    except (OSError, ValueError, yaml.YAMLError):
+        return kubeconfig.find_current_context(kubeconfig.read_documents(location, origin))
+    except Unreachable:  # the first module reports the error
         return ""
-    return str(found.get("current-context") or "") if isinstance(found, dict) else ""

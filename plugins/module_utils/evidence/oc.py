@@ -18,7 +18,7 @@ import typing as t
 from .. import compat
 from ..aliases import Object, ReadOnlyDict
 from ..errors import BadInput, MissingLibrary, Unreachable
-from ..k8s import auth
+from ..k8s import auth, credential_plugins, credentials
 from ..untrusted import parse_json_object
 
 try:
@@ -29,28 +29,18 @@ else:
     OPENSHIFT_CLIENT_IMPORT_ERROR = None
 
 
-UNSUPPORTED_AUTH_OPTIONS = ("username", "password", "proxy", "no_proxy", "proxy_headers")
-
-
-class ConnectionFlags(t.NamedTuple):
-    """The connection arguments for ``oc`` or ``kubectl``.
-
-    If ``kubeconfig`` is None, the program uses its default kubeconfig.
-    """
-
-    kubeconfig: str | None
-    flags: list[str]
+UNSUPPORTED_AUTH_OPTIONS = ("no_proxy", "proxy_headers")  # a kubeconfig has no fields for these
 
 
 class CliClient:
     """Runs ``oc`` or ``kubectl`` commands in one namespace. It is thread-safe."""
 
     def __init__(
-        self, binary_path: str, connection: ConnectionFlags, namespace: str, timeout_seconds: float
+        self, binary_path: str, kubeconfig_path: str, namespace: str, timeout_seconds: float
     ) -> None:
         """Create a client whose commands each time out after ``timeout_seconds``."""
         self._binary_path = binary_path
-        self._connection_flags = connection
+        self._kubeconfig_path = kubeconfig_path
         self._namespace = namespace
         self._timeout_seconds = timeout_seconds
 
@@ -69,12 +59,12 @@ class CliClient:
         """
         with (
             oc.client_path(self._binary_path),
-            oc.api_server(kubeconfig_path=self._connection_flags.kubeconfig),
+            oc.api_server(kubeconfig_path=self._kubeconfig_path),
             oc.project(self._namespace),
             oc.timeout(self._timeout_seconds),
         ):
             try:
-                result = oc.invoke(verb, [*args, *self._connection_flags.flags], auto_raise=False)
+                result = oc.invoke(verb, list(args), auto_raise=False)
             except OSError as exc:
                 raise Unreachable(f"Cannot run {self._binary_path}: {exc}") from exc
 
@@ -110,58 +100,26 @@ def find_cli_binary(configured: str | None) -> str:
 
 
 @contextlib.contextmanager
-def prepare_connection_flags(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFlags]:
-    """Convert kubernetes.core's connection options and environment variables to ``oc``/``kubectl`` flags.
-
-    This is a context manager. If it creates a temporary kubeconfig, it deletes that file on exit.
+def provide_kubeconfig(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[str]:
+    """Yield the path of a temporary kubeconfig with which ``oc`` or ``kubectl`` connects as the module does.
 
     :raises BadInput: an option is set that cannot be passed to the CLI.
     """
-    names = [*auth.AUTH_OPTION_ALIASES, *UNSUPPORTED_AUTH_OPTIONS, "impersonate_user", "impersonate_groups"]
-    configured = {name: value for name in names if (value := _get_auth_option(options, env, name))}
-    simple_env = {
-        key: value
-        for key, value in env.items()
-        if not key.lower().endswith("_proxy") and not _is_unknown_auth_variable(key)
-    }
-    settings = auth.read_basic_connection_settings(
-        {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, simple_env
-    )
-
-    for name in configured:
-        is_ignored = (
-            settings is None and name in auth.AUTH_OPTION_ALIASES and name not in ("kubeconfig", "context")
-        )
-        if is_ignored or name in UNSUPPORTED_AUTH_OPTIONS:
+    for name in UNSUPPORTED_AUTH_OPTIONS:
+        if auth.get_option(options, env, name):
             raise BadInput(
                 name,
                 "(set)",
                 "it cannot be passed to oc or kubectl, the program that collects the support bundle.",
-                "Put this setting into a kubeconfig instead.",
+                "Use the environment variable NO_PROXY, or put the proxy's credentials into its URL.",
             )
-
-    flags = _build_impersonation_flags(configured)
-    if settings is None and "context" in configured:
-        flags.append(f"--context={configured['context']}")
-    config = configured.get("kubeconfig") if settings is None else build_kubeconfig(settings)
-    if not isinstance(config, dict):
-        yield ConnectionFlags(os.path.expanduser(config) if config else None, flags)
-        return
-
+    settings = auth.read_connection_settings(options, env)
+    credentials.remember_secrets(settings.list_secrets())
     with tempfile.TemporaryDirectory(prefix="pc-evidence-") as directory:
         path = os.path.join(directory, "kubeconfig")
         with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="utf-8") as file:
-            json.dump(config, file)
-        yield ConnectionFlags(path, flags)
-
-
-def _build_impersonation_flags(options: ReadOnlyDict) -> list[str]:
-    user = options.get("impersonate_user")
-    groups = options.get("impersonate_groups") or []
-    if isinstance(groups, str):
-        groups = groups.split(",")
-    user_flags = [f"--as={user}"] if user else []
-    return [*user_flags, *(f"--as-group={group}" for group in groups)]
+            json.dump(build_kubeconfig(settings), file, ensure_ascii=False, default=str)
+        yield path
 
 
 def build_kubeconfig(settings: auth.ConnectionSettings) -> Object:
@@ -169,13 +127,28 @@ def build_kubeconfig(settings: auth.ConnectionSettings) -> Object:
     cluster: Object = {"server": settings.host}
     if settings.tls_server_name:
         cluster["tls-server-name"] = settings.tls_server_name
+    if settings.proxy:
+        cluster["proxy-url"] = settings.proxy.replace("socks5h:", "socks5:", 1)
     cluster |= (
         _build_pem_field("certificate-authority", settings.ca)
         if settings.verify
         else {"insecure-skip-tls-verify": True}
     )
 
-    user: Object = {"token": settings.token} if settings.token else {}
+    username, _colon, password = settings.basic_auth.partition(":")
+    fields = {
+        "token": settings.token,
+        "username": username,
+        "password": password,
+        "as": settings.impersonation.user,
+        "as-groups": settings.impersonation.groups,
+        "as-uid": settings.impersonation.uid,
+        "as-user-extra": settings.impersonation.extra,
+    }
+    user: Object = {key: value for key, value in fields.items() if value}
+    if context := settings.plugin_context:
+        user |= credential_plugins.build_plugin_fields(context)
+        cluster["extensions"] = context.cluster.fields.get("extensions")  # a plugin may read them
     user |= _build_pem_field("client-certificate", settings.cert) | _build_pem_field(
         "client-key", settings.key
     )
@@ -197,39 +170,3 @@ def _build_pem_field(name: str, value: str | bytes | None) -> Object:
     if isinstance(value, bytes):
         return {f"{name}-data": base64.b64encode(value).decode()}
     return {name: os.path.abspath(value)}
-
-
-def find_connection_secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str]:
-    """Return the tokens, passwords and keys of the connection, so that they can be redacted."""
-    secrets = auth.find_kubeconfig_secrets(options.get("kubeconfig"))
-    for name in ("api_key", "password"):
-        value = _get_auth_option(options, env, name)
-        if value:
-            secrets.add(str(value))
-
-    env_without_proxies = {name: value for name, value in env.items() if not name.lower().endswith("_proxy")}
-    settings = auth.read_basic_connection_settings(
-        {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, env_without_proxies
-    )
-    if settings and settings.token:
-        secrets.add(settings.token)
-    return secrets
-
-
-def _get_auth_option(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.Any:
-    if options.get(name) is not None:
-        return options[name]
-    for spelling in (name, auth.AUTH_OPTION_ALIASES.get(name, name)):
-        value = env.get(f"K8S_AUTH_{spelling.upper()}")
-        if value:
-            return value
-    return None
-
-
-def _is_unknown_auth_variable(key: str) -> bool:
-    """Return whether ``key`` is a K8S_AUTH_* variable that ``k8s/auth.py`` cannot read itself.
-
-    The caller either passes such a variable to the CLI as a flag, or rejects it.
-    """
-    known = {f"K8S_AUTH_{name.upper()}" for pair in auth.AUTH_OPTION_ALIASES.items() for name in pair}
-    return key.startswith("K8S_AUTH_") and key not in known

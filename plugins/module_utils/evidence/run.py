@@ -15,6 +15,7 @@ from ..compat import UTC
 from ..connection import AUTH_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput, PcError
+from ..k8s import auth, credentials
 from ..redact import Redactor
 from ..server.profiles import Profile
 from . import collect, oc, selection
@@ -36,7 +37,7 @@ def collect_support_bundle(ctx: ModuleContext) -> dict[str, t.Any]:
     profile = _get_profile_or_default(ctx)
     directory = local_files.resolve_output_directory("dest", params["dest"], "evidence")
     path = os.path.join(directory, f"{ctx.namespace}-{ctx.name}-{now:%Y%m%dT%H%M%SZ}.tar.gz")
-    with oc.prepare_connection_flags(auth_options, os.environ) as connection:
+    with oc.provide_kubeconfig(auth_options, os.environ) as kubeconfig_path:
         if ctx.check_mode:
             return {
                 "changed": True,
@@ -49,10 +50,12 @@ def collect_support_bundle(ctx: ModuleContext) -> dict[str, t.Any]:
             }
         collect.ensure_writable_directory(directory)
         collected = collect_bundle_items(
-            ctx, oc.CliClient(binary_path, connection, ctx.namespace, params["item_timeout"]), params["tail"]
+            ctx,
+            oc.CliClient(binary_path, kubeconfig_path, ctx.namespace, params["item_timeout"]),
+            params["tail"],
         )
     redactor = Redactor(
-        known_secrets=oc.find_connection_secrets(auth_options, os.environ),
+        known_secrets=credentials.list_used_secrets() | auth.find_kubeconfig_secrets(params["kubeconfig"]),
         public_values=(ctx.namespace, ctx.name, profile.container_name),
     )
     files = selection.render_redacted_files(collected.content_by_path, redactor)

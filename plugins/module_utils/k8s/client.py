@@ -9,7 +9,6 @@ All API access goes through this client. It sends plain REST requests over one c
 from __future__ import annotations
 
 import email.utils
-import json
 import re
 import time
 import typing as t
@@ -44,7 +43,13 @@ FALLBACK_POLL_SECONDS = 1.0  # polling interval when a watch is not possible
 STALE_CONNECTION_PATTERN = re.compile(
     r"closed idle connection|closed network connection|broken pipe|reset by peer|EOF"
 )
+PAGE_SIZE = 500  # objects in one page of a list, as in kubectl
+MAX_RESPONSE_BYTES = 1 << 26  # after decompression
 MAX_STREAM_ATTEMPTS = 4  # the transport does not retry streamed requests, so ``Kube.proxy`` does
+
+
+class _ResponseTooLarge(Unreachable):
+    """A response has more than ``MAX_RESPONSE_BYTES``."""
 
 
 class ObjectList(t.NamedTuple):
@@ -52,6 +57,7 @@ class ObjectList(t.NamedTuple):
 
     items: list[dict[str, t.Any]]
     resource_version: str
+    has_more: bool = False  # this is a page, and another one follows
 
 
 class Kube:
@@ -119,14 +125,46 @@ class Kube:
         self, kind: str, namespace: str = "", label_selector: str = "", field_selector: str = ""
     ) -> ObjectList:
         """List the objects of a kind that match the selectors. Cluster-scoped kinds ignore ``namespace``."""
-        selectors = {"labelSelector": label_selector, "fieldSelector": field_selector}
-        path = rest.build_api_path(
-            kind, namespace, query={key: value for key, value in selectors.items() if value}
-        )
-        listing = self._request_json("GET", path, f"list {kind}", missing_ok=True) or {}
-        items = [{**item, "kind": kind} for item in listing.get("items", [])]
+        pages = list(self.iter_pages(kind, namespace, label_selector, field_selector))
+        return ObjectList([item for page in pages for item in page.items], pages[0].resource_version)
 
-        return ObjectList(items, str(listing.get("metadata", {}).get("resourceVersion", "")))
+    def iter_pages(
+        self,
+        kind: str,
+        namespace: str = "",
+        label_selector: str = "",
+        field_selector: str = "",
+        first_page_size: int = PAGE_SIZE,
+    ) -> t.Iterator[ObjectList]:
+        """Yield a list in one or more pages. Each page is requested only when the caller asks for it.
+
+        Each page has the full request timeout.
+        """
+        selectors = {"labelSelector": label_selector, "fieldSelector": field_selector}
+        query = {key: value for key, value in selectors.items() if value}
+        page_size, next_page_size = first_page_size, PAGE_SIZE
+        while True:
+            path = rest.build_api_path(kind, namespace, query={**query, "limit": str(page_size)})
+            try:
+                listing = self._request_json("GET", path, f"list {kind}", missing_ok="continue" not in query)
+            except _ResponseTooLarge:
+                if page_size == 1:
+                    raise
+                page_size = next_page_size = max(1, page_size // 10)
+                continue
+            metadata, items = (listing or {}).get("metadata") or {}, (listing or {}).pop("items", None) or []
+            token = str(metadata.get("continue") or "")
+            if token and token == query.get("continue"):
+                raise Unreachable(
+                    f"Cannot list {kind}: {self.host} returns the same page again and again.",
+                    "Check that the gateway in front of the API server passes query parameters on.",
+                )
+            items = [{**item, "kind": kind} for item in items]
+            yield ObjectList(items, str(metadata.get("resourceVersion", "")), bool(token))
+            if not token:
+                return
+            query["continue"], page_size = token, next_page_size
+            del items  # a page of nodes takes tens of megabytes
 
     def read_server_version(self) -> dict[str, t.Any]:
         """Return the API server's version object. This is the cheapest check that the server responds."""
@@ -405,16 +443,13 @@ class Kube:
                         max_bytes=max_bytes,
                         timeout_seconds=timeout_seconds,
                     )
+                elif retry:
+                    response = self._transport.send_until_admitted(
+                        method, url, body, headers, timeout_seconds, max_bytes, sink
+                    )
                 else:
                     response = self._transport.send_once(
-                        method,
-                        url,
-                        body,
-                        headers,
-                        timeout_seconds,
-                        max_bytes,
-                        sink,
-                        is_idempotent=retry,
+                        method, url, body, headers, timeout_seconds, max_bytes, sink
                     )
             except ConnectionLost as exc:
                 raise Unreachable(end_sentence(f"Cannot {action}: {exc}")) from exc
@@ -422,6 +457,10 @@ class Kube:
             if status is None or not STALE_CONNECTION_PATTERN.search(str(status.get("message"))):
                 break
 
+        if rest.is_throttled(response):
+            error = self._build_response_error(response, action)
+            error.partial_result["status"] = response.status
+            raise error
         if status is None:  # the response comes from the pod, not from the API server
             return response
         if response.status == 401:
@@ -453,12 +492,18 @@ class Kube:
         content_type: str = "application/json",
         missing_ok: bool = False,
     ) -> dict[str, t.Any] | None:
-        data = None if body is None else json.dumps(body).encode()
-        headers = {"Accept": "application/json", "Content-Type": content_type}
+        data = None if body is None else rest.encode_request_body(body)
+        headers = {"Accept": "application/json", "Accept-Encoding": "gzip", "Content-Type": content_type}
         try:
             timeout_seconds = DRY_RUN_TIMEOUT_SECONDS if "dryRun=" in path else None
             response = self._transport.send_with_retries(
-                method, path, data, headers, is_idempotent=method == "GET", timeout_seconds=timeout_seconds
+                method,
+                path,
+                data,
+                headers,
+                is_idempotent=method == "GET",
+                max_bytes=MAX_RESPONSE_BYTES,
+                timeout_seconds=timeout_seconds,
             )
         except ConnectionLost as exc:
             raise Unreachable(
@@ -472,6 +517,12 @@ class Kube:
             return None
         if response.status >= 400:
             raise self._build_response_error(response, action)
+        if len(response.body) >= MAX_RESPONSE_BYTES:
+            raise _ResponseTooLarge(
+                f"Cannot {action}: the response from {self.host} is larger than"
+                f" {MAX_RESPONSE_BYTES >> 20} MiB.",
+                "Check that this address belongs to a Kubernetes API server.",
+            )
         try:
             parsed = parse_json(response.body)
         except ValueError as exc:

@@ -1,10 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opens an authenticated pool of TLS connections to the API server.
-
-This is the only file that imports the Kubernetes client and kubernetes.core. It does so only for the
-connection settings that ``k8s/auth`` cannot read itself.
-"""
+"""Opens an authenticated pool of TLS connections to the API server."""
 
 from __future__ import annotations
 
@@ -12,10 +8,13 @@ import os
 import socket
 import ssl
 import typing as t
+import warnings
+from urllib.parse import urlsplit
 
 from .. import compat
-from ..errors import BadInput, MissingLibrary, Unauthorized, Unreachable, end_sentence
-from . import auth, credentials
+from ..errors import PcError
+from ..redact import format_safe_excerpt
+from . import auth, credential_plugins, credentials, kubeconfig, proxies
 
 try:
     import urllib3
@@ -38,25 +37,25 @@ SOCKET_OPTIONS = [
 
 
 class Connection(t.NamedTuple):
-    """A connection pool for one API server, with the headers to send in every request."""
+    """A connection pool for one API server, and the settings with which it was opened."""
 
-    host: str
-    headers: dict[str, str]
+    settings: auth.ConnectionSettings
     pool: urllib3.PoolManager
     client_cert: bytes = b""  # PEM
-    is_auto_renewed: bool = True  # the credentials are replaced automatically before they expire
     ca_cert: bytes = b""  # PEM; verifies the API server's certificate
-    credential_plugin_error: str = ""  # why the credential plugin returned no credentials
-
-    @property
-    def bearer_token(self) -> str:
-        """Return the bearer token, or an empty string if the connection has none."""
-        return self.headers.get("authorization", "").removeprefix("Bearer ")
 
     @property
     def credential_identity(self) -> tuple[object, ...]:
         """Return a value that is equal for two connections only if they use the same credentials."""
-        return self.headers, self.client_cert, self.ca_cert
+        return self.settings.build_headers(), self.client_cert, self.ca_cert
+
+    def build_headers(self, extra: t.Mapping[str, str]) -> urllib3.HTTPHeaderDict:
+        """Return the headers of a request: those that identify the user, and ``extra``."""
+        headers = urllib3.response.HTTPHeaderDict(extra)  # urllib3 1.26 does not export the class
+        for name, value in self.settings.build_headers():
+            # http.client encodes a header as Latin-1, but the API server expects UTF-8.
+            headers.add(name, value.encode().decode("latin-1"))
+        return headers
 
 
 def open_connection(options: t.Mapping[str, t.Any]) -> Connection:
@@ -64,82 +63,45 @@ def open_connection(options: t.Mapping[str, t.Any]) -> Connection:
 
     :raises BadInput: ``K8S_AUTH_HOST`` would override the ``context`` or ``kubeconfig`` option.
     :raises MissingLibrary: a required library or collection is not installed.
+    :raises Refused: the settings are ambiguous, or contain a value that cannot be sent.
     :raises Unauthorized: the credential plugin timed out.
     :raises Unreachable: the connection settings are unusable.
     """
-    if overridden := auth.find_option_overridden_by_env(options, os.environ):
-        hint = f"Unset K8S_AUTH_HOST, or do not set ``pc_{overridden[0]}`` (module option {overridden[0]})."
-        raise BadInput(
-            *overridden, "it would be ignored, because K8S_AUTH_HOST is set and takes precedence.", hint
-        )
+    if URLLIB3_IMPORT_ERROR:
+        raise compat.build_missing_library_error("Cannot connect to Kubernetes", URLLIB3_IMPORT_ERROR)
+    settings = auth.read_connection_settings(options, os.environ)
+    credentials.remember_secrets(settings.list_secrets())
     try:
-        if URLLIB3_IMPORT_ERROR:
-            raise compat.build_missing_library_error("Cannot connect to Kubernetes", URLLIB3_IMPORT_ERROR)
-        settings = auth.read_basic_connection_settings(options, os.environ)
-        connection = (
-            connect_with_kubernetes_core(options) if settings is None else _connect_with_urllib3(settings)
-        )
-        connection.pool.connection_pool_kw |= {
-            "maxsize": MAX_POOL_CONNECTIONS,
-            "socket_options": SOCKET_OPTIONS,
-        }
-        return connection
-    except Exception as exc:  # the Kubernetes client raises many types, and all mean unusable settings
-        diagnosis = auth.diagnose_kubeconfig(options, os.environ)
-        if diagnosis is None and isinstance(exc, (MissingLibrary, Unauthorized)):
-            raise
-        default_hint = "Pass ``-e pc_kubeconfig=PATH``, or set K8S_AUTH_HOST and K8S_AUTH_API_KEY."
-        problem, hint = diagnosis or (" ".join(str(exc).split()), default_hint)
-        raise Unreachable(end_sentence(f"Cannot connect to Kubernetes: {problem}"), hint) from exc
+        if settings.plugin_context:
+            persist = bool(auth.get_boolean_option(options, os.environ, "persist_config"))
+            settings = credential_plugins.add_plugin_credentials(settings, settings.plugin_context, persist)
+            credentials.remember_secrets(settings.list_secrets())
+        pool = _create_pool(settings, _create_tls_context(settings))
+        return Connection(settings, pool, *map(credentials.read_pem, (settings.cert, settings.ca)))
+    except PcError:
+        raise
+    except Exception as exc:  # the libraries raise many types, and all mean unusable settings
+        raise kubeconfig.build_settings_error(
+            f"The certificates, credentials or proxy cannot be used: "
+            f"{format_safe_excerpt(credentials.hide_secrets(str(exc)))}",
+            f"Check the files that the kubeconfig and the K8S_AUTH variables name."
+            f" {kubeconfig.OTHER_KUBECONFIG_HINT}",
+        ) from None
 
 
-def connect_with_kubernetes_core(options: t.Mapping[str, t.Any]) -> Connection:
-    """Open a connection with the settings that kubernetes.core derives from the options and environment."""
-    try:  # imported late: these imports are slow, and a direct connection does not need them
-        import kubernetes
-        from ansible_collections.kubernetes.core.plugins.module_utils.k8s import client as core
-    except ImportError as exc:
-        raise compat.build_missing_library_error("Cannot connect to Kubernetes", exc) from exc
-    with credentials.capture_credential_errors() as plugin_errors:
-        spec = core._create_auth_spec(None, **options)
-        config = credentials.authenticate_with_timeout(
-            lambda: core._create_configuration(spec), credentials.CREDENTIAL_PLUGIN_TIMEOUT_SECONDS
-        )
-    headers = dict(core._create_headers(None, **options))
-    for setting in config.auth_settings().values():
-        if setting["in"] == "header" and setting["value"]:
-            headers[setting["key"]] = setting["value"]
-    # A proxy does not affect the credentials, so ignore it when checking whether they are renewed.
-    env_without_proxy = {
-        name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")
-    }
-    settings = auth.read_basic_connection_settings(options, env_without_proxy)
-    cert = credentials.read_pem(config.cert_file)
-    ca = config.ssl_ca_cert if os.path.isfile(config.ssl_ca_cert or "") else None
-    return Connection(
-        str(config.host),
-        headers,
-        kubernetes.client.ApiClient(config).rest_client.pool_manager,
-        cert,
-        settings is None or settings.is_auto_renewed,
-        credentials.read_pem(ca),
-        "" if "authorization" in headers or cert else plugin_errors.error_message,
-    )
+def _create_tls_context(settings: auth.ConnectionSettings) -> ssl.SSLContext:
+    """Return the TLS context that all connections share.
 
-
-def _connect_with_urllib3(settings: auth.ConnectionSettings) -> Connection:
-    """Open a connection without the Kubernetes client.
-
-    All connections share one TLS context. The certificate is therefore parsed only once, and an inline key is
-    on disk only for a moment.
+    The certificate is therefore parsed only once, and an inline key is on disk only for a moment.
     """
     verify_mode = ssl.CERT_REQUIRED if settings.verify else ssl.CERT_NONE
     context = urllib3.util.ssl_.create_urllib3_context(cert_reqs=verify_mode)
-    if isinstance(settings.ca, bytes):
-        context.load_verify_locations(cadata=settings.ca.decode())
-    elif settings.ca:
-        context.load_verify_locations(settings.ca)
-    else:
+    # Verify as kubectl does, on every Python. The certificates of older EKS and GKE clusters lack the key
+    # identifiers that strict verification demands, and a kubeconfig may name an intermediate CA.
+    context.verify_flags = context.verify_flags & ~ssl.VERIFY_X509_STRICT | ssl.VERIFY_X509_PARTIAL_CHAIN
+    if settings.ca:
+        context.load_verify_locations(cadata=credentials.read_pem(settings.ca).decode("ascii", "ignore"))
+    elif settings.verify and settings.host.startswith("https"):
         context.load_default_certs()
     if settings.cert:
         with (
@@ -152,12 +114,34 @@ def _connect_with_urllib3(settings: auth.ConnectionSettings) -> Connection:
     # thread's handshake, so set them once and disable the setter.
     context.set_alpn_protocols(["http/1.1"])
     context.set_alpn_protocols = lambda alpn_protocols: None  # type: ignore[method-assign]
+    return context
+
+
+def _create_pool(settings: auth.ConnectionSettings, context: ssl.SSLContext) -> urllib3.PoolManager:
     if not settings.verify:
         urllib3.disable_warnings()
-    server_name_kwargs: dict[str, t.Any] = (
-        {"server_hostname": settings.tls_server_name} if settings.tls_server_name else {}
-    )
-    headers = {"authorization": f"Bearer {settings.token}"} if settings.token else {}
-    pool = urllib3.PoolManager(ssl_context=context, **server_name_kwargs)
-    client_cert, ca_cert = credentials.read_pem(settings.cert), credentials.read_pem(settings.ca)
-    return Connection(settings.host, headers, pool, client_cert, settings.is_auto_renewed, ca_cert)
+    arguments: dict[str, t.Any] = {"maxsize": MAX_POOL_CONNECTIONS, "socket_options": SOCKET_OPTIONS}
+    if settings.host.startswith("https"):
+        arguments |= {"ssl_context": context, "server_hostname": settings.tls_server_name or None}
+    if not settings.proxy:
+        return urllib3.PoolManager(**arguments)
+
+    url = urlsplit(settings.proxy)
+    url_credentials = proxies.get_url_credentials(settings.proxy)
+    url = url._replace(netloc=url.netloc.rpartition("@")[2])  # urllib3 puts this URL into its errors
+    if not url.scheme.startswith("socks"):
+        header_options: dict[str, t.Any] = {"proxy_basic_auth": url_credentials or None}
+        headers = urllib3.util.make_headers(**header_options | dict(settings.proxy_headers))
+        if url.scheme == "https" and settings.host.startswith("https"):
+            arguments["proxy_ssl_context"] = context  # as in kubectl, the cluster's CA verifies the proxy
+        return urllib3.ProxyManager(url.geturl(), proxy_headers=headers, **arguments)
+
+    try:
+        with warnings.catch_warnings(action="ignore"):  # the error below says what is missing
+            from urllib3.contrib.socks import SOCKSProxyManager
+    except ImportError as exc:
+        raise compat.build_missing_library_error("Cannot connect through a SOCKS proxy", exc) from exc
+    if url.scheme == "socks5":  # as in kubectl, the proxy resolves the API server's name
+        url = url._replace(scheme="socks5h")
+    username, _colon, password = url_credentials.partition(":")
+    return SOCKSProxyManager(url.geturl(), username or None, password or None, **arguments)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import typing as t
 from urllib.parse import quote, urlencode
@@ -21,7 +22,7 @@ from ..errors import (
     end_sentence,
 )
 from ..redact import format_safe_excerpt
-from ..untrusted import parse_json
+from ..untrusted import parse_json, parse_non_negative_int
 
 FIELD_MANAGER = "robustmq.placement_center"
 
@@ -63,11 +64,12 @@ API_RESOURCE_BY_KIND: dict[str, tuple[str, str, bool]] = {
 LOG_IN_AGAIN_HINT = "Log in again, or download the kubeconfig again."
 CREDENTIALS_REJECTED_MESSAGE = "The Kubernetes credentials are missing, wrong or expired."
 SLOW_REAUTHENTICATION_MESSAGE = "the write was not retried, because renewing the credentials took too long"
+_RAISE_TIMEOUT_ADVICE = "set ``pc_request_timeout=30`` (module option request_timeout)."
+THROTTLED_HINT = f"The API server is overloaded or shutting down. To wait longer, {_RAISE_TIMEOUT_ADVICE}"
 # Text in a connection error -> hint. The first match is used.
 HINT_BY_CONNECTION_ERROR = {
     SLOW_REAUTHENTICATION_MESSAGE: (
-        "Run the playbook again. If the credential plugin is slow, increase the module option"
-        " request_timeout."
+        f"Run the playbook again. If the credential plugin is slow, {_RAISE_TIMEOUT_ADVICE}"
     ),
     "alert certificate expired": f"The client certificate has expired. {LOG_IN_AGAIN_HINT}",
     "certificate has expired": (
@@ -91,6 +93,8 @@ HINT_BY_CONNECTION_ERROR = {
         "The server does not use TLS on this port. Correct the port or the scheme (https) of the server URL"
         " in the kubeconfig."
     ),
+    "Read timed out": f"If the API server or the network is slow, {_RAISE_TIMEOUT_ADVICE}",
+    "connect to proxy": "Check the proxy in K8S_AUTH_PROXY, in the kubeconfig's proxy-url or in HTTPS_PROXY.",
     "Failed to resolve": (
         "The API server's host name does not resolve. Correct the server URL in the kubeconfig."
         " ``kubectl config view --minify`` shows that URL."
@@ -193,13 +197,40 @@ def is_certificate_error(error_text: str) -> bool:
 HTML_TAG_PATTERN = re.compile(r"<(style|script).*?</\1>|<[^>]*>", re.DOTALL)
 # How many bytes of a gateway's error page are read, and how many characters of it are shown.
 MAX_ERROR_PAGE_BYTES, MAX_ERROR_PAGE_EXCERPT_LENGTH = 4000, 200
-MAX_RETRY_AFTER_SECONDS = 1.0  # short, because another API server replica may respond immediately
+SHORT_RETRY_DELAY_SECONDS = 1.0
+_ESCAPED_CHARACTER_PATTERN = re.compile(r"[\x7f-\uffff]")
 
 
-def read_retry_after_seconds(response: HttpResponse) -> float:
-    """Return the Retry-After delay, capped at ``MAX_RETRY_AFTER_SECONDS``; 0 if the response has none."""
-    header = str(response.headers.get("Retry-After") or "")
-    return min(MAX_RETRY_AFTER_SECONDS, float(header)) if header.isascii() and header.isdigit() else 0.0
+def is_throttled(response: HttpResponse) -> bool:
+    """Return whether the API server, or a gateway in front of it, turned the request away with HTTP 429.
+
+    An API server that is overloaded or shutting down sends plain text with ``Retry-After``, not a Status.
+    """
+    return response.status == 429 and (
+        "Retry-After" in response.headers or parse_status_object(response.body) is not None
+    )
+
+
+def choose_retry_delay_seconds(response: HttpResponse, remaining_seconds: float) -> float:
+    """Return how long to wait before the next attempt, from ``Retry-After``; 0 if the response has none.
+
+    A throttled request waits as long as the server asks, if the timeout leaves time for an attempt after
+    that. Any other request waits only briefly, because another API server replica may respond at once.
+    """
+    requested = parse_non_negative_int(response.headers.get("Retry-After")) or 0
+    if response.status == 429 and requested + SHORT_RETRY_DELAY_SECONDS <= remaining_seconds:
+        return requested
+    return min(requested, SHORT_RETRY_DELAY_SECONDS, remaining_seconds / 2)
+
+
+def encode_request_body(body: Object) -> bytes:
+    """Encode an object as JSON that is also valid YAML, which is how a server-side apply is parsed.
+
+    YAML rejects the surrogate pairs with which JSON escapes an emoji, so such characters stay as UTF-8. All
+    others are escaped, because YAML treats some of them as line breaks or forbids them.
+    """
+    text = json.dumps(body, ensure_ascii=False)
+    return _ESCAPED_CHARACTER_PATTERN.sub(lambda match: f"\\u{ord(match[0]):04x}", text).encode()
 
 
 def get_max_attempts(response: HttpResponse, is_idempotent: bool, is_proxied: bool) -> int:
@@ -208,6 +239,8 @@ def get_max_attempts(response: HttpResponse, is_idempotent: bool, is_proxied: bo
     :param is_idempotent: sending the request twice is harmless.
     :param is_proxied: the request was proxied to a member. A response from the member itself is final.
     """
+    if is_throttled(response):
+        return MAX_ATTEMPTS
     if is_proxied:
         status = parse_status_object(response.body)
         if status is None:
@@ -216,7 +249,7 @@ def get_max_attempts(response: HttpResponse, is_idempotent: bool, is_proxied: bo
                 if response.status in GATEWAY_ERROR_STATUSES and not _is_json(response.body)
                 else 1
             )
-        if response.status != 429 and response.status < 500:
+        if response.status < 500:
             return 1
         # The API server may have reused a stale connection to the pod, so one retry is worthwhile.
         may_be_stale = "error trying to reach service" in str(status.get("message"))
@@ -257,7 +290,11 @@ def build_api_error(response: HttpResponse, action: str, host: str) -> PcError:
         return _build_conflict_error(status, message)
     if SCHEMA_MISMATCH_MESSAGE in server_message:
         return InvalidObject(message, "Correct the name or type of the field named at the end of the error.")
-    if 400 <= response.status < 500 and response.status != 429:
+    if response.status == 429:
+        return Unreachable(message, THROTTLED_HINT)
+    if response.status == 410:  # the list changed too much between two pages
+        return Unreachable(message, "Run the playbook again.")
+    if 400 <= response.status < 500:
         return InvalidObject(message)
     return (
         ApiServerFailing(message) if BACKEND_FAILURE_PATTERN.search(server_message) else Unreachable(message)

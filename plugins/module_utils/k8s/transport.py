@@ -10,9 +10,10 @@ import random
 import threading
 import time
 import typing as t
+import zlib
 
 from ..errors import PcError, Unauthorized
-from . import auth, credential_expiry, rest
+from . import auth, credential_expiry, credentials, rest
 from .connections import Connection, open_connection
 from .rest import HttpResponse
 
@@ -70,25 +71,21 @@ class Transport:
         self._last_reauthentication_at = float("-inf")
         self._previously_allowed_requests: set[tuple[str, str]] = set()  # (method, path)
         self._connection = open_connection(options)
-        self._authentication_error = self._connection.credential_plugin_error
-        self.host = self._connection.host
+        self._authentication_error = self._connection.settings.missing_credentials
+        self.host = self._connection.settings.host
 
     def diagnose_rejected_credentials(self) -> str:
         """Return the likely reason why the API server rejected the credentials, and what to do about it."""
-        if diagnosis := auth.diagnose_kubeconfig(self._options, os.environ):
-            return " ".join(diagnosis)
-        cause = (
-            self._authentication_error
-            or self._describe_expired_credentials()
-            or rest.CREDENTIALS_REJECTED_MESSAGE
-        )
+        if self._authentication_error:
+            return self._authentication_error
+        cause = self._describe_expired_credentials() or rest.CREDENTIALS_REJECTED_MESSAGE
         return (
             f"{cause} {auth.format_rejected_token_hint(self._options, os.environ) or rest.LOG_IN_AGAIN_HINT}"
         )
 
     def _describe_expired_credentials(self) -> str:
         return credential_expiry.describe_expired_credentials(
-            self._connection.client_cert, self._connection.bearer_token, time.time()
+            self._connection.client_cert, self._connection.settings.token, time.time()
         )
 
     def describe_expiring_credentials(self) -> str:
@@ -99,9 +96,9 @@ class Transport:
         connection = self._connection
         return (
             ""
-            if connection.is_auto_renewed
+            if connection.settings.is_auto_renewed
             else credential_expiry.describe_expiring_credentials(
-                connection.client_cert, connection.bearer_token, time.time()
+                connection.client_cert, connection.settings.token, time.time()
             )
         )
 
@@ -119,19 +116,19 @@ class Transport:
             try:
                 renewed = open_connection(self._options)
             except PcError as exc:
-                self._authentication_error = str(exc)
+                self._authentication_error = exc.full_message
                 if isinstance(exc, Unauthorized):  # the credential plugin timed out, so do not run it again
                     self._last_reauthentication_at = float("inf")
                 return False
-            self._authentication_error = renewed.credential_plugin_error
+            self._authentication_error = renewed.settings.missing_credentials
             # Ignore credentials that are missing or only partly written. Also ignore a kubeconfig that now
             # points to a different cluster.
-            has_no_credentials = not (renewed.bearer_token or renewed.client_cert)
+            has_no_credentials = not (renewed.settings.token or renewed.client_cert)
             if (
                 has_no_credentials
-                or renewed.credential_plugin_error
+                or renewed.settings.missing_credentials
                 or renewed.credential_identity == rejected.credential_identity
-                or renewed.host != rejected.host
+                or renewed.settings.host != rejected.settings.host
             ):
                 return False
             self._connection = renewed
@@ -170,7 +167,7 @@ class Transport:
                     method, path, data, headers, remaining_seconds, max_bytes, is_idempotent=is_idempotent
                 )
                 max_attempts = rest.get_max_attempts(response, is_idempotent, is_proxied)
-                retry_after_seconds = rest.read_retry_after_seconds(response)
+                retry_after_seconds = rest.choose_retry_delay_seconds(response, deadline - time.monotonic())
                 # Never retry a write after its deadline: another run may own the Lease by then.
                 denial_deadline = (
                     start + ACCESS_DENIED_RETRY_SECONDS
@@ -191,6 +188,31 @@ class Transport:
                 raise failure
             return response
 
+    def send_until_admitted(
+        self,
+        method: str,
+        path: str,
+        data: bytes | None,
+        headers: t.Mapping[str, str],
+        timeout_seconds: float,
+        max_bytes: int,
+        sink: t.Callable[[bytes], None] | None,
+    ) -> HttpResponse:
+        """Send a read like ``send_once``, but repeat it while the API server throttles it with HTTP 429."""
+        deadline = time.monotonic() + timeout_seconds
+        attempt = 0
+        while True:
+            attempt += 1
+            remaining_seconds = max(0.01, deadline - time.monotonic())
+            response = self.send_once(
+                method, path, data, headers, remaining_seconds, max_bytes, sink, is_idempotent=True
+            )
+            if not rest.is_throttled(response) or attempt == rest.MAX_ATTEMPTS:
+                return response
+            delay_seconds = rest.choose_retry_delay_seconds(response, deadline - time.monotonic())
+            if not _sleep_before_retry(attempt, deadline, delay_seconds):
+                return response
+
     def _wait_if_denial_is_transient(
         self, request_key: tuple[str, str], response: HttpResponse, deadline: float
     ) -> bool:
@@ -208,7 +230,7 @@ class Transport:
 
         has_expired = (
             response.status == 401
-            and not self._connection.is_auto_renewed
+            and not self._connection.settings.is_auto_renewed
             and self._describe_expired_credentials()
         )
         if has_expired or time.monotonic() + ACCESS_DENIED_PAUSE_SECONDS >= deadline:
@@ -276,11 +298,11 @@ class Transport:
         deadline = time.monotonic() + timeout_seconds
         has_slot = self._request_slots.acquire(timeout=min(REQUEST_SLOT_WAIT_SECONDS, timeout_seconds))
         try:
-            response = connection.pool.request(
+            response = connection.pool.urlopen(
                 method,
                 self.host + path,
                 body=data,
-                headers={**connection.headers, **headers},
+                headers=connection.build_headers(headers),
                 timeout=urllib3.Timeout(connect=min(3.0, timeout_seconds), total=timeout_seconds),
                 retries=False,
                 redirect=False,
@@ -291,9 +313,14 @@ class Transport:
                 upgraded.stream = response
                 return upgraded
             body = _read_body(response, max_bytes, deadline, sink if response.status == 200 else None)
+            if "Accept-Encoding" in headers and response.headers.get("Content-Encoding") == "gzip":
+                body = _decompress(body, max_bytes)
+            if response.status >= 300:  # a gateway's error page may quote the request's headers
+                text = credentials.hide_secrets(body.decode(errors="surrogateescape"))
+                body = text.encode(errors="surrogateescape")
             return HttpResponse(response.status, response.headers, body)
         except urllib3.exceptions.HTTPError as exc:
-            message = rest.format_urllib3_error(exc)
+            message = credentials.hide_secrets(rest.format_urllib3_error(exc))
             never_sent = isinstance(exc, urllib3.exceptions.NewConnectionError)
             is_certificate_error = isinstance(exc, urllib3.exceptions.SSLError) and rest.is_certificate_error(
                 message
@@ -311,12 +338,21 @@ def _sleep_before_retry(attempt: int, deadline: float, retry_after_seconds: floa
     """
     now = time.monotonic()
     backoff_seconds = min(0.2, 0.02 * 2**attempt) * random.uniform(0.5, 1.0)
-    # Retry-After may use at most half of the remaining time, so that it does not prevent another attempt.
-    pause_seconds = max(backoff_seconds, min(retry_after_seconds, (deadline - now) / 2))
+    pause_seconds = max(backoff_seconds, retry_after_seconds)
     if now + pause_seconds >= deadline:
         return False
     time.sleep(pause_seconds)
     return time.monotonic() < deadline
+
+
+def _decompress(body: bytes, max_bytes: int) -> bytes:
+    """Return at most ``max_bytes`` of the content of a gzip body."""
+    if len(body) >= max_bytes:  # the body was cut off, and the caller must see that it was too large
+        return body
+    try:
+        return zlib.decompressobj(wbits=zlib.MAX_WBITS | 16).decompress(body, max_bytes)
+    except zlib.error as exc:
+        raise urllib3.exceptions.DecodeError(f"The compressed response is damaged: {exc}") from exc
 
 
 def _read_body(
@@ -327,8 +363,8 @@ def _read_body(
 ) -> bytes:
     """Read at most ``max_bytes`` of the body, and fail at ``deadline`` even if data is still arriving.
 
-    The result is empty if a ``sink`` receives the data. The body is never decompressed: the client does not
-    request compression, and one compressed megabyte can expand to a gigabyte.
+    The result is empty if a ``sink`` receives the data. The body is not decompressed here, because one
+    compressed megabyte can expand to a gigabyte.
     """
     read = getattr(
         response, "read1", response.read

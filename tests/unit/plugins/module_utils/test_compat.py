@@ -26,19 +26,30 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 
 from tests.messages import mentions
 
-COMPLEX_OPTIONS = {"kubeconfig": {"clusters": []}, "proxy": "http://p"}  # these options need kubernetes.core
+SERVER = {"host": "https://api.invalid", "api_key": "k"}  # opening a connection sends no request
+PLUGIN_KUBECONFIG = {
+    "current-context": "c",
+    "contexts": [{"name": "c", "context": {"cluster": "c", "user": "u"}}],
+    "clusters": [{"name": "c", "cluster": {"server": SERVER["host"]}}],
+    "users": [{"name": "u", "user": {"exec": {"command": "true"}}}],
+}
 
 # the module that cannot be imported, a call that needs it, the command that installs it
 CASES: list[tuple[str, t.Callable[[], t.Any], str]] = [
     (
         "kubernetes",
-        lambda: connections.connect_with_kubernetes_core(COMPLEX_OPTIONS),
+        lambda: connections.open_connection({"kubeconfig": PLUGIN_KUBECONFIG}),
         "PYTHON -m pip install kubernetes",
     ),
     (
         "ansible_collections.kubernetes.core.plugins.module_utils.k8s",
-        lambda: connections.connect_with_kubernetes_core(COMPLEX_OPTIONS),
+        lambda: connections.open_connection({"kubeconfig": PLUGIN_KUBECONFIG}),
         "ansible-galaxy collection install kubernetes.core",
+    ),
+    (
+        "socks",
+        lambda: connections.open_connection({**SERVER, "proxy": "socks5://proxy.invalid"}),
+        "PYTHON -m pip install PySocks",
     ),
     (
         "jmespath",

@@ -1,12 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Connection settings reach oc or kubectl in a file or as non-secret flags, or they are rejected."""
+"""Connection settings reach oc or kubectl in a private file, or they are rejected."""
 
 from __future__ import annotations
 
 import json
 import pathlib
 import stat
+import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
@@ -15,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Unreachable,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credentials
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.auth import ConnectionSettings
 
 from tests.messages import mentions
@@ -29,50 +31,37 @@ CONFIG = {
 }
 
 
+def read_provided_kubeconfig(options: dict[str, t.Any], env: dict[str, str]) -> dict[str, t.Any]:
+    """Return the fields of the cluster and of the user that the CLI is given."""
+    with oc.provide_kubeconfig(options, {**EMPTY_ENV, **env}) as path:
+        config = json.loads(pathlib.Path(path).read_text())
+    return {**config["clusters"][0]["cluster"], **config["users"][0]["user"]}
+
+
 def test_a_token_is_passed_in_a_private_temporary_file() -> None:
-    with oc.prepare_connection_flags(HOST, EMPTY_ENV) as connection:
-        path = pathlib.Path(str(connection.kubeconfig))
-        assert connection.flags == [] and stat.S_IMODE(path.stat().st_mode) == 0o600
+    with oc.provide_kubeconfig(HOST, EMPTY_ENV) as name:
+        path = pathlib.Path(name)
+        assert stat.S_IMODE(path.stat().st_mode) == 0o600
         assert json.loads(path.read_text())["users"][0]["user"] == {"token": "t0ken-of-mine"}
     assert not path.exists() and not path.parent.exists()
+    assert "t0ken-of-mine" in credentials.list_used_secrets()
 
 
-def test_a_kubeconfig_with_exec_credentials_is_passed_by_path(tmp_path: pathlib.Path) -> None:
-    own = tmp_path / "config"
-    own.write_text(json.dumps(CONFIG))
-    with oc.prepare_connection_flags({"kubeconfig": str(own), "context": "Here"}, EMPTY_ENV) as connection:
-        assert connection == (str(own), ["--context=Here"])
-    with oc.prepare_connection_flags({}, {**EMPTY_ENV, "K8S_AUTH_KUBECONFIG": str(own)}) as connection:
-        assert connection == (str(own), [])
-
-
-def test_a_kubeconfig_given_as_a_dictionary_is_handed_over_as_it_is() -> None:
-    with oc.prepare_connection_flags({"kubeconfig": CONFIG}, EMPTY_ENV) as connection:
-        assert json.loads(pathlib.Path(str(connection.kubeconfig)).read_text()) == CONFIG
-
-
-def test_without_options_the_cli_uses_its_default_kubeconfig(tmp_path: pathlib.Path) -> None:
-    with oc.prepare_connection_flags({}, {**EMPTY_ENV, "KUBECONFIG": str(tmp_path / "none")}) as connection:
-        assert connection == (None, [])
+def test_a_credential_plugin_is_left_to_the_cli() -> None:
+    fields = read_provided_kubeconfig({"kubeconfig": CONFIG, "host": "https://other"}, {})
+    assert (fields["server"], fields["exec"]) == ("https://other", {"command": "login"})
 
 
 def test_impersonation_and_proxies_of_the_environment() -> None:
-    env = {**EMPTY_ENV, "HTTPS_PROXY": "http://p", "K8S_AUTH_IMPERSONATE_GROUPS": "a,b"}
-    with oc.prepare_connection_flags({**HOST, "impersonate_user": "eve"}, env) as connection:
-        assert connection.kubeconfig and connection.flags == ["--as=eve", "--as-group=a", "--as-group=b"]
+    env = {"HTTPS_PROXY": "http://p", "K8S_AUTH_IMPERSONATE_GROUPS": "a,b"}
+    fields = read_provided_kubeconfig({**HOST, "impersonate_user": "eve"}, env)
+    assert (fields["as"], fields["as-groups"], fields["proxy-url"]) == ("eve", ["a", "b"], "http://p")
 
 
-REFUSED = [
-    ("a user name", {**HOST, "username": "u"}, {}),
-    ("a proxy in the environment", HOST, {"K8S_AUTH_PROXY": "http://p"}),
-    ("a host with a kubeconfig that uses exec", {"kubeconfig": CONFIG, "host": "https://other"}, {}),
-]
-
-
-@pytest.mark.parametrize("options, env", [r[1:] for r in REFUSED], ids=[r[0] for r in REFUSED])
-def test_a_setting_that_cannot_be_passed_is_rejected(options: dict[str, str], env: dict[str, str]) -> None:
-    with pytest.raises(BadInput), oc.prepare_connection_flags(options, {**EMPTY_ENV, **env}):
-        pass
+@pytest.mark.parametrize("option", [{"no_proxy": "api"}, {"proxy_headers": {"user_agent": "me"}}])
+def test_a_setting_that_cannot_be_passed_is_rejected(option: dict[str, t.Any]) -> None:
+    with pytest.raises(BadInput):
+        read_provided_kubeconfig({**HOST, **option}, {})
 
 
 def test_certificates_by_content_and_by_path() -> None:
@@ -94,13 +83,6 @@ def test_the_ca_is_omitted_when_verification_is_off() -> None:
     assert cluster == {"server": "https://api", "insecure-skip-tls-verify": True}
 
 
-def test_the_connections_own_secrets_are_known() -> None:
-    assert "t0ken-of-mine" in oc.find_connection_secrets(HOST, EMPTY_ENV)
-    assert "t0ken-of-mine" in oc.find_connection_secrets(
-        {"host": "https://api"}, {**EMPTY_ENV, "K8S_AUTH_API_KEY": "t0ken-of-mine"}
-    )
-
-
 def test_oc_is_preferred_to_kubectl_and_a_missing_binary_is_reported(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -119,12 +101,12 @@ def build_fake_client(folder: pathlib.Path, text: str) -> oc.CliClient:
     path = folder / "kubectl"
     path.write_text(f"#!/bin/sh\n{text}\n")
     path.chmod(0o755)
-    return oc.CliClient(str(path), oc.ConnectionFlags("/k", ["--as=eve"]), "ns", 1)
+    return oc.CliClient(str(path), "/k", "ns", 1)
 
 
 def test_the_command_line_has_the_kubeconfig_namespace_and_flags(tmp_path: pathlib.Path) -> None:
     output = build_fake_client(tmp_path, 'echo "$@"').run_command("logs", "pod/a")
-    assert output.split() == ["logs", "--kubeconfig=/k", "--namespace=ns", "pod/a", "--as=eve"]
+    assert output.split() == ["logs", "--kubeconfig=/k", "--namespace=ns", "pod/a"]
 
 
 ANSWERS = [

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plain connection is read here as kubernetes.core would read it; all else is left to kubernetes.core."""
+"""The connection options and K8S_AUTH variables mean what they mean in kubernetes.core."""
 
 from __future__ import annotations
 
@@ -8,23 +8,23 @@ import base64
 import copy
 import os
 import pathlib
-import ssl
 import typing as t
 
 import kubernetes
 import pytest
 import yaml
 from ansible_collections.kubernetes.core.plugins.module_utils import args_common
+from ansible_collections.kubernetes.core.plugins.module_utils.k8s import client as core
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import (
     auth,
-    connections,
+    proxies,
 )
 
 Map = dict[str, t.Any]
 
 
 def data(text: str) -> str:
-    return base64.b64encode(text.encode()).decode()
+    return base64.b64encode(f"-----BEGIN {text}".encode()).decode()
 
 
 KUBECONFIG: Map = {
@@ -61,13 +61,12 @@ KUBECONFIG: Map = {
                 "client-certificate-data": data("CERT"),
                 "client-key": "pki/key",
                 "token": "t",
-                "tokenFile": "pki/token",
             },
         },
         {"name": "plain", "user": {"client-certificate": "pki/cert", "client-key": "pki/key", "token": "t"}},
     ],
 }
-FILES = {"ca": "CA", "cert": "CERT", "key": "KEY", "token": "from a file"}
+FILES = {"ca": "-----BEGIN CA", "cert": "-----BEGIN CERT", "key": "-----BEGIN KEY", "token": "from a file"}
 
 # options, environment; HERE is the folder of the kubeconfig
 PLAIN: list[tuple[Map, Map]] = [
@@ -78,6 +77,9 @@ PLAIN: list[tuple[Map, Map]] = [
     ({}, {"K8S_AUTH_KUBECONFIG": "HERE/config"}),
     ({}, {"K8S_AUTH_KUBECONFIG": "HERE/config", "K8S_AUTH_CONTEXT": "token", "KUBECONFIG": "HERE/gone"}),
     ({}, {"KUBECONFIG": "HERE/config"}),
+    ({}, {"KUBECONFIG": "HERE/config:HERE/gone"}),
+    ({"kubeconfig": ""}, {"K8S_AUTH_KUBECONFIG": "HERE/gone", "KUBECONFIG": "HERE/config"}),
+    ({"kubeconfig": KUBECONFIG, "context": "token", "host": "https://h"}, {}),
     ({"context": "token"}, {"KUBECONFIG": "HERE/config", "KUBERNETES_SERVICE_HOST": "1.2.3.4"}),
     ({"host": "https://h/", "api_key": "k"}, {}),
     (
@@ -158,7 +160,7 @@ def text(pem: str | bytes | None) -> str | None:
 
 
 @pytest.mark.parametrize("options, env", PLAIN)
-def test_both_ways_lead_to_the_same_place(
+def test_the_settings_equal_those_of_kubernetes_core(
     here: pathlib.Path, monkeypatch: pytest.MonkeyPatch, options: Map, env: Map
 ) -> None:
     options, env = at(here, options), at(here, env)
@@ -167,70 +169,64 @@ def test_both_ways_lead_to_the_same_place(
     monkeypatch.setattr(
         kubernetes.config.kube_config, "KUBE_CONFIG_DEFAULT_LOCATION", env.get("KUBECONFIG", "")
     )
-    mine, theirs = (
-        auth.read_basic_connection_settings(options, os.environ),
-        connections.connect_with_kubernetes_core(options),
-    )
-    assert mine is not None
-    pool = theirs.pool.connection_pool_kw
-    assert mine.host == theirs.host
-    assert ({"authorization": f"Bearer {mine.token}"} if mine.token else {}) == theirs.headers
-    assert mine.verify == (pool["cert_reqs"] == ssl.CERT_REQUIRED)
-    assert mine.tls_server_name == pool.get("server_hostname")
-    # Where none is named, an older client takes a bundle of its own, and a newer one the system's, as we do.
-    authority = None if str(pool["ca_certs"]).endswith("certifi/cacert.pem") else pool["ca_certs"]
-    assert [text(p) for p in (mine.ca, mine.cert, mine.key)] == [
-        text(p) for p in (authority, pool["cert_file"], pool["key_file"])
+    ours = auth.read_connection_settings(options, os.environ)
+    theirs = core._create_configuration(core._create_auth_spec(None, **options))
+    assert (ours.host, ours.verify) == (theirs.host, theirs.verify_ssl)
+    assert ([f"Bearer {ours.token}"] if ours.token else []) == list(theirs.api_key.values())
+    assert ours.tls_server_name == (theirs.tls_server_name or "")
+    assert [text(pem) for pem in (ours.ca, ours.cert, ours.key)] == [
+        text(pem) for pem in (theirs.ssl_ca_cert, theirs.cert_file, theirs.key_file)
     ]
 
 
-def changed(**fields: t.Any) -> Map:
-    """The kubeconfig with more in its current cluster or user."""
+def test_variables_from_a_windows_file_lose_their_carriage_returns() -> None:
+    values = {"HOST": "https://h", "API_KEY": "k", "VERIFY_SSL": "False", "IMPERSONATE_USER": "eve"}
+    settings = auth.read_connection_settings({}, {f"K8S_AUTH_{name}": f"{v}\r" for name, v in values.items()})
+    assert (settings.host, settings.verify) == ("https://h", False)
+    assert settings.build_headers() == [("Impersonate-User", "eve"), ("Authorization", "Bearer k")]
+
+
+def test_a_templated_true_in_an_inline_kubeconfig_turns_verification_off() -> None:
     config = copy.deepcopy(KUBECONFIG)
-    for kind, more in fields.items():
-        config[f"{kind}s"][0][kind].update(more)
-    return config
+    config["clusters"][0]["cluster"]["insecure-skip-tls-verify"] = "True"
+    assert not auth.read_connection_settings({"kubeconfig": config}, {}).verify
 
 
-OTHER: list[tuple[Map, Map]] = [
-    *(
-        ({"kubeconfig": changed(user={name: "x"})}, {})
-        for name in ("exec", "auth-provider", "username", "password", "as", "as-groups", "unheard-of")
-    ),
-    *(({"kubeconfig": changed(cluster={name: "x"})}, {}) for name in ("proxy-url", "unheard-of")),
-    ({"kubeconfig": changed(cluster={"insecure-skip-tls-verify": "yes"})}, {}),
-    ({"kubeconfig": changed(cluster={"certificate-authority-data": "!"})}, {}),
-    ({"kubeconfig": changed(user={"token": ""})}, {}),
-    ({"kubeconfig": {**KUBECONFIG, "contexts": KUBECONFIG["contexts"] * 2}}, {}),
-    ({"kubeconfig": {}}, {}),
-    ({"kubeconfig": "HERE/pki/ca"}, {}),
-    ({"kubeconfig": "HERE/gone"}, {}),
-    ({"kubeconfig": KUBECONFIG, "context": "gone"}, {}),
-    ({"kubeconfig": KUBECONFIG, "context": "token", "host": "https://h"}, {}),
-    ({"kubeconfig": KUBECONFIG, "context": "token", "api_key": "k"}, {}),
-    ({"kubeconfig": KUBECONFIG, "context": "files"}, {}),
-    ({"kubeconfig": "HERE/config:HERE/config"}, {}),
-    ({}, {"KUBECONFIG": "HERE/config:HERE/config"}),
-    ({}, {"KUBECONFIG": "HERE/config", "KUBERNETES_SERVICE_HOST": "1.2.3.4"}),
-    *(
-        ({"kubeconfig": KUBECONFIG, name: "x"}, {})
-        for name in ("username", "password", "proxy", "no_proxy", "impersonate_user", "persist_config")
-    ),
-    *(
-        ({"kubeconfig": KUBECONFIG}, {f"K8S_AUTH_{name}": "x"})
-        for name in ("USERNAME", "PROXY", "PROXY_HEADERS_USER_AGENT", "IMPERSONATE_GROUPS")
-    ),
-    *(({"kubeconfig": KUBECONFIG}, {name: "http://p"}) for name in ("HTTPS_PROXY", "no_proxy", "all_proxy")),
-    ({"kubeconfig": KUBECONFIG}, {"K8S_AUTH_HOST": ""}),
-    ({"host": "https://h"}, {"K8S_AUTH_API_KEY": ""}),
+# The option proxy, the option no_proxy, the kubeconfig's proxy-url, the environment, the chosen proxy
+PROXIES: list[tuple[str, str, str, Map, str]] = [
+    ("", "", "", {}, ""),
+    ("", "", "", {"HTTP_PROXY": "http://env"}, ""),
+    ("", "", "", {"HTTPS_PROXY": "env:3128"}, "http://env:3128"),
+    ("", "", "", {"ALL_PROXY": "socks5://env"}, "socks5://env"),
+    ("", "", "http://file", {"https_proxy": "http://env", "NO_PROXY": "*"}, "http://file"),
+    ("http://option", "", "http://file", {}, "http://option"),
+    ("", "*", "http://file", {}, ""),
+    ("http://option", "", "", {"no_proxy": "*"}, ""),
 ]
 
 
-@pytest.mark.parametrize("options, env", OTHER)
-def test_what_is_not_plain_is_left_to_kubernetes_core(here: pathlib.Path, options: Map, env: Map) -> None:
-    assert (
-        auth.read_basic_connection_settings(at(here, options), {"HOME": str(here), **at(here, env)}) is None
-    )
+@pytest.mark.parametrize("option, no_proxy, of_kubeconfig, env, chosen", PROXIES)
+def test_which_proxy_is_chosen(option: str, no_proxy: str, of_kubeconfig: str, env: Map, chosen: str) -> None:
+    assert proxies.choose_proxy("https://api.corp.example", option, no_proxy, of_kubeconfig, env) == chosen
+
+
+@pytest.mark.parametrize(
+    "server, exceptions, is_direct",
+    [
+        ("https://api.corp.example", "other, .Corp.example", True),
+        ("https://api.corp.example", "*.corp.example", True),
+        ("https://api.corp.example", "api.corp.example:443", True),
+        ("https://api.corp.example:6443", "api.corp.example:443", False),
+        ("https://api.corp.example", "orp.example,,", False),
+        ("https://10.1.2.3:6443", "10.0.0.0/8", True),
+        ("https://10.1.2.3:6443", "10.1.2.3:6443", True),
+        ("https://10.1.2.3:6443", "10.2.0.0/16,::1", False),
+        ("https://[fd00::1]:6443", "fd00::/8", True),
+    ],
+)
+def test_no_proxy_covers_domains_ports_and_ranges(server: str, exceptions: str, is_direct: bool) -> None:
+    env = {"HTTPS_PROXY": "http://p", "NO_PROXY": exceptions}
+    assert proxies.choose_proxy(server, "", "", "", env) == ("" if is_direct else "http://p")
 
 
 def test_the_secrets_of_a_kubeconfig_include_all_that_kubernetes_core_finds() -> None:

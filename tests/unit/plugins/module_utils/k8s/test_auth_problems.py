@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever is wrong with a way to a cluster is told in one line, with what to type, and without a secret."""
+"""Each problem with the connection settings is reported in one line, with a remedy and without a secret."""
 
 from __future__ import annotations
 
@@ -15,7 +15,6 @@ import ssl
 import threading
 import typing as t
 
-import kubernetes
 import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils import kubectl_commands
@@ -23,8 +22,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import (
     auth,
     client,
+    kubeconfig,
     rest,
-    transport,
 )
 
 from tests.messages import are_distinct, mentions
@@ -34,10 +33,13 @@ from .test_transport import answering, fails, read
 
 Map = dict[str, t.Any]
 SECRET = "s3cret-trout"
+RESERVED_SOCKET = socket.socket()  # bound but not listening, so its port refuses connections
+RESERVED_SOCKET.bind(("127.0.0.1", 0))
+CLOSED = f"https://127.0.0.1:{RESERVED_SOCKET.getsockname()[1]}"
 GOOD: Map = {
     "current-context": "here",
     "contexts": [{"name": name, "context": {"cluster": "c", "user": "u"}} for name in ("here", "europe")],
-    "clusters": [{"name": "c", "cluster": {"server": "https://127.0.0.1:1"}}],
+    "clusters": [{"name": "c", "cluster": {"server": CLOSED}}],
     "users": [{"name": "u", "user": {"token": SECRET}}],
 }
 
@@ -63,8 +65,8 @@ def user(**fields: str) -> str:
 CASES: list[tuple[str, str | None, Map, str, str]] = [
     ("no file", None, {}, "FILE kubeconfig", "pc_kubeconfig=PATH"),
     ("an empty one", " \n", {}, "FILE", "pc_kubeconfig=PATH"),
-    ("not YAML", f"users:\n- token: {SECRET}\n  x: [", {}, "FILE YAML 3", "ANEW"),
-    ("not text", "\udcff", {}, "FILE", "ls -l FILE"),
+    ("not YAML", f"users:\n- token: {SECRET}\n  x: ]", {}, "FILE YAML 3", "ANEW"),
+    ("not text", "\udcff", {}, "FILE UTF-8", "UTF-8"),
     ("another YAML", "just words", {}, "FILE", "pc_kubeconfig=PATH"),
     ("no contexts", "kind: Pod", {}, "FILE contexts", "pc_kubeconfig=PATH"),
     (
@@ -102,6 +104,34 @@ CASES: list[tuple[str, str | None, Map, str, str]] = [
         "FILE client-certificate-data PEM",
         "ANEW",
     ),
+    (
+        "no base64",
+        user(**{"client-certificate-data": "%"}),
+        {},
+        "FILE client-certificate-data base64",
+        "ANEW",
+    ),
+    ("no token file", user(tokenFile="gone"), {}, "HERE/gone FILE tokenFile", "ANEW"),
+    ("a token of two lines", user(token=f"{SECRET}\nmore"), {}, "FILE token", "line"),
+    ("two users of one name", but(users=GOOD["users"] * 2), {}, "FILE users u", "rename"),
+    ("users as a mapping", but(users={"u": SECRET}), {}, "FILE users", "ANEW"),
+    ("as-groups as a string", user(**{"as": "me", "as-groups": "a"}), {}, "FILE as-groups", "list"),
+    ("no server", but(clusters=[{"name": "c", "cluster": {}}]), {}, "URL", "K8S_AUTH_HOST"),
+    ("a bad proxy", but(), {"proxy": f"ftp://me:{SECRET}@p"}, "socks5", "K8S_AUTH_PROXY"),
+    (
+        "a quoted boolean",
+        but(clusters=[{"name": "c", "cluster": {"server": CLOSED, "insecure-skip-tls-verify": "false"}}]),
+        {},
+        "FILE insecure-skip-tls-verify",
+        "quotes",
+    ),
+    (
+        "JSON with tabs and an unknown context",
+        json.dumps(GOOD, indent="\t"),
+        {"context": "her"},
+        "FILE her",
+        "pc_context=here",
+    ),
 ]
 # What the client takes without a word, and a server then refuses.
 SILENT: list[tuple[str, Map, str]] = [
@@ -111,32 +141,31 @@ SILENT: list[tuple[str, Map, str]] = [
         {"users": [{"name": "u", "user": {"exec": EXEC}}]},
         "log-me-in-trout PATH",
     ),
-    (
-        "no base64",
-        {"users": [{"name": "u", "user": {"client-certificate-data": "%"}}]},
-        "client-certificate-data base64",
-    ),
 ]
 
 
-OVERRULED: list[tuple[dict[str, t.Any], dict[str, str], bool]] = [
-    ({"context": "europe"}, {"K8S_AUTH_HOST": "https://asia"}, True),
-    ({"kubeconfig": {"contexts": []}}, {"K8S_AUTH_HOST": "https://asia"}, True),
-    ({"context": "europe", "host": "https://europe"}, {"K8S_AUTH_HOST": "https://asia"}, False),
-    ({"context": "europe"}, {"K8S_AUTH_HOST": "", "K8S_AUTH_CONTEXT": "asia"}, False),
-    ({"context": None, "kubeconfig": None}, {"K8S_AUTH_HOST": "https://asia"}, False),
+ASIA = {"K8S_AUTH_HOST": "https://asia", "K8S_AUTH_API_KEY": "k"}
+# The options, the environment, and the server that is chosen; empty if the settings are rejected.
+OVERRULED: list[tuple[Map, dict[str, str], str]] = [
+    ({"context": "europe"}, ASIA, ""),
+    ({"kubeconfig": {"contexts": []}}, ASIA, ""),
+    ({"context": "europe", "host": "https://europe"}, ASIA, "https://europe"),
+    ({"context": None, "kubeconfig": None}, ASIA, "https://asia"),
+    ({"kubeconfig": GOOD, "context": "europe"}, {"K8S_AUTH_CONTEXT": "asia"}, CLOSED),
+    ({"kubeconfig": GOOD}, {"K8S_AUTH_HOST": ""}, ""),
+    ({"kubeconfig": GOOD, "context": ""}, {}, ""),
 ]
 
 
-@pytest.mark.parametrize("options, env, refused", OVERRULED)
-def test_no_cluster_of_the_environment_is_taken_for_the_one_that_was_named(
-    monkeypatch: pytest.MonkeyPatch, options: dict[str, t.Any], env: dict[str, str], refused: bool
+@pytest.mark.parametrize("options, env, server", OVERRULED)
+def test_another_cluster_is_never_taken_for_the_one_that_was_named(
+    options: Map, env: dict[str, str], server: str
 ) -> None:
-    assert bool(auth.find_option_overridden_by_env(options, env)) is refused
-    if refused:
-        monkeypatch.setattr("os.environ", env)
-        with pytest.raises(BadInput, match="K8S_AUTH_HOST"):
-            transport.Transport(options, 1)
+    if server:
+        assert auth.read_connection_settings(options, env).host == server
+    else:
+        with pytest.raises(BadInput):
+            auth.read_connection_settings(options, env)
 
 
 @pytest.fixture(autouse=True)
@@ -145,9 +174,6 @@ def bare(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
         if name.startswith(("K8S_AUTH_", "KUBE")) or name.lower().endswith("_proxy"):
             monkeypatch.delenv(name)
     monkeypatch.setenv("HOME", str(tmp_path))
-    # The client reads both once, when it is imported.
-    monkeypatch.setattr(kubernetes.config.kube_config, "KUBE_CONFIG_DEFAULT_LOCATION", "~/.kube/config")
-    monkeypatch.setattr(kubernetes.client.Configuration, "_default", None)
 
 
 def told(options: Map) -> PcError:
@@ -169,7 +195,7 @@ def test_a_kubeconfig_that_cannot_be_used(
         [
             fact.replace("FILE", str(path))
             .replace("HERE", str(tmp_path))
-            .replace("ANEW", auth.REFETCH_KUBECONFIG_HINT)
+            .replace("ANEW", kubeconfig.REFETCH_KUBECONFIG_HINT)
             for fact in facts.split()
         ]
         for facts in (problem, hint)
@@ -212,7 +238,7 @@ def test_who_has_named_the_file_is_told(
 ) -> None:
     if variable:
         monkeypatch.setenv(variable, str(tmp_path / "gone"))
-    assert mentions(" ".join(auth.diagnose_kubeconfig({}, os.environ) or ()), words)
+    assert mentions(told({}), words)
 
 
 def test_a_folder_is_no_kubeconfig(tmp_path: pathlib.Path) -> None:
@@ -222,20 +248,8 @@ def test_a_folder_is_no_kubeconfig(tmp_path: pathlib.Path) -> None:
 def test_one_of_several_files_that_is_not_yaml_is_named(tmp_path: pathlib.Path) -> None:
     (tmp_path / "a").write_text(but())
     (tmp_path / "b").write_text(f"{SECRET}: [")
-    message, _hint = auth.diagnose_kubeconfig(
-        {}, {"KUBECONFIG": f"{tmp_path}/gone:{tmp_path}/a:{tmp_path}/b"}
-    )
-    assert mentions(message, tmp_path / "b", "YAML", 1) and not mentions(message, tmp_path / "a")
-
-
-def test_what_is_right_is_another_ones_fault(tmp_path: pathlib.Path) -> None:
-    (tmp_path / "config").write_text(but())
-    for options in (
-        {"kubeconfig": str(tmp_path / "config")},
-        {"kubeconfig": GOOD, "context": "europe"},
-        {"host": "https://h", "api_key": "k"},
-    ):
-        assert auth.diagnose_kubeconfig(options, {}) is None
+    error = told({"kubeconfig": f"{tmp_path}/gone:{tmp_path}/a:{tmp_path}/b"})
+    assert mentions(error, tmp_path / "b", "YAML") and not mentions(error, tmp_path / "a")
 
 
 CALLS: list[tuple[Map, dict[str, str], str]] = [
@@ -245,7 +259,7 @@ CALLS: list[tuple[Map, dict[str, str], str]] = [
     ({"kubeconfig": "/a/kc", "context": "eu"}, {}, " --kubeconfig=/a/kc --context=eu"),
     ({}, {"K8S_AUTH_KUBECONFIG": "/a/kc"}, " --kubeconfig=/a/kc"),
     ({"host": "https://h", "api_key": SECRET}, {}, " --server=https://h"),
-    ({"kubeconfig": GOOD, "context": "europe"}, {}, " --server=https://127.0.0.1:1"),
+    ({"kubeconfig": GOOD, "context": "europe"}, {}, f" --server={CLOSED}"),
 ]
 
 
@@ -256,9 +270,18 @@ def test_how_a_person_calls_kubectl_for_the_same_cluster(
     assert kubectl_commands.build_kubectl_prefix(options, env) == f"kubectl{words}"
 
 
-def test_a_server_that_is_not_there() -> None:
-    error = told({"host": "https://127.0.0.1:1", "api_key": "k"})
-    assert "refused" in str(error) and "curl -k -m 5 https://127.0.0.1:1/version" in error.hint
+def test_kubectl_gets_several_files_through_its_environment() -> None:
+    prefix = kubectl_commands.build_kubectl_prefix({"kubeconfig": "/a:/b", "context": "eu"}, {})
+    assert prefix == "env KUBECONFIG=/a:/b kubectl --context=eu"
+
+
+def test_a_server_that_is_not_there(monkeypatch: pytest.MonkeyPatch) -> None:
+    def fail_to_resolve(*_arguments: object) -> None:
+        raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
+
+    error = told({"host": CLOSED, "api_key": "k"})
+    assert "refused" in str(error) and f"curl -k -m 5 {CLOSED}/version" in error.hint
+    monkeypatch.setattr(socket, "getaddrinfo", fail_to_resolve)
     assert (
         told({"host": "https://nowhere.invalid", "api_key": "k"}).hint
         == rest.HINT_BY_CONNECTION_ERROR["Failed to resolve"]
@@ -347,10 +370,10 @@ def test_an_expired_token_is_told_by_its_end() -> None:
 
 
 def test_a_host_and_nothing_to_log_in_with(tmp_path: pathlib.Path) -> None:
-    assert mentions(told({"host": "https://127.0.0.1:1"}).full_message, "host", "K8S_AUTH_API_KEY")
+    assert mentions(told({"host": CLOSED}).full_message, "host", "K8S_AUTH_API_KEY")
     (tmp_path / ".kube").mkdir()
     (tmp_path / ".kube/config").write_text(but())
-    assert auth.diagnose_kubeconfig({"host": "https://127.0.0.1:1"}, os.environ) is None
+    assert auth.read_connection_settings({"host": CLOSED}, os.environ).token == SECRET
 
 
 def test_every_way_out_is_one_line() -> None:

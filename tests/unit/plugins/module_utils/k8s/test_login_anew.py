@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Unauthorized,
     Unreachable,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credentials, rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credential_plugins, rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 from tests.messages import mentions
@@ -184,9 +184,9 @@ def test_the_end_is_told_where_nobody_brings_another(
 def test_a_program_that_waits_for_a_person_is_not_waited_for(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(credentials, "CREDENTIAL_PLUGIN_TIMEOUT_SECONDS", 0.3)
+    monkeypatch.setattr(credential_plugins, "CREDENTIAL_PLUGIN_TIMEOUT_SECONDS", 0.3)
     user = by_program(tmp_path)
     user["exec"]["args"] = ["-c", "import time; time.sleep(5)"]
     with pytest.raises(Unauthorized) as caught:
         Kube(kubeconfig(tmp_path, "https://127.0.0.1:1", user), 2)
-    assert mentions(caught.value, f"{credentials.CREDENTIAL_PLUGIN_TIMEOUT_SECONDS:.0f} s")
+    assert mentions(caught.value, f"{credential_plugins.CREDENTIAL_PLUGIN_TIMEOUT_SECONDS:.0f} s")

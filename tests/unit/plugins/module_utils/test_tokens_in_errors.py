@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""No failure of a module shows the connection's token, whoever puts the token into the error."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import typing as t
+from http.server import BaseHTTPRequestHandler
+
+import pytest
+from ansible.module_utils.testing import patch_module_args
+from ansible_collections.robustmq.placement_center.plugins.module_utils import module
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credentials
+
+from .k8s.test_login_anew import by_file, by_kubeconfig, by_program, kubeconfig
+from .k8s.test_transport import answering, ask, fails, read
+
+TOKEN = "trout0123456789"  # matches none of the patterns by which the redactor recognises a secret
+Work = t.Callable[[ModuleContext], t.Any]
+
+
+def echo_in_status(request: BaseHTTPRequestHandler) -> None:
+    fails(400, f"no idea what {request.headers['Authorization'].split()[1]} is")(request)
+
+
+def echo_instead_of_http(request: BaseHTTPRequestHandler) -> None:
+    request.wfile.write(f"{TOKEN}\r\n".encode())
+    request.close_connection = True
+
+
+def crash(ctx: ModuleContext) -> None:
+    assert ctx.kube.host
+    try:
+        raise KeyError(TOKEN)
+    except KeyError as exc:
+        raise ValueError(f"Invalid header value {f'{TOKEN}{chr(13)}'.encode()!r}") from exc
+
+
+@pytest.fixture(autouse=True)
+def _forget_secrets(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(credentials, "_used_secrets", set())
+
+
+def run_failing_module(capsys: pytest.CaptureFixture[str], work: Work, **options: t.Any) -> dict[str, t.Any]:
+    with patch_module_args(options), pytest.raises(SystemExit):
+        module.run(work, {})
+    output = capsys.readouterr()
+    assert "trout" not in output.out + output.err
+    result: dict[str, t.Any] = json.loads(output.out)
+    return result
+
+
+@pytest.mark.parametrize("user", [by_file, by_kubeconfig, by_program])
+def test_an_unexpected_exception_has_a_reason_code_and_a_traceback_but_no_token(
+    capsys: pytest.CaptureFixture[str],
+    monkeypatch: pytest.MonkeyPatch,
+    tmp_path: pathlib.Path,
+    user: t.Callable[[pathlib.Path], t.Any],
+) -> None:
+    fail_json = module.Module.fail_json  # Ansible drops the traceback unless it is asked to show it
+    monkeypatch.setattr(
+        module.Module,
+        "fail_json",
+        lambda self, **result: fail_json(self, **result, shown=result["exception"]),
+    )
+    (tmp_path / "token").write_text(f"{TOKEN}\n")
+    with answering(echo_in_status) as server:
+        result = run_failing_module(capsys, crash, **kubeconfig(tmp_path, server.host, user(tmp_path)))
+    assert result["reason"] == "internal" and "ValueError" in result["msg"]
+    assert "KeyError" in result["shown"]
+
+
+@pytest.mark.parametrize("token", [f"{TOKEN}\nmore", f"{TOKEN}\u2026", f"{TOKEN}\x01"])
+def test_a_token_that_cannot_be_sent_is_rejected_without_its_value(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, token: str
+) -> None:
+    with answering(echo_in_status) as server:
+        monkeypatch.setenv("K8S_AUTH_API_KEY", token)
+        result = run_failing_module(capsys, lambda ctx: read(ctx.kube), host=server.host)
+    assert result["reason"] == "bad_input" and "K8S_AUTH_API_KEY" in result["msg"]
+
+
+@pytest.mark.parametrize("answer", [echo_in_status, echo_instead_of_http])
+@pytest.mark.parametrize("act", [read, ask])
+def test_a_token_that_a_gateway_echoes_is_gone_before_it_can_reach_a_receipt_or_an_event(
+    answer: t.Callable[[BaseHTTPRequestHandler], None], act: t.Callable[[t.Any], object]
+) -> None:
+    with answering(answer) as server, pytest.raises(PcError) as caught:
+        act(type(server)({"host": server.host, "api_key": TOKEN}))
+    assert "trout" not in caught.value.full_message and "redacted" in caught.value.full_message
