@@ -55,8 +55,8 @@ options:
     default: 30
 notes:
   - The module passes the connection settings to C(oc) or C(kubectl) in a temporary file that only the current
-    user can read. It cannot pass O(username), O(password), O(proxy), O(no_proxy) and O(proxy_headers) this
-    way, and rejects them. Put these settings in a kubeconfig instead.
+    user can read. It cannot pass O(no_proxy) and O(proxy_headers) this way, and rejects them. Use the
+    environment variable E(NO_PROXY), and put the proxy's credentials into its URL.
 """
 
 EXAMPLES = r"""

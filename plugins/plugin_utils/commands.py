@@ -148,7 +148,7 @@ def build_commands_from_hint(
     """
     positioned = []
     for literal in literals:
-        if literal.startswith("kubectl ") and literal in hint:
+        if literal.startswith(("kubectl ", "env KUBECONFIG=")) and literal in hint:
             if not SHELL_SYNTAX.search(SINGLE_QUOTED.sub("", literal)):
                 positioned.append((hint.index(literal), literal))
             hint = hint.replace(literal, "#" * len(literal))  # keeps the positions
