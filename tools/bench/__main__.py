@@ -21,7 +21,7 @@ import typing as t
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
-from tools.bench import all_volumes, backup, baseline, fleet, upgrade
+from tools.bench import all_volumes, backup, baseline, fleet, kubeconfig_reader, large_cluster, upgrade
 
 OPERATION_NAMESPACES = ("bench-update", "bench-gaps", "bench-backup", "bench-volumes")
 DEPLOY_NAMESPACES = ("bench-ours", "bench-kubectl", "bench-seven")
@@ -244,6 +244,8 @@ def main() -> None:
     results = [
         report_ratio("deploy", *measure_deploy_seconds(rounds), "kubectl apply and rollout status"),
         *benchmark_health_check(rounds),
+        *large_cluster.measure(DEPLOY_NAMESPACES[0], rounds),
+        *kubeconfig_reader.measure(rounds),
     ]
     benchmarks = (
         upgrade.benchmark_upgrade_cost,

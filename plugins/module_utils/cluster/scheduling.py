@@ -67,13 +67,30 @@ def list_schedulable_nodes(
         if matches_selector(node_selector, _get_labels(node))
         and _matches_node_affinity(node, required_affinity)
     ]
+    crowded = _find_nodes_barred_by_spread_rules(pod, eligible, peer_nodes)
     return [
         node["metadata"]["name"]
         for node in eligible
         if not explain_blocking_taint(node, pod)
         and can_mount_volume(node, volume)
-        and _satisfies_spread_rules(node, pod, eligible, peer_nodes)
+        and node["metadata"]["name"] not in crowded
     ]
+
+
+def build_node_label_selector(pod: Object, volume: Object | None) -> str:
+    """Return a label selector that matches at least every node that could run the pod with its volume."""
+    node_affinity = (pod["spec"].get("affinity") or {}).get("nodeAffinity") or {}
+    volume_affinity = (volume or {}).get("spec", {}).get("nodeAffinity") or {}
+    requirements = [f"{key}={value}" for key, value in (pod["spec"].get("nodeSelector") or {}).items()]
+    for required in (node_affinity.get(REQUIRED_AFFINITY_FIELD), volume_affinity.get("required")):
+        terms = (required or {}).get("nodeSelectorTerms") or ()
+        if len(terms) == 1:  # a label selector cannot say "or"
+            requirements += [
+                f"{expression['key']} in ({','.join(expression['values'])})"
+                for expression in terms[0].get("matchExpressions") or ()
+                if expression["operator"] == "In"
+            ]
+    return ",".join(requirements)
 
 
 def get_zone(node: Object) -> str:
@@ -86,10 +103,10 @@ def _get_labels(obj: Object) -> dict[str, str]:
     return labels
 
 
-def _satisfies_spread_rules(
-    node: Object, pod: Object, nodes: t.Iterable[Object], peer_nodes: t.Sequence[str]
-) -> bool:
-    """Return whether the pod's required anti-affinity and hard topology spread constraints allow the node."""
+def _find_nodes_barred_by_spread_rules(
+    pod: Object, nodes: t.Sequence[Object], peer_nodes: t.Sequence[str]
+) -> set[str]:
+    """Return the nodes that the pod's required anti-affinity or hard topology spread constraints exclude."""
     spec = pod["spec"]
     anti_affinity = (spec.get("affinity") or {}).get("podAntiAffinity") or {}
     constraints = spec.get("topologySpreadConstraints") or ()
@@ -97,16 +114,22 @@ def _satisfies_spread_rules(
         *(anti_affinity.get(REQUIRED_AFFINITY_FIELD) or ()),
         *(constraint for constraint in constraints if constraint["whenUnsatisfiable"] == "DoNotSchedule"),
     ]
+    barred = set()
     for rule in rules:
         if not matches_selector(rule.get("labelSelector"), _get_labels(pod)):  # the rule is about other pods
             continue
         domains = {other["metadata"]["name"]: _get_labels(other).get(rule["topologyKey"]) for other in nodes}
         peer_domains = [domains.get(name) for name in peer_nodes]
         counts = [peer_domains.count(domain) for domain in set(domains.values())]
-        min_count = min(counts) if "maxSkew" in rule and len(counts) >= rule.get("minDomains", 1) else 0
-        if peer_domains.count(domains[node["metadata"]["name"]]) + 1 - min_count > rule.get("maxSkew", 1):
-            return False
-    return True
+        min_count = (
+            min(counts, default=0) if "maxSkew" in rule and len(counts) >= rule.get("minDomains", 1) else 0
+        )
+        barred |= {
+            name
+            for name, domain in domains.items()
+            if peer_domains.count(domain) + 1 - min_count > rule.get("maxSkew", 1)
+        }
+    return barred
 
 
 def can_mount_volume(node: Object, volume: Object | None) -> bool:

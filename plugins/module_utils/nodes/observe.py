@@ -4,55 +4,67 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..aliases import Object
-from ..cluster import views
+from ..cluster import node_search, views
 from ..cluster.model import Observation, Reason
 from ..cluster.related_objects import get_value_unless_failed
-from ..errors import call_or_return_failure
+from ..errors import PcError, call_or_return_failure
 from ..k8s.client import Kube
-from . import network_policies
+from . import network_policies, outage
 from .drain import NodeLayout
 
 
 def try_list_nodes(kube: Kube) -> tuple[Object, ...] | None:
-    """Return all nodes, or None if the account is not allowed to list them or the list is too large.
-
-    On None, callers skip the check that needs the nodes.
-    """
-    listing = get_value_unless_failed(call_or_return_failure(Reason, kube.list_objects, "Node"))
-    return tuple(listing.items) if listing else None
+    """Return all nodes, or None if they cannot be listed. Callers then skip the check that needs them."""
+    nodes = get_value_unless_failed(call_or_return_failure(Reason, node_search.list_all_nodes, kube))
+    return None if nodes is None else tuple(nodes)
 
 
-def read_node_layout(kube: Kube, statefulset: Object, observation: Observation) -> NodeLayout:
-    """Read all nodes, and the pods and PersistentVolumes of a StatefulSet's members.
+def read_node_layout(
+    kube: Kube, statefulset: Object, observation: Observation, places: t.Collection[str] | None = None
+) -> NodeLayout:
+    """Read the nodes, and the pods and PersistentVolumes of a StatefulSet's members.
 
+    :param places: the nodes and zones that members must leave. Of a large cluster, only enough nodes are then
+        read to find destinations for the members. None reads all nodes.
     :raises Forbidden: the user may not list nodes.
     """
     pvcs = {member.ordinal: member.pvc for member in observation.members if member.pvc and member.pvc.volume}
     volumes = {ordinal: kube.get("PersistentVolume", pvc.volume) for ordinal, pvc in pvcs.items()}
-    return NodeLayout(
-        _index_nodes_by_name(kube.list_objects("Node").items), _read_member_pods(kube, statefulset), volumes
-    )
+    pods = _read_member_pods(kube, statefulset)
+    if places is None:
+        return NodeLayout(_index_nodes_by_name(node_search.list_all_nodes(kube)), pods, volumes)
+
+    requests = []
+    for ordinal, pod in pods.items():
+        peer_nodes = [peer["spec"].get("nodeName", "") for other, peer in pods.items() if other != ordinal]
+        # A staged template may select other nodes than the running pod does.
+        for candidate in (pod, statefulset["spec"]["template"]):
+            requests.append(node_search.PodToPlace(candidate, volumes.get(ordinal), peer_nodes))
+    return NodeLayout(node_search.read_nodes_for_moves(kube, requests, places), pods, volumes)
 
 
 def read_node_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLayout:
-    """Read the member pods and as many nodes as the user is allowed to read, but no PersistentVolumes."""
+    """Read the member pods and their nodes, and other nodes only if a placement warning depends on them.
+
+    Nodes that the user is not allowed to read are left out.
+    """
     pods = _read_member_pods(kube, statefulset)
-    nodes = try_list_nodes(kube)
-    if nodes is None:
-        member_node_names = {pod["spec"].get("nodeName") for pod in pods.values()} - {None}
-        nodes = tuple(
-            filter(
-                None,
-                (
-                    get_value_unless_failed(call_or_return_failure(Reason, kube.get, "Node", name))
-                    for name in member_node_names
-                ),
+    nodes: dict[str, Object] = {}
+    with contextlib.suppress(PcError):
+        names = {pod["spec"].get("nodeName") for pod in pods.values()} - {None}
+        nodes = {name: node for name in sorted(names) if (node := node_search.read_node(kube, name))}
+        if not nodes:  # any node shows whether this is k3s, which enforces NetworkPolicies
+            nodes = _index_nodes_by_name(next(node_search.iter_node_pages(kube, first_page_size=1)))
+        if outage.has_soft_spread_and_separate_nodes(NodeLayout(nodes, pods, {}), statefulset):
+            request = node_search.PodToPlace(statefulset["spec"]["template"])
+            nodes = node_search.find_schedulable_nodes(
+                kube, request, nodes, statefulset["spec"]["replicas"] + 1
             )
-        )
-    return NodeLayout(_index_nodes_by_name(nodes), pods, {})
+    return NodeLayout(nodes, pods, {})
 
 
 def check_network_policy_enforcement(kube: Kube, nodes: t.Iterable[Object]) -> list[Reason]:

@@ -32,19 +32,25 @@ def find_placement_warnings(layout: NodeLayout, statefulset: Object) -> t.Iterat
             f"Members {_join_with_commas(ordinals)} are colocated: losing {failure_domain} {impact}.",
         )
 
-    template = statefulset["spec"]["template"]
-    constraints = template["spec"].get(spread.SPREAD_CONSTRAINTS_KEY) or ()
-    if {constraint["whenUnsatisfiable"] for constraint in constraints} != {spread.SCHEDULE_ANYWAY}:
+    if not has_soft_spread_and_separate_nodes(layout, statefulset):
         return
-
-    occupied_nodes = {pod["spec"].get("nodeName") for pod in layout.pods.values()} - {None}
+    template = statefulset["spec"]["template"]
     eligible_count = len(spread.list_eligible_nodes(template, list(layout.nodes.values())))
-    if eligible_count > len(occupied_nodes) == replicas > 1:
+    if eligible_count > replicas:
         message = (
             "Two members could be scheduled on the same node, because the topology spread constraints are"
-            f" soft. There are {eligible_count} eligible nodes, which is enough for a hard constraint."
+            f" soft. At least {eligible_count} nodes are eligible, which is enough for a hard constraint."
         )
         yield Reason("spread_possible", message)
+
+
+def has_soft_spread_and_separate_nodes(layout: NodeLayout, statefulset: Object) -> bool:
+    """Return whether each member has its own node, although no hard constraint demands that."""
+    spec = statefulset["spec"]
+    constraints = spec["template"]["spec"].get(spread.SPREAD_CONSTRAINTS_KEY) or ()
+    is_soft = {constraint["whenUnsatisfiable"] for constraint in constraints} == {spread.SCHEDULE_ANYWAY}
+    occupied_nodes = {pod["spec"].get("nodeName") for pod in layout.pods.values()} - {None}
+    return is_soft and len(occupied_nodes) == spec["replicas"] > 1
 
 
 def _find_colocated_members(layout: NodeLayout) -> dict[tuple[int, ...], str]:

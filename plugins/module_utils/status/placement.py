@@ -58,7 +58,7 @@ def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[out
     observer = ctx.create_observer(profile)
     observation = observer.observe()
     health = evaluate_health(observation, ctx.build_health_limits(profile))
-    layout = observe.read_node_layout(ctx.kube, statefulset, observation)
+    layout = observe.read_node_layout(ctx.kube, statefulset, observation, ctx.params["what_if"])
     costs = read_restart_costs(
         ctx.kube, ctx.namespace, observation, profile, observation.sts.config_map if observation.sts else ""
     )

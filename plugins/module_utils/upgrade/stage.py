@@ -8,7 +8,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object, Options
-from ..cluster import evaluation, views
+from ..cluster import evaluation, node_search, views
 from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Observation
 from ..cluster.names import STAGED_ANNOTATION
@@ -112,6 +112,10 @@ def check_preconditions(
     running_images = {member.pod.image for member in observation.members if member.pod}
     requests = container.get("resources", {}).get("requests", {})
 
+    def has_large_node(nodes: list[Object]) -> bool:
+        schedulable = [node for node in nodes if not node["spec"].get("unschedulable")]
+        return bool(schedulable) and not list(check_resource_requests_fit_on_a_node(requests, schedulable))
+
     refusals = [
         *versions.check_version_change(
             profile,
@@ -122,7 +126,7 @@ def check_preconditions(
         ),
         *checks.check_members_schedulable(observation, {member.ordinal for member in observation.members}),
         *check_pods_can_start(kube, staged, planned_config_maps),
-        *check_resource_requests_fit_on_a_node(requests, kube.list_objects("Node").items),
+        *check_resource_requests_fit_on_a_node(requests, node_search.read_nodes_until(kube, has_large_node)),
         *checks.check_update_can_start(observation, health, staged.statefulset, container["image"]),
     ]
     return drop_node_size_error_if_autoscaled(kube, refusals)

@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A question about a large cluster reads few nodes, and has the same answer as with all nodes."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import node_search, scheduling
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import (
+    PAGE_SIZE,
+    ObjectList,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import drain, spread
+
+HOSTNAME, ZONE = scheduling.HOSTNAME_LABEL, scheduling.ZONE_LABEL
+LABELS = {"app": "pc"}
+MEMBER_NODES = ("n4999", "n2000", "n0001")  # in the zones c, b and a
+
+
+class Nodes:
+    """The nodes of a cluster. They are sorted by zone, as on EKS. The last ten form a pool."""
+
+    def __init__(self, count: int = 5000) -> None:
+        self.listed = 0
+        self.by_name: dict[str, Object] = {}
+        for number in range(count):
+            name, pool = f"n{number:04}", "mq" if number >= count - 10 else "general"
+            labels = {HOSTNAME: name, ZONE: "abc"[3 * number // count], "pool": pool}
+            self.by_name[name] = {"metadata": {"name": name, "labels": labels}, "spec": {}}
+
+    def get(self, _kind: str, name: str) -> Object | None:
+        return self.by_name.get(name)
+
+    def iter_pages(
+        self, _kind: str, label_selector: str = "", first_page_size: int = PAGE_SIZE
+    ) -> t.Iterator[ObjectList]:
+        nodes, size = list(self.by_name.values()), first_page_size
+        for key, values in re.findall(r"([^,= ]+)(?:=| in \()([^,)]+)", label_selector):
+            nodes = [node for node in nodes if node["metadata"]["labels"][key] == values]
+        while True:
+            page, nodes, size = nodes[:size], nodes[size:], PAGE_SIZE
+            self.listed += len(page)
+            yield ObjectList(page, "1", bool(nodes))
+            if not nodes:
+                return
+
+
+def build_volume(key: str, value: str) -> Object:
+    term = {"matchExpressions": [{"key": key, "operator": "In", "values": [value]}]}
+    return {"spec": {"nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}}}
+
+
+HARD_SPREAD = {
+    "topologySpreadConstraints": [
+        spread.build_spread_constraint(key, spread.DO_NOT_SCHEDULE, LABELS) | {"minDomains": 3}
+        for key in (HOSTNAME, ZONE)
+    ]
+}
+# The pods' spec, the volume of member 0, the place that is lost, and whether member 0 has a destination.
+CASES: dict[str, tuple[Object, Object | None, str, bool]] = {
+    "any node": ({}, None, "n4999", True),
+    "a zonal volume": ({}, build_volume(ZONE, "c"), "n4999", True),
+    "a zonal volume and hard constraints": (HARD_SPREAD, build_volume(ZONE, "c"), "n4999", True),
+    "a pool at the end of the list": ({"nodeSelector": {"pool": "mq"}}, None, "n4999", True),
+    "a local volume": ({}, build_volume(HOSTNAME, "n4999"), "n4999", False),
+    "a lost zone": ({}, None, "c", True),
+}
+
+
+@pytest.mark.parametrize("spec, volume, place, can_move", CASES.values(), ids=CASES)
+def test_a_destination_is_found_without_listing_every_node(
+    spec: Object, volume: Object | None, place: str, can_move: bool
+) -> None:
+    kube: t.Any = Nodes()
+    pods = {
+        ordinal: {"metadata": {"labels": LABELS}, "spec": {**spec, "nodeName": name}}
+        for ordinal, name in enumerate(MEMBER_NODES)
+    }
+    request = node_search.PodToPlace(pods[0], volume, MEMBER_NODES[1:])
+    found = node_search.read_nodes_for_moves(kube, [request], [place])
+    assert kube.listed <= PAGE_SIZE + node_search.SMALL_PAGE_SIZE
+
+    def list_destinations(nodes: t.Mapping[str, Object]) -> set[str]:
+        lost = {name for name, node in nodes.items() if place in (name, scheduling.get_zone(node))}
+        (move,) = drain.plan_member_moves(drain.NodeLayout(nodes, pods, {0: volume}), lost)
+        return set(move.to)
+
+    assert bool(list_destinations(found)) is can_move
+    assert list_destinations(found) <= list_destinations(kube.by_name)
+
+
+def test_a_named_node_or_zone_without_members_is_read_too() -> None:
+    kube: t.Any = Nodes()
+    found = node_search.read_nodes_for_moves(kube, [], ["n3000", "c", "misspelled"])
+    assert "n3000" in found and "c" in map(scheduling.get_zone, found.values())
+    assert len(found) == PAGE_SIZE + 2
+
+
+def test_a_small_cluster_is_read_completely_with_one_request() -> None:
+    kube: t.Any = Nodes(PAGE_SIZE)
+    request = node_search.PodToPlace({"metadata": {}, "spec": {}}, build_volume(ZONE, "nowhere"))
+    assert node_search.read_nodes_for_moves(kube, [request]) == kube.by_name and kube.listed == PAGE_SIZE
+
+
+def test_listing_stops_when_there_is_an_answer_and_goes_on_until_then() -> None:
+    kube: t.Any = Nodes()
+    assert len(node_search.read_nodes_until(kube, bool)) == node_search.SMALL_PAGE_SIZE
+    assert len(node_search.read_nodes_until(kube, lambda _nodes: False)) == 5000
+
+
+def test_an_account_that_may_only_list_nodes_still_reads_one_by_name() -> None:
+    class ListOnly:
+        def get(self, _kind: str, _name: str) -> None:
+            raise Forbidden("cannot get nodes")
+
+        def list_objects(self, _kind: str, field_selector: str) -> ObjectList:
+            return ObjectList([{"selected": field_selector}], "1")
+
+    assert node_search.read_node(t.cast(t.Any, ListOnly()), "n1") == {"selected": "metadata.name=n1"}
