@@ -211,6 +211,10 @@ RULES: t.Mapping[str, Rule] = {
         " playbook with ``pc_ordinal`` set to the member that is being replaced.",
         sort_rank=5,
     ),
+    "pause_required": Rule(
+        "Set ``pc_pause_writes`` as the message says, to allow the write pause. Or unset ``pc_fill``, to let"
+        " the playbook copy a running member's volume with a snapshot."
+    ),
     "pause_exceeded": Rule("Increase ``pc_pause_writes`` (in seconds) and run the playbook again."),
     "pause_impossible": Rule(
         "Fix the cause that the message names and run the playbook again. Or reduce the write rate and unset"
@@ -646,7 +650,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "snapshot_failed": Rule(
         "Fix the error that the CSI driver reports, then run the playbook again. It removes what the failed"
-        " run left behind."
+        " run left behind. If the error was transient and the snapshot is only slow, increase"
+        " ``pc_step_timeout``."
     ),
     "snapshot_gone": Rule(
         "Find out what deletes the snapshots. Then take a new backup, or restore a different one."
