@@ -195,10 +195,13 @@ options:
         type: str
         default: ""
       api_server_cidrs:
-        description: Source CIDRs of the API server's pod proxy, which the NetworkPolicy admits. If unset, the
-          module uses the endpoints of the Service C(kubernetes).
+        description:
+          - Sources of the API server's pod proxy, which the NetworkPolicy admits. Each entry is an IP
+            address, a CIDR or a NetworkPolicy peer. Never name the range of all pods.
+          - If unset, the module uses the endpoints of the Service C(kubernetes), the control plane nodes' own
+            and overlay addresses, and on OpenShift the host network.
         type: list
-        elements: str
+        elements: raw
       guard_claims:
         description:
           - Whether to put a permanent finalizer on the members' PVCs, so that deleting a PVC never makes a

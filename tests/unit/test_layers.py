@@ -54,6 +54,7 @@ IO_FILES = {
     "cluster.custom_checks",
     "cluster.defaults_injector",
     "cluster.observe",
+    "cluster.policy_reader",
     "cluster.shard_survey",
     "cluster.related_objects",
     "connection",

@@ -156,6 +156,7 @@ SAMPLES: dict[str, list[t.Any]] = {
     "list of int": [[1, 2]],
     "list of path": [["/a", "/b"]],
     "list of dict": [[{"a": "b", "c": 1}]],
+    "list of raw": [["a", {"b": {"c": "d"}}]],
 }
 # What no role's specification describes: plays ask for it, and the connection.
 OF_PLAYS = {

@@ -16,7 +16,7 @@ from ..cluster.raft import HealthLimits
 from ..copies import commit_index
 from ..copies.mover_output import HashedFile
 from ..errors import Refused, end_sentence
-from ..k8s.api_server_peers import API_SERVERS_ANNOTATION
+from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, CONFIGURED_SOURCES_ANNOTATION
 from ..server.profiles import Profile
 from ..volumes import model
 from ..volumes.model import StorageObservation
@@ -200,7 +200,12 @@ def check_source_volume_size(
 _EXPORTED_METADATA_KEYS = ("name", "namespace", "labels", "annotations")
 _DROPPED_ANNOTATION_PREFIXES = (KEY_PREFIX, "kubectl.kubernetes.io/")
 # This collection's annotations that ``deploy`` writes. Its other annotations contain operation state.
-_EXPORTED_ANNOTATIONS = (PROFILE_ANNOTATION, API_SERVERS_ANNOTATION, DECLARED_FIELDS_ANNOTATION)
+_EXPORTED_ANNOTATIONS = (
+    PROFILE_ANNOTATION,
+    API_SERVERS_ANNOTATION,
+    CONFIGURED_SOURCES_ANNOTATION,
+    DECLARED_FIELDS_ANNOTATION,
+)
 
 
 def strip_server_fields(obj: Object, kind: str, api_version: str) -> Object:

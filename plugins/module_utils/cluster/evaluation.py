@@ -52,6 +52,8 @@ def evaluate_health(observation: Observation, limits: HealthLimits) -> Health:
     )
 
     reasons = list(find_health_problems(observation, observation.sts, limits.min_free_percent))
+    if observation.blocked_proxy:
+        reasons.append(observation.blocked_proxy)
     for group in groups:
         for reason in group.reasons:
             ordinal = ordinals.get(reason.member or 0)

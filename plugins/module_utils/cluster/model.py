@@ -108,6 +108,7 @@ class Node(t.NamedTuple):
     name: str
     ready: bool | None
     pressure_conditions: tuple[str, ...] = ()  # DiskPressure, MemoryPressure, PIDPressure
+    is_control_plane: bool = False
 
 
 class DisruptionBudget(t.NamedTuple):
@@ -230,6 +231,7 @@ class Observation:
     snapshot_behavior: RaftSnapshotBehavior = DEFAULT_SNAPSHOT_BEHAVIOR  # from the server's profile
     # ordinal -> how the member's records compare with the others'. None if no comparison was made.
     content_comparisons: t.Mapping[int, RecordComparison] | None = None
+    blocked_proxy: Reason | None = None  # set if a NetworkPolicy probably keeps the members from answering
 
     @property
     def evictions_blocked(self) -> bool:

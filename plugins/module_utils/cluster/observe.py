@@ -27,6 +27,7 @@ from . import views as cluster_views
 from .content import ComparableMembers
 from .members import find_orphaned_pods
 from .model import Member, Observation, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
+from .policy_reader import diagnose_silent_members
 from .related_objects import (
     CrashLogCache,
     NodeReader,
@@ -244,6 +245,11 @@ class Observer:
         pod_names = [f"{self.name}-{ordinal}" for ordinal in pods]
         member_pods = {ordinal: pod for ordinal, pod in owned_pods.items() if ordinal in pods}
         obstacles = node_reader.find_scheduling_obstacles(member_pods)
+        read_errors = related.list_read_errors() + node_errors
+        blocked_proxy = None
+        # A failing API server explains silent members by itself.
+        if statefulset and all(error.code == "forbidden" for error in read_errors):
+            blocked_proxy = diagnose_silent_members(self.kube, statefulset, members, nodes)
 
         return Observation(
             timestamp=self.kube.now(),
@@ -261,10 +267,11 @@ class Observer:
             displaced_ordinals=frozenset(obstacles),
             unschedulable_reasons=self._find_unschedulable_members(member_pods, obstacles, pvcs),
             pvcs_readable=raw_pvcs is not None,
-            read_errors=related.list_read_errors() + node_errors,
+            read_errors=read_errors,
             profile=self.profile.name,
             snapshot_behavior=self.profile.raft_snapshots,
             content_comparisons=self._compare_records_if_needed(pool, members),
+            blocked_proxy=blocked_proxy,
             **related.build_observation_fields({self.name, *pod_names, *ordinals_by_pvc}, statefulset),
         )
 

@@ -16,6 +16,7 @@ from datetime import datetime
 from ..aliases import Object
 from ..compat import UTC
 from ..k8s import pod_diagnosis
+from ..k8s.api_server_peers import is_control_plane_node
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.selectors import matches_selector
@@ -361,6 +362,7 @@ def parse_node(name: str, node: Object | None) -> Node:
         name,
         "Ready" in conditions,
         tuple(pressure for pressure in NODE_PRESSURE_CONDITIONS if pressure in conditions),
+        is_control_plane_node(node),
     )
 
 

@@ -11,12 +11,12 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Log, Object
-from ..cluster import views
+from ..cluster import names, views
 from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
 from ..cluster.observe import Observer
 from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
-from ..k8s.api_server_peers import find_api_server_policy_peers
+from ..k8s.api_server_peers import add_current_sources, find_api_server_policy_peers
 from ..k8s.client import Kube, check_configmaps_and_secrets_exist
 from ..k8s.lookups import list_api_server_cidrs_if_allowed, list_object_events
 from ..k8s.namespace_limits import is_quota_error
@@ -177,14 +177,14 @@ def create_object_when_quota_allows(
 def read_api_server_peers(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Return the ingress peers through which the members' NetworkPolicy admits the API server.
 
-    Return an empty list if the members have no NetworkPolicy.
+    The API server's current addresses are included even if that policy is out of date. Return an empty list
+    if the members have no NetworkPolicy.
     """
     members_policy = kube.get("NetworkPolicy", name, namespace)
-    return (
-        find_api_server_policy_peers(members_policy, list_api_server_cidrs_if_allowed(kube) or ())
-        if members_policy
-        else []
-    )
+    if members_policy is None:
+        return []
+    sources = list_api_server_cidrs_if_allowed(kube) or ()
+    return find_api_server_policy_peers(add_current_sources(members_policy, sources), sources)
 
 
 @dataclass(frozen=True)
@@ -296,8 +296,19 @@ class VolumeCopyVerifier:
                 text = end_sentence(
                     f"The test server is running on the volume copy but does not respond: {last_error}"
                 )
-                raise Refused("copy_does_not_open", text)
+                raise Refused("copy_does_not_open", text + self._describe_blocked_proxy(pod_name))
             kube.wait_for_change("Pod", namespace, pod["metadata"]["resourceVersion"], POLL_SECONDS, pod_name)
+
+    def _describe_blocked_proxy(self, pod_name: str) -> str:
+        """Return a sentence to append if a NetworkPolicy may hide the pod; otherwise an empty string."""
+        observer = self.observer
+        problem = observer.kube.pod_router.routes.list_unreachable_pods(observer.namespace).get(pod_name)
+        if not problem:
+            return ""
+        return (
+            f" NetworkPolicy {names.get_network_policy_name_for_copies(observer.name)} may block the API"
+            f" server's pod proxy, and a port-forward could not be used instead: {problem}."
+        )
 
     def _explain_pod_not_started(self, pod: Object, container_name: str) -> str:
         events = list_object_events(self.observer.kube, self.observer.namespace, pod["metadata"]["uid"])

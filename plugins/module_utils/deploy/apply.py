@@ -13,9 +13,10 @@ from ..cluster import members as cluster_members
 from ..cluster import names, object_defaults
 from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden, Refused, raise_first
+from ..k8s.api_server_peers import ApiServerSource, parse_configured_sources
 from ..k8s.client import Kube
 from ..k8s.connections import MAX_POOL_CONNECTIONS
-from ..k8s.lookups import list_api_server_cidrs, read_cluster_domain
+from ..k8s.lookups import discover_api_server_sources, read_cluster_domain
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
 from ..nodes import spread
@@ -93,7 +94,6 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
         pvcs_future = submit_if(needs_namespace, kube.list_objects, "PersistentVolumeClaim", namespace)
         quotas_future = submit_if(sts_options, kube.list_objects, "ResourceQuota", namespace)
         nodes_future = submit_if(sts_options, try_list_nodes, kube)
-        api_server_cidrs_future = submit_if(sts_options, _find_api_server_cidrs, kube, sts_options)
         policies_future = submit_if(
             sts_options and sts_options["network_policy"], _list_network_policies, kube, namespace
         )
@@ -161,7 +161,13 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
             pvcs=pvcs,
             quotas=tuple(_get_listed_objects_or_empty(quotas_future)),
             nodes=_get_result_or_none(nodes_future),
-            api_server_cidrs=_get_result_or_none(api_server_cidrs_future) or (),
+            api_server_cidrs=_find_api_server_sources(
+                kube,
+                cluster,
+                sts_options,
+                _get_result_or_none(nodes_future),
+                _get_result_or_none(policies_future) or (),
+            ),
             admin_secret=_get_result_or_none(admin_secret_future),
             active_configs=_read_active_configs(kube, cluster, statefulset, orphans),
             network_policies=_get_result_or_none(policies_future) or (),
@@ -209,7 +215,13 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
         engine_ports = config_plan.list_required_engine_ports(cluster, params, facts)
         objects.append(
             network.build_network_policy(
-                cluster, clients, http_clients, facts.api_server_cidrs, egress_restricted, engine_ports
+                cluster,
+                clients,
+                http_clients,
+                facts.api_server_cidrs,
+                egress_restricted,
+                engine_ports,
+                are_api_servers_configured=sts_options["api_server_cidrs"] is not None,
             )
         )
     _name, files = config_plan.resolve_mounted_config(cluster, params, facts)
@@ -516,16 +528,23 @@ def _list_network_policies(kube: Kube, namespace: str) -> tuple[Object, ...]:
         return ()  # the health check shows later whether the members can reach each other
 
 
-def _find_api_server_cidrs(kube: Kube, sts_options: Options) -> tuple[str, ...]:
-    """Return the CIDRs from which the API server connects to pods when it proxies a request.
+def _find_api_server_sources(
+    kube: Kube,
+    cluster: ClusterSpec,
+    sts_options: Options | None,
+    nodes: t.Iterable[Object] | None,
+    policies: t.Iterable[Object],
+) -> tuple[ApiServerSource, ...]:
+    """Return the CIDRs and peers from which the API server connects to pods when it proxies a request.
 
-    They come from the ``api_server_cidrs`` option, or else from the endpoints of the Service ``kubernetes``.
+    They come from the ``api_server_cidrs`` option, or else they are discovered.
     """
-    configured_cidrs = sts_options["api_server_cidrs"]
-    if configured_cidrs is not None or not sts_options["network_policy"]:
-        return tuple(configured_cidrs or ())
-
-    return list_api_server_cidrs(kube)
+    if not sts_options or not sts_options["network_policy"]:
+        return ()
+    if sts_options["api_server_cidrs"] is not None:
+        return parse_configured_sources(sts_options["api_server_cidrs"])
+    own_policy = next((policy for policy in policies if policy["metadata"]["name"] == cluster.name), None)
+    return discover_api_server_sources(kube, nodes, own_policy)
 
 
 def _format_permission(permission: Permission, namespace: str) -> str:

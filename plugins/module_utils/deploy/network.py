@@ -8,7 +8,7 @@ import copy
 import typing as t
 
 from ..aliases import Object
-from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, build_api_server_policy_peers
+from ..k8s.api_server_peers import ApiServerSource, build_api_server_policy_peers, build_source_annotations
 from ..k8s.rest import FIELD_MANAGER
 from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile
@@ -68,9 +68,10 @@ def build_network_policy(
     cluster: ClusterSpec,
     clients: list[Object],
     http_clients: list[Object],
-    api_servers: t.Sequence[str],
+    api_servers: t.Sequence[ApiServerSource],
     egress_restricted: bool = False,
     engine_ports: t.Sequence[int] = (),
+    are_api_servers_configured: bool = False,
 ) -> Object:
     """Return the NetworkPolicy for the members.
 
@@ -84,6 +85,7 @@ def build_network_policy(
     :param egress_restricted: another policy restricts egress, so this one must allow traffic to members,
         brokers and DNS. Otherwise each member would bootstrap a separate cluster.
     :param engine_ports: the ports of the members' storage engines; two while the port is being changed.
+    :param are_api_servers_configured: the user set ``api_servers``; they were not discovered.
     """
     peers = [{"podSelector": {"matchLabels": cluster.labels}}]
     api_server_peers = build_api_server_policy_peers(api_servers)
@@ -98,8 +100,8 @@ def build_network_policy(
         rules.append(_build_ingress_rule([*peers, *clients], *engine_ports))
 
     meta: Object = {"name": cluster.name, "namespace": cluster.namespace, "labels": cluster.labels}
-    if api_servers:
-        meta["annotations"] = {API_SERVERS_ANNOTATION: ",".join(api_servers)}
+    if annotations := build_source_annotations(api_servers, are_api_servers_configured):
+        meta["annotations"] = annotations
 
     spec: Object = {
         "podSelector": {"matchLabels": cluster.labels},

@@ -20,6 +20,7 @@ from ..cluster.names import (
 )
 from ..errors import Refused, end_sentence
 from ..k8s import rest
+from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
@@ -60,7 +61,7 @@ class DeployFacts:
     leftover_volumes: t.Mapping[str, LeftoverVolume] = field(default_factory=dict)
     quotas: tuple[Object, ...] = ()
     nodes: tuple[Object, ...] | None = None  # None if this account may not list nodes
-    api_server_cidrs: tuple[str, ...] = ()
+    api_server_cidrs: tuple[ApiServerSource, ...] = ()
     missing_permissions: tuple[str, ...] = ()  # each as "verb resource" and its scope
     is_recreate_pending: bool = False  # the StatefulSet was deleted for recreation and is not back yet
     is_first_start_unfinished: bool = False  # the StatefulSet exists and has not finished its first start

@@ -10,11 +10,13 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import Forbidden, PcError, Refused
+from . import api_server_peers
+from .api_server_peers import ApiServerSource
 from .client import Kube
 
 
 def list_api_server_cidrs(kube: Kube) -> tuple[str, ...]:
-    """Return the CIDRs from which the API server's pod proxy connects, for use in a NetworkPolicy.
+    """Return the addresses of the API servers behind the Service ``kubernetes``, as CIDRs.
 
     :raises Forbidden: the user is not allowed to list EndpointSlices in the ``default`` namespace.
     """
@@ -27,10 +29,34 @@ def list_api_server_cidrs(kube: Kube) -> tuple[str, ...]:
     return tuple(sorted(cidrs))
 
 
-def list_api_server_cidrs_if_allowed(kube: Kube) -> tuple[str, ...] | None:
-    """Return the API server's CIDRs, or None if the user is not allowed to read them."""
+def discover_api_server_sources(
+    kube: Kube, nodes: t.Iterable[Object] | None, current_policy: Object | None = None
+) -> tuple[ApiServerSource, ...]:
+    """Return the CIDRs and NetworkPolicy peers from which the API server's pod proxy connects.
+
+    :param nodes: all nodes; None if they could not be listed.
+    :param current_policy: supplies the control plane's overlay addresses if the nodes are unknown.
+    :raises Forbidden: the user is not allowed to list EndpointSlices in the ``default`` namespace.
+    """
+    endpoint_cidrs = list_api_server_cidrs(kube)
+    cidrs = {*endpoint_cidrs, *api_server_peers.list_control_plane_cidrs(nodes or (), endpoint_cidrs)}
+    if nodes is None and current_policy:
+        cidrs |= api_server_peers.read_discovered_cidrs_if_current(current_policy, endpoint_cidrs)
+    sources: list[ApiServerSource] = [*sorted(cidrs)]
+    with contextlib.suppress(Forbidden):
+        if kube.has_api_group(api_server_peers.OPENSHIFT_API_GROUP):
+            sources.append(api_server_peers.OPENSHIFT_HOST_PEER)
+    return tuple(sources)
+
+
+def list_api_server_cidrs_if_allowed(kube: Kube) -> tuple[ApiServerSource, ...] | None:
+    """Return the sources of the API server's traffic, or None if the user is not allowed to read them."""
+    nodes: list[Object] = []
+    with contextlib.suppress(PcError):
+        for label in api_server_peers.CONTROL_PLANE_LABELS:
+            nodes += kube.list_objects("Node", label_selector=label).items
     try:
-        return list_api_server_cidrs(kube)
+        return discover_api_server_sources(kube, nodes)
     except Forbidden:
         return None
 

@@ -34,6 +34,7 @@ PROXY_HEAD_START_SECONDS = 1.0  # at most a third of the request's timeout
 PROXY_GRACE_SECONDS = 0.25
 # A restarting member's port is closed on both paths. Its polls open a port-forward only this often.
 CLOSED_PORT_RECHECK_SECONDS = 3.0
+HICCUP_SECONDS = 5.0  # a path that has worked counts as lost only if it fails for longer than this
 # The API server's errors for a connection that it could not open: directly, on k3s and with Konnectivity.
 NOT_CONNECTED_PATTERN = re.compile(
     r"error trying to reach service: .*(dial tcp|while dialing|No agent available)"
@@ -48,8 +49,38 @@ class PodRoutes:
         self.needs_port_forward: dict[PodKey, bool] = {}
         # For a pod that answered on neither path: why the port-forward did not show that the pod is at fault.
         self.inconclusive: dict[PodKey, str] = {}
+        self.failing_since: dict[PodKey, float] = {}
         self.unavailable_by_namespace: dict[str, str] = {}  # why no port-forward can be opened at all
         self.closed_until: dict[PodKey, float] = {}
+
+    def record_answer(self, key: PodKey, needs_port_forward: bool) -> None:
+        """Record the path on which a pod has answered."""
+        self.needs_port_forward[key] = needs_port_forward
+        self.record_failure(key, "")
+
+    def record_failure(self, key: PodKey, port_forward_problem: str) -> None:
+        """Record why a port-forward could not reach a silent pod; empty if the port-forward did reach it."""
+        if port_forward_problem:
+            self.failing_since.setdefault(key, time.monotonic())
+            self.inconclusive[key] = port_forward_problem
+        else:
+            self.inconclusive.pop(key, None)
+            self.failing_since.pop(key, None)
+
+    def list_unreachable_pods(self, namespace: str) -> dict[str, str]:
+        """Return the pods to which neither path leads, each with the port-forward's problem.
+
+        A pod that has answered earlier in this run is listed only once it has failed repeatedly.
+        """
+        now = time.monotonic()
+        return {
+            key[1]: problem
+            for key, problem in self.inconclusive.copy().items()
+            if key[0] == namespace
+            and (
+                key not in self.needs_port_forward or now - self.failing_since.get(key, now) >= HICCUP_SECONDS
+            )
+        }
 
 
 class _OtherPathIsStreaming(Exception):
@@ -103,14 +134,16 @@ class PodRouter:
         key = request.namespace, request.pod
         deadline = time.monotonic() + request.timeout_seconds
         if self.routes.needs_port_forward.get(key):
-            self.routes.inconclusive.pop(key, None)
+            problem = ""
             try:
                 return self._send_through_port_forward(request)
             except PortForwardUnavailable as exc:
+                problem = str(exc)
                 if time.monotonic() >= deadline:
-                    self.routes.inconclusive[key] = str(exc)
                     raise Unreachable(f"Cannot {request.action} through a port-forward: {exc}") from exc
                 request = _limit_to_deadline(request, deadline)
+            finally:
+                self.routes.record_failure(key, problem)
         return self._send_read(request, deadline) if request.retry else self._send_write(request, deadline)
 
     def _send_write(self, request: PodRequest, deadline: float) -> HttpResponse:
@@ -164,10 +197,9 @@ class PodRouter:
             try:
                 response = self._send_through_proxy(request)
             except _OtherPathIsStreaming:
-                self.routes.needs_port_forward[key] = False
+                self.routes.record_answer(key, needs_port_forward=False)
                 raise
-            self.routes.needs_port_forward[key] = False
-            self.routes.inconclusive.pop(key, None)
+            self.routes.record_answer(key, needs_port_forward=False)
             return response
 
         return _start_in_background(send_and_remember, request)
@@ -180,8 +212,7 @@ class PodRouter:
         if proxied.done() and _may_be_blocked(proxied):  # the member may have opened its port since then
             proxied = self._start_proxy_attempt(_limit_to_deadline(request._replace(sink=_discard), deadline))
         wait([proxied], PROXY_GRACE_SECONDS)
-        self.routes.needs_port_forward[key] = not proxied.done() or _may_be_blocked(proxied)
-        self.routes.inconclusive.pop(key, None)
+        self.routes.record_answer(key, not proxied.done() or _may_be_blocked(proxied))
 
     def _record_failure(
         self, request: PodRequest, proxy_error: BaseException, forward_error: BaseException
@@ -191,11 +222,11 @@ class PodRouter:
         is_closed = isinstance(forward_error, PortClosed)
         was_rejected = bool(NOT_CONNECTED_PATTERN.search(str(proxy_error)))
         if isinstance(forward_error, PortForwardUnavailable):
-            self.routes.inconclusive[key] = str(forward_error)
+            self.routes.record_failure(key, str(forward_error))
         elif is_closed and not was_rejected:  # as in a sandboxed runtime, which has its own network stack
-            self.routes.inconclusive[key] = "nothing listens on the pod's loopback address"
+            self.routes.record_failure(key, "nothing listens on the pod's loopback address")
         else:
-            self.routes.inconclusive.pop(key, None)
+            self.routes.record_failure(key, "")
         if is_closed and was_rejected and self.routes.needs_port_forward.get(key) is False:
             self.routes.closed_until[key] = time.monotonic() + CLOSED_PORT_RECHECK_SECONDS
 

@@ -18,6 +18,7 @@ from ..cluster import names, pvc_findings, views
 from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
 from ..cluster.names import WHEN_SCALED_IN
+from ..k8s.api_server_peers import ApiServerSource
 from ..operation import client_access, state_annotations, steps
 from ..operation.model import Hold
 from ..operation.state_annotations import HibernationRecord
@@ -220,7 +221,7 @@ def build_wake_plan(state: StepState) -> list[str]:
     ]
 
 
-def choose_action_to_wake_cluster(state: StepState, api_server_cidrs: t.Sequence[str]) -> Action:
+def choose_action_to_wake_cluster(state: StepState, api_server_cidrs: t.Sequence[ApiServerSource]) -> Action:
     """Return the next action to wake the cluster: block clients, start and verify members, allow clients.
 
     :param api_server_cidrs: the addresses of the Kubernetes API server, which must not be blocked.

@@ -9,7 +9,11 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import KEY_PREFIX, RESTORE_LABEL
-from ..k8s.api_server_peers import build_api_server_policy_peers, find_api_server_policy_peers
+from ..k8s.api_server_peers import (
+    ApiServerSource,
+    build_api_server_policy_peers,
+    find_api_server_policy_peers,
+)
 from ..untrusted import parse_json
 
 # Stores the original ingress rules on the NetworkPolicy while clients are blocked.
@@ -17,7 +21,7 @@ ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"
 
 
 def build_patch_to_block_clients(
-    policy: Object, backup_id: str, api_server_cidrs: t.Sequence[str] = ()
+    policy: Object, backup_id: str, api_server_cidrs: t.Sequence[ApiServerSource] = ()
 ) -> Object:
     """Return a NetworkPolicy patch that blocks all clients of the cluster.
 

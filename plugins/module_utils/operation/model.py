@@ -17,11 +17,13 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
+from ..cluster.blocked_proxy import BLOCKED_PROXY_CODES
 from ..cluster.content import WriteRate, measure_write_rate
 from ..cluster.evaluation import find_persistent_problem_code
 from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.raft import get_leader_status_by_group
 from ..reasons import get_rule
+from ..timing import STUCK_TIMEOUT_SECONDS
 
 MAX_PLAN_ATTEMPTS = 2  # how many times a plan may start, including the first time
 MAX_STALLED_WRITES = 50  # writes allowed without progress; a normal step needs only a few
@@ -94,8 +96,12 @@ def decide_wait_or_timeout(
 ) -> Wait | Hold:
     """Return a Wait action, or a Hold (stop action) after ``timeout_seconds`` without progress.
 
+    A blocked pod proxy stops the operation much earlier, because no progress can be observed without it.
+
     :param reasons: what the operation is waiting for.
     """
+    if reasons and reasons[0].code in BLOCKED_PROXY_CODES and stall.stalled_seconds >= STUCK_TIMEOUT_SECONDS:
+        return Hold(reasons)
     return (
         build_stop_action_for_timeout(stall.stalled_seconds, reasons)
         if stall.stalled_seconds >= timeout_seconds

@@ -8,13 +8,18 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import get_restore_journal_config_map_name
-from ..k8s.api_server_peers import build_api_server_policy_peers, find_api_server_policy_peers, get_peer_cidr
+from ..k8s.api_server_peers import (
+    ApiServerSource,
+    build_api_server_policy_peers,
+    find_api_server_policy_peers,
+    get_peer_cidr,
+)
 from ..k8s.selectors import matches_selector
 from .journal import RestoreJournal, build_restore_labels
 
 
 def build_temporary_network_policy(
-    journal: RestoreJournal, member_labels: t.Mapping[str, str], api_server_cidrs: t.Iterable[str]
+    journal: RestoreJournal, member_labels: t.Mapping[str, str], api_server_cidrs: t.Iterable[ApiServerSource]
 ) -> Object:
     """Return a NetworkPolicy that lets only the members and the API server connect to the members.
 
@@ -43,7 +48,7 @@ def build_temporary_network_policy(
     }
 
 
-def describe_cidrs_not_blocked(policy: Object, api_server_cidrs: t.Container[str]) -> str:
+def describe_cidrs_not_blocked(policy: Object, api_server_cidrs: t.Collection[ApiServerSource]) -> str:
     """Return a phrase that lists the CIDRs from which clients can still connect during a restore.
 
     The restore leaves a CIDR in the NetworkPolicy if the API server might connect from that CIDR. The phrase

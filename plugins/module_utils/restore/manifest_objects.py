@@ -16,6 +16,7 @@ from ..cluster import names
 from ..deploy import network
 from ..deploy.settings import ClusterSpec
 from ..errors import Refused
+from ..k8s.api_server_peers import ApiServerSource, add_current_sources
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..nodes import spread
 from ..operation.client_access import build_patch_to_block_clients
@@ -216,12 +217,13 @@ def list_container_images(statefulset: Object) -> list[str]:
 
 
 def prepare_object_to_be_recreated(
-    saved_object: Object, journal: RestoreJournal, api_server_cidrs: t.Sequence[str] = ()
+    saved_object: Object, journal: RestoreJournal, api_server_cidrs: t.Sequence[ApiServerSource] = ()
 ) -> Object:
     """Return a copy of an object from the backup manifest, ready to be created in the cluster's namespace.
 
     A StatefulSet gets 0 replicas and relaxed topology spread constraints. A NetworkPolicy is changed to block
-    clients until the restore is finished.
+    clients until the restore is finished. The policy also admits this cluster's API server, which may not be
+    the one from the time of the backup.
     """
     obj = copy.deepcopy(saved_object)
     obj["metadata"]["namespace"] = journal.namespace
@@ -230,6 +232,7 @@ def prepare_object_to_be_recreated(
         template = obj["spec"]["template"]
         template["spec"] = spread.relax_spread_constraints(template["spec"])
     if obj["kind"] == "NetworkPolicy":
+        obj = add_current_sources(obj, api_server_cidrs)
         patch = build_patch_to_block_clients(obj, journal.backup, api_server_cidrs)
         obj["spec"] |= patch["spec"]
         metadata = obj["metadata"]

@@ -14,6 +14,7 @@ from ..cluster.findings import tolerate_missing_volume_stats
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.names import get_backup_id_of_unfinished_restore, get_restore_journal_config_map_name
 from ..cluster.observe import Observer
+from ..cluster.policy_reader import check_network_policy
 from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
 from ..cluster.raft import HealthLimits
 from ..cluster.shard_survey import read_shards_with_offsets
@@ -98,6 +99,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         config = read_pod_template_config(ctx.kube, observer.profile, statefulset)
         broker = read_broker_connection_info(ctx.kube, observer.profile, statefulset["metadata"], config)
         warnings += node_address.list_unsafe_restart_warnings(observer.profile, config, bool(single_copies))
+        warnings += check_network_policy(ctx.kube, statefulset, observation)
     for warning in warnings:
         health = evaluation.add_health_warning(health, warning)
     return _build_result_or_fail(wait_result, health, single_copies, broker, params)

@@ -101,9 +101,9 @@ argument_specs:
         type: str
         default: ""
       statefulset_api_server_cidrs:
-        description: The source CIDRs of the API server's pod proxy. The default is the endpoints of the kubernetes Service.
+        description: The sources of the API server's pod proxy, as IP addresses, CIDRs or NetworkPolicy peers. By default they are discovered.
         type: list
-        elements: str
+        elements: raw
       statefulset_guard_claims:
         description: Add a permanent finalizer to the PVCs, so that deleting a PVC never starts a member on an empty volume.
         type: bool

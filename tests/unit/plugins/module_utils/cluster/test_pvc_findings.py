@@ -9,6 +9,7 @@ import json
 import time
 import typing as t
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
@@ -33,6 +34,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_routes import PodRoutes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import StorageObserver
@@ -77,6 +79,7 @@ class Api:
     """A connection to a cluster of one member, whose objects can be changed."""
 
     now = staticmethod(time.time)
+    pod_router = SimpleNamespace(routes=PodRoutes())
 
     def __init__(self) -> None:
         self.request_count = 0
@@ -87,7 +90,7 @@ class Api:
             "status": {"phase": "Bound", "capacity": {"storage": "1Gi"}},
         }
         self.set: Object = {
-            "metadata": {"name": "pc", "uid": "set", "annotations": {}},
+            "metadata": {"name": "pc", "namespace": "ns", "uid": "set", "annotations": {}},
             "spec": {
                 "replicas": 1,
                 "selector": {},

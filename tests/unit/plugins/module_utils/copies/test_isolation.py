@@ -47,8 +47,11 @@ class Api:
     def exists(self, *_what: str) -> bool:
         return True
 
-    def list_objects(self, _kind: str, _namespace: str, _selector: str = "") -> ObjectList:
-        return ObjectList([{"endpoints": [{"addresses": ["10.0.0.1"]}]}], "1")
+    def list_objects(self, kind: str, _namespace: str = "", label_selector: str = "") -> ObjectList:
+        return ObjectList([] if kind == "Node" else [{"endpoints": [{"addresses": ["10.0.0.1"]}]}], "1")
+
+    def has_api_group(self, _group: str) -> bool:
+        return False
 
     def apply(self, obj: Object, _dry_run: bool = False, force: bool = False) -> Object:
         if self.forbidden:

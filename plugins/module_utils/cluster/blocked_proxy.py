@@ -1,0 +1,140 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recognizes that a NetworkPolicy blocks the API server's pod proxy, and explains that. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..k8s.api_server_peers import list_unadmitted_cidrs, read_recorded_cidrs
+from ..k8s.selectors import matches_selector
+from .model import Member, Node, Pod, Reason
+
+BLOCKED_PROXY_CODES = ("proxy_blocked", "policy_stale")
+# A policy that drops packets causes the first code, and one that rejects them causes the second.
+SILENT_CODES = ("no_answer", "port_closed")
+
+
+class PolicyFacts(t.NamedTuple):
+    """What is known about the NetworkPolicies of one cluster's members."""
+
+    cluster_name: str  # also the name of the NetworkPolicy that ``deploy`` creates
+    namespace: str
+    # The policies that restrict ingress to the members. None if this account may not read policies.
+    policies: tuple[Object, ...] | None
+    endpoint_cidrs: tuple[str, ...] = ()  # the API server's addresses; empty if unknown
+    has_cilium: bool = False
+
+
+def restricts_ingress(policy: Object, pod_labels: t.Mapping[str, str]) -> bool:
+    """Return whether a NetworkPolicy limits the connections to pods with these labels."""
+    spec = policy["spec"]
+    return "Ingress" in (spec.get("policyTypes") or ["Ingress"]) and matches_selector(
+        spec.get("podSelector") or {}, pod_labels
+    )
+
+
+def find_possibly_blocked_pods(
+    members: t.Sequence[Member], nodes: t.Mapping[str, Node], unverified_pods: t.Container[str]
+) -> list[str]:
+    """Return the Ready pods whose silence points to a NetworkPolicy; empty if it points elsewhere.
+
+    A policy blocks all members alike, except that it never applies to traffic from a pod's own node. So
+    members may answer only on one control plane node, and the silent members must not be a minority.
+
+    :param unverified_pods: the pods for which no port-forward has shown that the server itself is at fault.
+    """
+    silent: list[Pod] = []
+    answering: list[Pod] = []
+    for member in members:
+        pod = member.pod
+        if pod is None or pod.terminating or not pod.container_running:
+            continue
+        node = nodes.get(pod.node)
+        if _has_answered(member):
+            answering.append(pod)
+        elif pod.ready and pod.name in unverified_pods and (node is None or node.ready):
+            silent.append(pod)
+
+    answering_nodes = {pod.node for pod in answering}
+    if len(answering_nodes) > 1 or len(answering) > len(silent):
+        return []
+    for name in answering_nodes:
+        if name not in nodes or not nodes[name].is_control_plane or any(pod.node == name for pod in silent):
+            return []
+    return [pod.name for pod in silent]
+
+
+def _has_answered(member: Member) -> bool:
+    """Return whether anything but silence or a rejected connection came back from the member."""
+    results = (member.raft_error, member.ready, member.alive)
+    return member.raft is not None or any(
+        result.ok is not None and result.reason not in SILENT_CODES for result in results
+    )
+
+
+def explain_silent_pods(
+    pods: t.Sequence[str], port_forward_problem: str, facts: PolicyFacts
+) -> Reason | None:
+    """Return the problem to report for Ready pods that do not answer; None if no policy applies to them."""
+    if facts.policies == ():
+        return None
+    text = (
+        f"The API server's pod proxy gets no answer from {_format_pods(pods)}, although Kubernetes reports"
+        f" {'that pod' if len(pods) == 1 else 'those pods'} as Ready. {_describe_cause(facts)}"
+        f" A port-forward could not be used instead: {port_forward_problem}."
+    )
+    return Reason("policy_stale" if _list_new_addresses(facts) else "proxy_blocked", text)
+
+
+def warn_about_policy(forwarded_pods: t.Sequence[str], facts: PolicyFacts) -> Reason | None:
+    """Return a warning if members answer only through a port-forward, or the policy's addresses are stale."""
+    new_addresses = _list_new_addresses(facts)
+    if forwarded_pods:
+        text = (
+            f"Only a port-forward reaches {_format_pods(forwarded_pods)}; the API server's pod proxy gets no"
+            f" answer. {_describe_cause(facts)} Playbooks work for accounts that may use pods/portforward."
+        )
+        return Reason("policy_stale" if new_addresses else "proxy_blocked", text)
+    if new_addresses:
+        text = f"{_describe_stale_addresses(facts)} Where policies are enforced, that blocks the pod proxy."
+        return Reason("policy_stale", text)
+    return None
+
+
+def _format_pods(pods: t.Sequence[str]) -> str:
+    return f"{'pod' if len(pods) == 1 else 'pods'} {', '.join(pods)}"
+
+
+def _find_own_policy(facts: PolicyFacts) -> Object | None:
+    policies = facts.policies or ()
+    return next((policy for policy in policies if policy["metadata"]["name"] == facts.cluster_name), None)
+
+
+def _list_new_addresses(facts: PolicyFacts) -> list[str]:
+    policy = _find_own_policy(facts)
+    return list_unadmitted_cidrs(policy, facts.endpoint_cidrs) if policy else []
+
+
+def _describe_stale_addresses(facts: PolicyFacts) -> str:
+    return (
+        f"NetworkPolicy {facts.cluster_name} in namespace {facts.namespace} is out of date: it admits the API"
+        f" server from {', '.join(read_recorded_cidrs(_find_own_policy(facts) or {}))}, but the API server"
+        f" now has the address {', '.join(_list_new_addresses(facts))}."
+    )
+
+
+def _describe_cause(facts: PolicyFacts) -> str:
+    if _list_new_addresses(facts):
+        return _describe_stale_addresses(facts)
+    if facts.policies == ():
+        return "No NetworkPolicy for the members was found, so a firewall probably blocks the proxy."
+
+    names = sorted(policy["metadata"]["name"] for policy in facts.policies or ()) or [facts.cluster_name]
+    text = f"NetworkPolicy {' or '.join(names)} in namespace {facts.namespace} probably blocks the proxy."
+    if cidrs := read_recorded_cidrs(_find_own_policy(facts) or {}):
+        text += f" NetworkPolicy {facts.cluster_name} expects the API server at {', '.join(cidrs)}."
+    if facts.has_cilium:
+        text += " This cluster runs Cilium, where a CIDR matches a node only with policyCIDRMatchMode=nodes."
+    return text

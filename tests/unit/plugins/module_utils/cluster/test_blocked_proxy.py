@@ -1,0 +1,131 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When silent members point to a NetworkPolicy, and what is then reported."""
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import blocked_proxy
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.blocked_proxy import (
+    PolicyFacts,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
+    Member,
+    Node,
+    Pod,
+    Reason,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_routes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_server_peers import (
+    API_SERVERS_ANNOTATION,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
+
+NODES = {
+    "server": Node("server", True, is_control_plane=True),
+    "a": Node("a", True),
+    "b": Node("b", True),
+    "dead": Node("dead", False),
+}
+POLICY = {
+    "metadata": {"name": "pc", "annotations": {API_SERVERS_ANNOTATION: "192.0.2.1/32"}},
+    "spec": {"ingress": [{"from": [{"ipBlock": {"cidr": "192.0.2.1/32"}}]}]},
+}
+FACTS = PolicyFacts("pc", "team", (POLICY,), ("192.0.2.1/32",))
+MOVED = FACTS._replace(endpoint_cidrs=("192.0.2.2/32",))
+
+
+def build_member(ordinal: int, state: str, node: str) -> Member:
+    pod = Pod(f"p{ordinal}", "uid", "Running", state != "unready", False, 0, "i", "r", node, "", "", True)
+    if state == "answers":
+        return Member(
+            ordinal, ordinal + 1, pod, None, ProbeResult(True), ProbeResult(True), {}, ProbeResult(None)
+        )
+    failure = ProbeResult(False, "port_closed" if state == "rejected" else "no_answer")
+    return Member(ordinal, ordinal + 1, pod, None, failure, failure, None, failure)
+
+
+@pytest.mark.parametrize(
+    "layout, blocked",
+    [
+        ("silent@a silent@b silent@server", "p0 p1 p2"),
+        ("rejected@a rejected@a rejected@b", "p0 p1 p2"),
+        ("silent@a", "p0"),
+        ("answers@server silent@a silent@b", "p1 p2"),
+        ("answers@server silent@a", "p1"),
+        ("answers@a silent@b silent@b", ""),
+        ("answers@server silent@server silent@a", ""),
+        ("answers@server answers@server silent@a", ""),
+        ("unready@a unready@b unready@b", ""),
+        ("silent@dead silent@dead silent@dead", ""),
+        ("hung@a hung@b hung@b", ""),
+    ],
+)
+def test_which_silent_members_point_to_a_policy(layout: str, blocked: str) -> None:
+    entries = [entry.split("@") for entry in layout.split()]
+    members = [build_member(ordinal, *entry) for ordinal, entry in enumerate(entries)]
+    unverified = {f"p{ordinal}" for ordinal, entry in enumerate(entries) if entry[0] != "hung"}
+    assert blocked_proxy.find_possibly_blocked_pods(members, NODES, unverified) == blocked.split()
+
+
+@pytest.mark.parametrize(
+    "facts, code, names",
+    [
+        (FACTS, "proxy_blocked", ["NetworkPolicy pc", "team", "192.0.2.1/32"]),
+        (MOVED, "policy_stale", ["NetworkPolicy pc", "192.0.2.1/32", "192.0.2.2/32"]),
+        (FACTS._replace(policies=None), "proxy_blocked", ["NetworkPolicy pc"]),
+        (
+            FACTS._replace(policies=({"metadata": {"name": "deny"}, "spec": {}},)),
+            "proxy_blocked",
+            ["NetworkPolicy deny"],
+        ),
+        (FACTS._replace(has_cilium=True), "proxy_blocked", ["policyCIDRMatchMode"]),
+    ],
+)
+def test_the_policy_is_named(facts: PolicyFacts, code: str, names: list[str]) -> None:
+    problem = blocked_proxy.explain_silent_pods(["p0"], "no right", facts)
+    for reason in (problem, blocked_proxy.warn_about_policy(["p0"], facts)):
+        assert reason and reason.code == code and all(name in reason.message for name in ["p0", *names])
+    assert problem and "no right" in problem.message
+
+
+def test_no_policy_is_blamed_if_none_applies() -> None:
+    assert blocked_proxy.explain_silent_pods(["p0"], "no right", FACTS._replace(policies=())) is None
+    egress_only: t.Any = {"spec": {"podSelector": {}, "policyTypes": ["Egress"]}}
+    of_others: t.Any = {"spec": {"podSelector": {"matchLabels": {"app": "web"}}, "policyTypes": ["Ingress"]}}
+    assert not any(
+        blocked_proxy.restricts_ingress(policy, {"app": "mq"}) for policy in (egress_only, of_others)
+    )
+
+
+def test_stale_addresses_are_a_warning_even_while_the_proxy_works() -> None:
+    assert blocked_proxy.warn_about_policy([], FACTS) is None
+    warning = blocked_proxy.warn_about_policy([], MOVED)
+    assert warning and warning.code == "policy_stale"
+
+
+def test_one_failure_of_a_path_that_has_worked_is_not_a_blocked_proxy() -> None:
+    routes = pod_routes.PodRoutes()
+    routes.record_answer(("team", "known"), needs_port_forward=False)
+    for pod in ("known", "new"):
+        routes.record_failure(("team", pod), "no right")
+    assert list(routes.list_unreachable_pods("team")) == ["new"]
+    routes.failing_since["team", "known"] -= pod_routes.HICCUP_SECONDS
+    assert list(routes.list_unreachable_pods("team")) == ["known", "new"]
+    assert not routes.list_unreachable_pods("other")
+
+
+@pytest.mark.parametrize(
+    "code, action", [("proxy_blocked", model.Hold), ("policy_stale", model.Hold), ("no_answer", model.Wait)]
+)
+def test_an_operation_does_not_wait_out_its_step_timeout_behind_a_policy(code: str, action: type) -> None:
+    reasons = (Reason(code, "text"),)
+    assert model.decide_wait_or_timeout(model.StallTracker(stalled_seconds=5), 900, reasons) == model.Wait(
+        reasons
+    )
+    assert model.decide_wait_or_timeout(model.StallTracker(stalled_seconds=20), 900, reasons) == action(
+        reasons
+    )
