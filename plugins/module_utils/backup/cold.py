@@ -20,6 +20,7 @@ from ..cluster.content import (
     has_incomplete_snapshots,
     measure_write_rate,
 )
+from ..cluster.names import COLD_REPLICAS_ANNOTATION
 from ..copies.commit_index import LogIndexByGroup
 from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
@@ -29,7 +30,6 @@ from ..operation import downtime_estimates
 from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
 from ..wait import Waiter
-from .plan import COLD_REPLICAS_ANNOTATION
 from .source_member import ObservationWithHealth, RaftMonitor
 
 MIN_COPY_SECONDS = 10.0  # the shortest possible copy: two Jobs that run one after the other

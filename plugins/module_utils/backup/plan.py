@@ -22,7 +22,6 @@ from ..volumes import model
 from ..volumes.model import StorageObservation
 
 # Set on a StatefulSet that is scaled down for a cold copy. The value is the replica count to restore.
-COLD_REPLICAS_ANNOTATION = f"{KEY_PREFIX}cold-replicas"
 BACKUP_MARKER_KEY = "placement-center-backup"
 SOURCE_CHOICES = ("auto", "snapshot", "cold", "live")
 GRADE_BY_SOURCE = {"cold": "A", "snapshot": "B", "live": "C"}

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 from dataclasses import replace
 
@@ -12,7 +11,6 @@ from ..cluster import evaluation, report, shard_loss
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.findings import tolerate_missing_volume_stats
 from ..cluster.model import Health, Observation, Reason
-from ..cluster.names import get_backup_id_of_unfinished_restore, get_restore_journal_config_map_name
 from ..cluster.observe import Observer
 from ..cluster.policy_reader import check_network_policy
 from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
@@ -21,10 +19,11 @@ from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
 from ..deploy import node_address
 from ..deploy.active_config import read_broker_connection_info, read_pod_template_config
-from ..errors import BadInput, PcError, Refused
+from ..errors import BadInput, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
 from ..wait import Clock, StuckDetector, WaitResult, wait_until_stable
+from .causes import explain_health_problems
 
 ObservedHealth = tuple[Observation, Health]
 MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
@@ -87,9 +86,9 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         ),
     )
     observation, health = wait_result.last_observation
-    if not health.healthy:
-        health = replace(health, reasons=(*_check_unfinished_restore(ctx), *health.reasons))
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) if observation.sts else None
+    if not health.healthy:
+        health = explain_health_problems(ctx, statefulset, observation, health)
     observer = replace(observer, profile=ctx.choose_server_profile(statefulset))
     single_copies, warnings = (
         (None, []) if params["wait_timeout"] else _report_unreplicated_topics(observer, observation)
@@ -103,18 +102,6 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     for warning in warnings:
         health = evaluation.add_health_warning(health, warning)
     return _build_result_or_fail(wait_result, health, single_copies, broker, params)
-
-
-def _check_unfinished_restore(ctx: ModuleContext) -> list[Reason]:
-    """Return a reason if a restore is unfinished. It explains the other findings, and changes the advice.
-
-    An account that is not allowed to read the journal gets only the other findings.
-    """
-    name = get_restore_journal_config_map_name(ctx.name)
-    with contextlib.suppress(PcError):
-        if backup_id := get_backup_id_of_unfinished_restore(ctx.kube.get("ConfigMap", name, ctx.namespace)):
-            return [Reason("restore_unfinished", f"A restore from backup {backup_id} has not finished.")]
-    return []
 
 
 def _report_unreplicated_topics(
@@ -186,14 +173,14 @@ def _build_result_or_fail(
         reasons = health.reasons or (
             Reason("not_stable", "The cluster did not stay healthy for long enough."),
         )
-        first = next(
-            (reason for reason in reasons if reason.code == evaluation.find_persistent_problem_code(health)),
-            reasons[0],
-        )
+        # A hint of its own marks the cause that explains the other findings.
+        main_code = reasons[0].code if reasons[0].hint else evaluation.find_persistent_problem_code(health)
+        first = next((reason for reason in reasons if reason.code == main_code), reasons[0])
         waited_text = f" after {wait_result.elapsed_seconds:.0f} s" if params["wait_timeout"] else ""
         raise Refused(
             first.code,
             f"The cluster is not healthy{waited_text}: {first.code}: {first.message}",
-            partial_result=result,
+            first.hint or None,
+            result,
         )
     return result
