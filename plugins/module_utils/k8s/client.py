@@ -375,18 +375,20 @@ class Kube:
             or {}
         )
 
-    def delete(self, obj: dict[str, t.Any], dry_run: bool = False, orphan: bool = False) -> None:
+    def delete(
+        self, obj: dict[str, t.Any], dry_run: bool = False, orphan: bool = False, if_unchanged: bool = False
+    ) -> None:
         """Delete an object, with its UID as a precondition. An object that is already gone is not an error.
 
         :param orphan: keep the object's dependents, and also make its resourceVersion a precondition.
+        :param if_unchanged: also make the object's resourceVersion a precondition.
         """
         meta = obj["metadata"]
         body: dict[str, t.Any] = {"preconditions": {"uid": meta["uid"]}, "propagationPolicy": "Background"}
+        if orphan or if_unchanged:
+            body["preconditions"]["resourceVersion"] = meta["resourceVersion"]
         if orphan:
-            body = {
-                "preconditions": {key: meta[key] for key in ("uid", "resourceVersion")},
-                "propagationPolicy": "Orphan",
-            }
+            body["propagationPolicy"] = "Orphan"
 
         if dry_run:
             body["dryRun"] = ["All"]
