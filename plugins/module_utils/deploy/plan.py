@@ -311,8 +311,8 @@ def _check_namespace_not_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
             "namespace_terminating",
             f"Namespace {name} is being deleted.",
             "Wait until the namespace is gone, or choose another one with ``pc_namespace``. If the namespace"
-            " had a cluster that you want back, run the ``recover`` playbook instead. It also releases guarded"
-            " PVCs, which would keep the namespace in Terminating.",
+            " had a cluster that you want back, run the ``recover`` playbook instead. It also releases"
+            " guarded PVCs, which would keep the namespace in Terminating.",
         )
 
 
