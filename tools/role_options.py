@@ -79,7 +79,7 @@ def list_module_calls(role: str) -> Iterator[tuple[str, dict[str, Any]]]:
     for path in sorted((ROOT / "roles" / role / "tasks").glob("*.yml")):
         for task in walk_tasks(yaml.safe_load(path.read_text()) or []):
             for key, arguments in task.items():
-                if key.startswith(f"{COLLECTION}.pc_") and key != f"{COLLECTION}.pc_summary":
+                if key.startswith(f"{COLLECTION}.pc_") and not key.endswith((".pc_summary", ".pc_variables")):
                     substitutions = {f"{{{{ {name} }}}}": value for name, value in role_vars.items()}
                     yield (
                         key.rpartition(".")[2],

@@ -17,6 +17,7 @@ from .context import CLUSTER_SPEC, ModuleContext
 from .errors import BadInput, PcError
 from .k8s import auth, credentials
 from .redact import Redactor, sanitize_line, sanitize_result
+from .spelling.options import normalize_options
 
 KUBECONFIG_PLACEHOLDER = "the content of a kubeconfig"  # Ansible sees this instead of the content
 VERBATIM_KEYS = {"template"}  # result keys that a later task writes to the cluster unchanged
@@ -68,9 +69,22 @@ def redact_options(options: t.Any) -> t.Any:
 
 
 class Module(AnsibleModule):
-    """An AnsibleModule that redacts secrets from the invocation that it writes to the system log."""
+    """An AnsibleModule that accepts other spellings of values, and writes no secrets to the system log."""
 
     params: dict[str, t.Any]
+
+    def __init__(self, argument_spec: dict[str, t.Any]) -> None:
+        self.spelling_errors: list[BadInput] = []
+        super().__init__(argument_spec=argument_spec, supports_check_mode=True)
+        self._normalize_params()  # again, because Ansible has now parsed dictionaries that were given as text
+
+    def _load_params(self) -> None:
+        super()._load_params()
+        self._normalize_params()
+
+    def _normalize_params(self) -> None:
+        self.params, errors = normalize_options(self.argument_spec, self.params)
+        self.spelling_errors += errors
 
     def fail_json(self, *args: t.Any, **result: t.Any) -> None:
         """Fail the module. The reason code defaults to ``bad_input``, which covers Ansible's own checks."""
@@ -150,7 +164,7 @@ def run(
     """
     kubeconfig = Kubeconfig("raw")
     options = {**AUTH_SPEC, **CLUSTER_SPEC, **spec, "kubeconfig": {"type": kubeconfig}}
-    module = Module(argument_spec=options, supports_check_mode=True)
+    module = Module(options)
     module.no_log_values.update(auth.find_kubeconfig_secrets(kubeconfig.content))
     invocation = {"invocation": {"module_args": redact_options(module.params)}}
     contents = {} if kubeconfig.content is None else {"kubeconfig": kubeconfig.content}
@@ -160,6 +174,8 @@ def run(
     )
 
     def check_options_and_work() -> dict[str, t.Any]:
+        if module.spelling_errors:
+            raise module.spelling_errors[0]
         reject_negative_numbers(options, module.params)
         is_read_only = read_only(module.params) if callable(read_only) else read_only
         return work(ModuleContext({**module.params, **contents}, module.check_mode, is_read_only))

@@ -49,7 +49,7 @@ def parse_json(text: object) -> t.Any:
     except RecursionError:
         raise ValueError("The JSON is nested too deeply.") from None
 
-    if _is_nested_too_deeply(value):
+    if is_nested_too_deeply(value):
         raise ValueError("The JSON is nested too deeply.")
     if (
         "\\ud" in decoded or "\\uD" in decoded
@@ -100,7 +100,8 @@ def _parse_finite_float(text: str) -> float:
     return number
 
 
-def _is_nested_too_deeply(value: t.Any) -> bool:
+def is_nested_too_deeply(value: t.Any) -> bool:
+    """Return whether lists and dictionaries are nested more than ``MAX_NESTING_DEPTH`` levels deep."""
     level = [value]
     for _depth in range(MAX_NESTING_DEPTH):
         children: list[t.Any] = []
