@@ -18,9 +18,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     strip_backticks,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
+    has_other_spellings,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     commands,
     ignored_variables,
+    leading_zeros,
     run_summary,
     terminal,
 )
@@ -41,7 +45,7 @@ except ImportError:
 PLAYBOOKS = pathlib.Path(__file__).parents[2] / "playbooks"
 ROLES = PLAYBOOKS.parent / "roles"
 STRAY_WORDS_KEY = "_raw_params"  # Ansible stores the words of -e that belong to no variable under this name
-SPEC: dict[str, t.Any] = {"own": {"type": "list", "elements": "str", "default": []}}
+SPEC: dict[str, t.Any] = {"own": {"type": "list", "elements": "str", "default": []}, "role": {"type": "str"}}
 
 
 class ActionModule(ActionBase):
@@ -57,27 +61,11 @@ class ActionModule(ActionBase):
         """
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         _checked, options = self.validate_argument_spec(argument_spec=SPEC)
-        known = variable_checks.find_known_variables(
-            path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
-        )
-        # Use the raw values, because rendering their templates would run their lookups again.
-        given = variable_checks.select_variables_to_check(task_vars or {}, known, options["own"])
-        places = {name: _find_variable_location(name, value) for name, value in given.items()}
-        mapped = self._loader.load_from_file(str(PLAYBOOKS / "vars/names.yml"), cache="none")
         try:
-            raise_first(
-                [
-                    *self._check_spaces_in_extra_vars(),
-                    *variable_checks.check_names_and_values(given, known, places),
-                    *variable_checks.check_types(given, mapped, self._find_role_variable_spec, places),
-                    *_check_values_altered_by_yaml(given),
-                    *variable_checks.check_extra_vars_altered_by_yaml(
-                        map(str, context.CLIARGS.get("extra_vars") or ()), given
-                    ),
-                    *variable_checks.check_overridden_role_variables(task_vars or {}, mapped),
-                    *self._check_ignored_variables(task_vars or {}, known),
-                ]
-            )
+            if options["role"]:
+                self._check_role_variables(options["role"], task_vars or {})
+                return {**result, "context": ""}
+            self._check_playbook_variables(task_vars or {}, options["own"])
             return {**result, "context": self._find_kubeconfig_context(task_vars or {})}
         except Refused as exc:
             messages = strip_backticks({**exc.partial_result, "msg": exc.full_message, "hint": exc.hint})
@@ -89,6 +77,49 @@ class ActionModule(ActionBase):
             run = run_summary.PlaybookRun("", [failure], commands.ClusterArguments({}))
             terminal.print_summary(f"the variable check (host {host})", run_summary.build_summary_rows(run))
         return terminal.shorten_failure_output(self._task, failure, host)
+
+    def _check_playbook_variables(self, variables: t.Mapping[str, t.Any], own: t.Collection[str]) -> None:
+        """Raise Refused if a ``pc_`` variable is unknown, invalid or would be ignored."""
+        known = variable_checks.find_known_variables(
+            path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
+        )
+        # Use the raw values, because rendering their templates would run their lookups again.
+        given = variable_checks.select_variables_to_check(variables, known, own)
+        raise_first(variable_checks.check_nesting(given))
+        places = {name: _find_variable_location(name, value) for name, value in given.items()}
+        mapped = self._loader.load_from_file(str(PLAYBOOKS / "vars/names.yml"), cache="none")
+        typed = [str(argument) for argument in context.CLIARGS.get("extra_vars") or ()]
+        raise_first(
+            [
+                *self._check_spaces_in_extra_vars(),
+                *variable_checks.check_names_and_values(given, known, places),
+                *variable_checks.check_types(given, mapped, self._find_role_variable_spec, places),
+                *_check_values_altered_by_yaml(given),
+                *_check_leading_zeros(given),
+                *variable_checks.check_extra_vars_altered_by_yaml(typed, given),
+                *variable_checks.check_extra_vars_with_leading_zeros(typed, given),
+                *variable_checks.check_overridden_role_variables(variables, mapped),
+                *self._check_ignored_variables(variables, known),
+            ]
+        )
+
+    def _check_role_variables(self, role: str, variables: t.Mapping[str, t.Any]) -> None:
+        """Raise Refused if a duration, size or choice of the role is invalid.
+
+        Ansible's own validation cannot check these values, because they have several spellings.
+        """
+        if role not in _list_roles():
+            raise Refused("bad_input", f"This collection has no role {role}.", "Correct the role's name.")
+        given = {name: variables[name] for name in self._load_role_options(role) if name in variables}
+        raise_first(variable_checks.check_nesting(given))
+        places = {name: _find_variable_location(name, value) for name, value in given.items()}
+        spelled = {name: given[name] for name in given if has_other_spellings(name.removeprefix(f"{role}_"))}
+        raise_first(
+            [
+                *variable_checks.check_spellings(role, self._templar.template(spelled), places),
+                *_check_leading_zeros(given),
+            ]
+        )
 
     def _check_spaces_in_extra_vars(self) -> list[Refused]:
         """Return an error if a ``-e key=value`` argument has a space at which Ansible cut the value off.
@@ -104,13 +135,15 @@ class ActionModule(ActionBase):
 
     def _find_role_variable_spec(self, name: str) -> t.Mapping[str, t.Any] | None:
         """Return the argument spec of a role variable, or None if no role has it."""
-        roles = [path.name for path in ROLES.iterdir() if name.startswith(f"{path.name}_")]
-        if not roles:
-            return None
-        path = ROLES / max(roles, key=len) / "meta/argument_specs.yml"
+        role = max((each for each in _list_roles() if name.startswith(f"{each}_")), key=len, default="")
+        spec = self._load_role_options(role).get(name) if role else None
+        return {**spec, "name": name.removeprefix(f"{role}_")} if spec else None
+
+    def _load_role_options(self, role: str) -> t.Mapping[str, t.Any]:
+        path = ROLES / role / "meta/argument_specs.yml"
         specs = self._loader.load_from_file(str(path), cache="all", unsafe=True)  # not modified, so no copy
-        found: t.Mapping[str, t.Any] | None = specs["argument_specs"]["main"]["options"].get(name)
-        return found
+        options: t.Mapping[str, t.Any] = specs["argument_specs"]["main"]["options"]
+        return options
 
     def _find_kubeconfig_context(self, variables: t.Mapping[str, t.Any]) -> str:
         """Return the current kubeconfig context, so that all later tasks use the same cluster.
@@ -141,6 +174,10 @@ class ActionModule(ActionBase):
         ]
 
 
+def _list_roles() -> list[str]:
+    return [path.name for path in ROLES.iterdir()]
+
+
 def _find_variable_location(name: str, value: t.Any) -> str:
     """Return the file and line that define a variable, or an empty string if they are unknown.
 
@@ -149,6 +186,25 @@ def _find_variable_location(name: str, value: t.Any) -> str:
     """
     origins = [Origin.get_tag(each) for each in (value, name)] if Origin else []
     return next((str(origin) for origin in origins if origin and origin != Origin.UNKNOWN), "")
+
+
+def _read_source_text(value: object) -> tuple[str, str]:
+    """Return where a number or date is defined, and the rest of that line. Both are empty if unknown."""
+    place = Origin.get_tag(value) if Origin and not isinstance(value, (str, bool)) else None
+    if not (place and place.path and place.line_num and place.col_num):
+        return "", ""
+    line = linecache.getline(place.path, place.line_num)
+    return str(place), line[place.col_num - 1 :]
+
+
+def _check_leading_zeros(given: t.Mapping[str, t.Any]) -> list[Refused]:
+    """Return an error for each number in a file that YAML has read as octal."""
+    found = []
+    for name in sorted(given.keys() - {*variable_checks.STRING_MAPS}):
+        for path, value in leading_zeros.iter_leaves(name, given[name]):
+            place, source = _read_source_text(value)
+            found += leading_zeros.check_number(f"{path} ({place})", source, value)
+    return found
 
 
 def _check_values_altered_by_yaml(given: t.Mapping[str, t.Any]) -> list[Refused]:
@@ -161,11 +217,8 @@ def _check_values_altered_by_yaml(given: t.Mapping[str, t.Any]) -> list[Refused]
     for name in variable_checks.STRING_MAPS:
         table = given.get(name)
         for key, value in table.items() if isinstance(table, dict) else ():
-            place = Origin.get_tag(value) if Origin and not isinstance(value, (str, bool)) else None
-            if not (place and place.path and place.line_num and place.col_num):
-                continue
-            line = linecache.getline(place.path, place.line_num)
-            if is_changed_by_yaml(line, place.col_num - 1, value):
+            place, source = _read_source_text(value)
+            if is_changed_by_yaml(source, 0, value):
                 text = (
                     f"YAML reads the unquoted value of {name}.{key} ({place}) as a number or date,"
                     " which changes its text."

@@ -16,6 +16,9 @@ description:
     whose names start with V(pc_).
   - Rejects a variable that no playbook in this collection reads, because a misspelled name would silently
     leave the default in effect. The error suggests the closest valid name.
+  - Rejects a name that differs from a valid one only in case, separators or invisible characters, such as
+    V(PC_REPLICAS), unless the valid name is set too.
+  - Rejects a number with a leading zero that YAML reads as octal, such as V(01000).
   - Rejects a value that contains a carriage return, which comes from a file saved with Windows line endings.
   - Rejects a value that does not have the type that the roles expect, and reports a reason code for it.
   - Ignores registered task results and the variables of other hosts.
@@ -32,6 +35,10 @@ options:
     type: list
     elements: str
     default: []
+  role:
+    description: Name of a role of this collection. If it is set, the task checks that role's durations, sizes
+      and choices instead of the playbook variables. A role with several steps runs this check first.
+    type: str
 attributes:
   action:
     support: full

@@ -7,10 +7,13 @@ from __future__ import annotations
 import difflib
 import re
 import typing as t
+import unicodedata
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import input_values
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling import options as spelling
+from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import is_nested_too_deeply
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import input_values, leading_zeros
 
 PREFIX = "pc_"
 INTERNAL_PREFIX = "pc_shared_"  # internal variables of names.yml, never suggested to users
@@ -20,6 +23,7 @@ BOOLEAN_VARIABLE = re.compile(
 )
 # Dictionaries whose values Kubernetes requires to be strings.
 STRING_MAPS = ("pc_annotations", "pc_env", "pc_labels", "pc_node_selector", "pc_storage_parameters")
+VARIABLES_WITH_CHOICE_OFF = ("pc_content",)  # YAML reads an unquoted off as false
 
 DEFAULT_HINT = "Correct the value, or remove the variable."
 HINTS = {
@@ -43,16 +47,50 @@ def find_known_variables(texts: t.Iterable[str]) -> dict[str, bool]:
 def select_variables_to_check(variables: Values, known: Known, own: t.Collection[str]) -> dict[str, t.Any]:
     """Return the host's ``pc_`` variables that need to be validated.
 
-    The collection's internal variables and registered task results are left out.
+    The collection's internal variables and registered task results are left out. A name such as
+    ``PC_REPLICAS`` is included unless ``pc_replicas`` is set too, because one may be derived from the other.
 
     :param own: the user's own ``pc_`` variables, which are left out too.
     """
     exempt = {*own, *(name for name in known if name.startswith(INTERNAL_PREFIX))}
+    unset = {_fold_name(name) for name in known.keys() - variables.keys()}
     return {
         name: value
         for name, value in variables.items()
-        if name.startswith(PREFIX) and name not in exempt and not _is_registered_result(value)
+        if (_remove_invisible_characters(name).startswith(PREFIX) or _fold_name(name) in unset)
+        and name not in exempt
+        and not _is_registered_result(value)
     }
+
+
+def _remove_invisible_characters(name: str) -> str:
+    return "".join(char for char in name if not char.isspace() and unicodedata.category(char) != "Cf")
+
+
+def _fold_name(name: str) -> str:
+    """Return a name without its case, its separators and its invisible characters."""
+    return "".join(filter(str.isalnum, unicodedata.normalize("NFKC", name))).lower()
+
+
+def check_nesting(given: Values) -> list[Refused]:
+    """Return an error for each variable that is nested too deeply for the other checks."""
+    found = []
+    for name, value in sorted(given.items()):
+        is_structured_text = isinstance(value, str) and value.lstrip().startswith(("[", "{"))
+        try:
+            is_too_deep = is_nested_too_deeply(
+                input_values.parse_list_or_dict(value) if is_structured_text else value
+            )
+        except RecursionError:
+            is_too_deep = True
+        if is_too_deep:
+            found.append(_convert_error(spelling.build_nesting_error(name), ""))
+    return found
+
+
+def _convert_error(error: BadInput, origin: str) -> Refused:
+    text = f"{error} The variable is set in {origin}." if origin else str(error)
+    return Refused(error.reason, text, error.hint)
 
 
 def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, str]) -> list[Refused]:
@@ -62,7 +100,8 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
     """
     unknown, invalid = [], []
     for name in sorted(given):
-        label = f"{name} ({origins[name]})" if origins.get(name) else name
+        shown = name if name.isascii() and name.isidentifier() else ascii(name)  # shows invisible characters
+        label = f"{shown} ({origins[name]})" if origins.get(name) else shown
         if name not in known:
             unknown.append(
                 Refused(
@@ -72,6 +111,8 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
         elif _has_carriage_return(given[name]):
             text = f"Variable {label} contains a carriage return, because its file has Windows line endings."
             invalid.append(Refused("line_end", text))
+        elif name in VARIABLES_WITH_CHOICE_OFF and given[name] is False:
+            continue
         elif problem := _describe_invalid_value(given[name], known[name]):
             invalid.append(Refused("bad_input", f"Invalid variable {label}: {problem}", DEFAULT_HINT))
 
@@ -106,6 +147,32 @@ def check_extra_vars_altered_by_yaml(typed: t.Iterable[str], given: Values) -> l
     return found
 
 
+def check_extra_vars_with_leading_zeros(typed: t.Iterable[str], given: Values) -> list[Refused]:
+    """Return an error for each number in a YAML ``-e`` argument that was read as octal.
+
+    :param typed: the raw ``-e`` arguments.
+    """
+    found = []
+    for parsed in map(input_values.parse_list_or_dict, typed):
+        for name in sorted(parsed.keys() & given.keys() - {*STRING_MAPS}) if isinstance(parsed, dict) else ():
+            read = dict(leading_zeros.iter_leaves(name, given[name]))
+            for path, written in leading_zeros.iter_leaves(name, parsed[name]):
+                found += leading_zeros.check_number(f"{path} (set with -e)", str(written), read.get(path))
+    return found
+
+
+def check_spellings(role: str, values: Values, origins: t.Mapping[str, str]) -> list[Refused]:
+    """Return an error for each variable of a role whose value has no meaning, or more than one."""
+    found = []
+    for name, value in sorted(values.items()):
+        try:
+            if value is not None:
+                spelling.normalize_option(name.removeprefix(f"{role}_"), value, name)
+        except BadInput as error:
+            found.append(_convert_error(error, origins.get(name, "")))
+    return found
+
+
 def check_types(
     given: Values, mapped: Values, option: t.Callable[[str], Values | None], origins: t.Mapping[str, str]
 ) -> list[Refused]:
@@ -115,7 +182,8 @@ def check_types(
     variable, and would have no reason code.
 
     :param mapped: the template that sets each role variable from ``pc_`` variables (``names.yml``).
-    :param option: a function that returns the argument spec of a role variable.
+    :param option: a function that returns the argument spec of a role variable. Its key ``name`` is the
+        variable's name without the role's prefix.
     """
     role_variables: dict[str, str] = {}
     for name, expression in mapped.items():
@@ -131,8 +199,13 @@ def check_types(
         )
         if argument_spec.get("type", "bool") == "bool" or input_values.is_unset(value) or "{{" in str(value):
             continue
-        spec = {key: argument_spec[key] for key in ("type", "elements", "choices") if key in argument_spec}
-        for problem in _list_type_errors(name, spec, value):
+        spec = {key: argument_spec[key] for key in ("type", "elements") if key in argument_spec}
+        try:
+            problems = _list_type_errors(name, argument_spec.get("name", ""), spec, value)
+        except BadInput as error:
+            found.append(_convert_error(error, origins.get(name, "")))
+            continue
+        for problem in problems:
             label = f"{name} ({origins[name]})" if origins.get(name) else name
             found.append(
                 Refused(
@@ -142,7 +215,11 @@ def check_types(
     return found
 
 
-def _list_type_errors(name: str, spec: dict[str, t.Any], value: t.Any) -> list[str]:
+def _list_type_errors(name: str, option_name: str, spec: dict[str, t.Any], value: t.Any) -> list[str]:
+    """Return Ansible's errors for a value that has the wrong type.
+
+    :raises BadInput: the value's spelling has no meaning, or more than one.
+    """
     try:
         if spec["type"] in ("dict", "list", "raw"):
             parsed = input_values.parse_list_or_dict(value, [] if spec["type"] == "list" else "")
@@ -150,6 +227,7 @@ def _list_type_errors(name: str, spec: dict[str, t.Any], value: t.Any) -> list[s
             parsed = input_values.convert_to_string_or_bool(value)
     except ValueError:  # check_names_and_values reports this
         return []
+    parsed = spelling.normalize_option(option_name, parsed, name)
     problems: list[str] = ArgumentSpecValidator({name: spec}).validate({name: parsed}).error_messages
     return problems
 
@@ -217,7 +295,8 @@ def _describe_invalid_value(value: object, is_flag: bool) -> str:
 
 def _suggest_similar_variable(name: str, known: t.Iterable[str]) -> str:
     settable = sorted(item for item in known if not item.startswith(INTERNAL_PREFIX))
-    near = difflib.get_close_matches(name, settable, n=1, cutoff=0.7)
+    near = [each for each in settable if _fold_name(each) == _fold_name(name)]
+    near = near or difflib.get_close_matches(name, settable, n=1, cutoff=0.7)
     return f" Did you mean {near[0]}?" if near else ""
 
 

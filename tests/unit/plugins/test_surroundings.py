@@ -99,7 +99,7 @@ MISFITS = [
     ("pc_env={A: 1, B: 2}", """-e '{"pc_env": {"A": "1", "B": "2"}}'"""),  # the shell has taken the quotes
     ("pc_env={A", "argument 'pc_env' is of type str"),
     ("pc_replicas=three", "argument 'pc_replicas' is of type str"),
-    ("pc_on_failure=rolback", "must be one of: hold, rollback"),
+    ("pc_on_failure=rolback", "hold, rollback"),
 ]
 
 

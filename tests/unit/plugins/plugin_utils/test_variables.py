@@ -38,7 +38,16 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
         {"pc_shared_imag": 1},
         [("variable_unknown", "pc_shared_imag")],
     ),
-    ("another prefix", {"pcimage": 1, "upgrade_imag": 2}, []),
+    ("another prefix", {"pcimag": 1, "upgrade_imag": 2, "PC_HOME": 3}, []),
+    *(
+        (f"another spelling of a name: {name!a}", {name: "a:1"}, [("variable_unknown", "pc_image")])
+        for name in ("PC_IMAGE", "pc-image", "pcImage", "pc image", "pc_image\u200b")
+    ),
+    (
+        "the right name is derived from another spelling",
+        {"PC_IMAGE": "a:1", "pc_image": "{{ PC_IMAGE }}"},
+        [],
+    ),
     ("somebody's own", {"pc_ticket": 1}, []),
     ("a registered result", {"pc_found": RESULT}, []),
     (
@@ -147,6 +156,26 @@ RUNS: list[tuple[str, str, str, str]] = [
     ("a carriage return", 'pc_name: "a\\r"\n', "line_end", "mine.yml:1:10"),
     ("a slip in a flag", "pc_paused: flase\n", "bad_input", "mine.yml:1:12 'flase'"),
     ("an octal number", "pc_env: {A: 7, MODE: 0640}\n", "bad_input", "pc_env.MODE"),
+    ("a no-break space", "\xa0pc_replicas: 5\n", "variable_unknown", "mine.yml:1:15 pc_replicas"),
+    (
+        "leading zeros",
+        "pc_user: 01000\npc_max_lag: 007\npc_config: {heartbeat: {heartbeat_timeout_ms: 030000}}\n",
+        "bad_input",
+        "mine.yml:1:10 1000 512 pc_config.heartbeat.heartbeat_timeout_ms 30000 12288",
+    ),
+    (
+        "an ambiguous size",
+        "pc_storage_size: 20GB\n",
+        "size_invalid",
+        "pc_storage_size mine.yml:1:18 20Gi 20G",
+    ),
+    ("deep nesting", "pc_config: " + "{a: " * 150 + "1" + "}" * 150, "bad_input", "pc_config nested"),
+    (
+        "deep nesting in a text",
+        "pc_config: '" + "{a: " * 2000 + "1" + "}" * 2000 + "'",
+        "bad_input",
+        "pc_config nested",
+    ),
     ("a version", "pc_labels:\n  release: 1.10\n", "bad_input", "mine.yml:2:12 pc_labels.release"),
     (
         "another program's variable",
@@ -193,3 +222,46 @@ def test_a_number_on_the_command_line_is_what_was_typed(typed: str, read: t.Any,
     assert (
         bool(variable_checks.check_extra_vars_altered_by_yaml([typed], {"pc_env": {"UMASK": read}})) is lost
     )
+
+
+@pytest.mark.parametrize(
+    "typed, read, is_rejected",
+    [
+        ("{pc_user: 01000}", 512, True),
+        ("{pc_user: 512}", 512, False),
+        ("{pc_user: 007}", 7, False),
+        ('{pc_user: "01000"}', "01000", False),
+        ("pc_user=01000", "01000", False),
+    ],
+)
+def test_an_octal_number_on_the_command_line_is_rejected(typed: str, read: t.Any, is_rejected: bool) -> None:
+    assert (
+        bool(variable_checks.check_extra_vars_with_leading_zeros([typed], {"pc_user": read})) is is_rejected
+    )
+
+
+def test_a_role_rejects_the_values_of_its_later_steps_before_its_first_step(tmp_path: pathlib.Path) -> None:
+    (tmp_path / "play.yml").write_text(
+        "- hosts: localhost\n"
+        "  gather_facts: false\n"
+        "  vars: {later: soon}\n"
+        "  roles:\n"
+        "    - role: robustmq.placement_center.upgrade\n"
+        "      upgrade_step_timeout: '{{ later }}'\n"
+        "      upgrade_stable_seconds: 1m\n"
+        "      upgrade_on_failure: rolback\n"
+        "      upgrade_grace_period: 060\n"
+    )
+    env = {**os.environ, "ANSIBLE_NOCOLOR": "1", "K8S_AUTH_KUBECONFIG": str(tmp_path / "none")}
+    done = subprocess.run(
+        ["ansible-playbook", "-v", "play.yml"],
+        cwd=tmp_path,
+        env=env,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=120,
+    )
+    (failure,) = find_failures(done.stdout)
+    assert failure["reason"] == "bad_input" and len(failure["refusals"]) == 3
+    assert mentions(failure, "upgrade_step_timeout", "upgrade_on_failure", "upgrade_grace_period")

@@ -1,0 +1,36 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds numbers with a leading zero, which YAML reads as octal: 01000 becomes 512. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+
+_OCTAL = re.compile(r"[-+]?0[0-7]+(?![\w.:])")
+
+
+def iter_leaves(path: str, value: object) -> t.Iterator[tuple[str, t.Any]]:
+    """Yield the dotted path and the value of every scalar in nested lists and dictionaries."""
+    if isinstance(value, (t.Mapping, list)):
+        for key, item in value.items() if isinstance(value, t.Mapping) else enumerate(value):
+            yield from iter_leaves(f"{path}.{key}", item)
+    else:
+        yield path, value
+
+
+def check_number(label: str, source: str, value: object) -> list[Refused]:
+    """Return an error if YAML has read the number as octal, and its decimal reading is different.
+
+    :param source: text that starts with the value as the user wrote it.
+    """
+    match = _OCTAL.match(source)
+    if match is None or not isinstance(value, int) or not int(match[0], 8) == value != int(match[0]):
+        return []
+    text = f"Invalid variable {label}: YAML reads {match[0]} as the octal number {value}."
+    hint = (
+        f"Write {int(match[0])} or {value}, without a leading zero. If the value is text, put it in quotes."
+    )
+    return [Refused("bad_input", text, hint)]
