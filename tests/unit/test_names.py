@@ -21,6 +21,10 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator, Validati
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 from ansible.template import Templar, trust_as_template
+from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
+    CHOICES,
+    find_time_unit,
+)
 
 from tools.role_options import ROLES, read_role_defaults, read_role_options
 
@@ -179,7 +183,10 @@ def samples(variable: str) -> list[t.Any]:
         return SAMPLES[OF_PLAYS[variable]]
     option = next(SPECIFIED[name] for name in MEANT if name in SPECIFIED and depends(name, variable))
     kind = option["type"] + (f" of {option['elements']}" if option["type"] == "list" else "")
-    return option.get("choices") or SAMPLES[kind]
+    name = variable.removeprefix("pc_")
+    if find_time_unit(name) or name == "min_free_percent":
+        return ["7"]  # the role passes these on unconverted
+    return list(CHOICES.get(name) or SAMPLES[kind])
 
 
 def understood(names: list[str], **given: t.Any) -> ValidationResult:

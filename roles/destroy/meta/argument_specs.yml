@@ -25,4 +25,4 @@ argument_specs:
         default: false
       destroy_wait_timeout:
         description: Seconds to wait until the pods are deleted.
-        type: int
+        type: raw

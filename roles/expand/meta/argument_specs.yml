@@ -33,13 +33,13 @@ argument_specs:
         default: true
       expand_stable_seconds:
         description: Seconds that the cluster must stay healthy before the next PVC is expanded, and before the role ends.
-        type: int
+        type: raw
       expand_step_timeout:
         description: Seconds that the expansion of one PVC may make no progress, or that a health check may keep failing.
-        type: int
+        type: raw
       expand_wait_patience:
         description: Seconds that the CSI driver may keep failing before the operation stops with the driver's error message.
-        type: int
+        type: raw
       expand_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int

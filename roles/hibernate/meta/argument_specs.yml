@@ -25,13 +25,13 @@ argument_specs:
         default: true
       hibernate_stable_seconds:
         description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
-        type: int
+        type: raw
       hibernate_step_timeout:
         description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
-        type: int
+        type: raw
       hibernate_wait_patience:
         description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
-        type: int
+        type: raw
       hibernate_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int

@@ -22,5 +22,4 @@ argument_specs:
       history_format:
         description: The output format. C(screen) prints a table, and C(json) prints the result as JSON.
         type: str
-        choices: [screen, json]
         default: screen

@@ -8,7 +8,7 @@
         namespace: "{{ history_namespace }}"
         name: "{{ history_name }}"
         profile: "{{ history_profile }}"
-        show: "{{ history_format == 'screen' }}"
+        show: "{{ history_format | robustmq.placement_center.canonical('format') == 'screen' }}"
       register: history_found
   always:
     - name: Save the outcome as a job artifact
@@ -23,4 +23,4 @@
         namespace: "{{ history_namespace }}"
         name: "{{ history_name }}"
         results: ["{{ history_found | default({}) }}"]
-        data: "{{ {'history_found': history_found | default({})} if history_format == 'json' else {} }}"
+        data: "{{ {'history_found': history_found | default({})} if history_format | robustmq.placement_center.canonical('format') == 'json' else {} }}"

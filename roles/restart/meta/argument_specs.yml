@@ -24,26 +24,26 @@ argument_specs:
         type: int
       restart_stable_seconds:
         description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
-        type: int
+        type: raw
       restart_step_timeout:
         description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
-        type: int
+        type: raw
       restart_wait_patience:
         description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
-        type: int
+        type: raw
       restart_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       restart_min_free_percent:
         description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
-        type: int
+        type: raw
       restart_write_probe:
         description: Send test writes to the leader during the operation, and read them back at the end.
         type: bool
         default: true
       restart_pause_writes:
         description: Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the raft log keeps.
-        type: int
+        type: raw
       restart_receipt_dest:
         description: >-
           Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is

@@ -42,7 +42,7 @@ argument_specs:
         elements: str
       scale_pause_writes:
         description: Seconds for which writes may be paused, if a member must stop while its volume is copied.
-        type: int
+        type: raw
       scale_rclone_image:
         description: The container image with rclone and a shell, for the pods that read volumes.
         type: str
@@ -51,13 +51,13 @@ argument_specs:
         type: dict
       scale_stable_seconds:
         description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
-        type: int
+        type: raw
       scale_step_timeout:
         description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
-        type: int
+        type: raw
       scale_wait_patience:
         description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
-        type: int
+        type: raw
       scale_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int

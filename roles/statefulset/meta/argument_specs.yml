@@ -56,16 +56,17 @@ argument_specs:
         type: int
       statefulset_grace_period:
         description: The termination grace period in seconds. The default is 60 for the profile C(contract) and 30 for the others.
-        type: int
+        type: raw
       statefulset_pre_stop:
         description: >-
           The container's preStop lifecycle handler. C({}) means no handler. By default, the profile C(v0_1) sends SIGINT because that server ignores
           SIGTERM, and the others have no handler.
         type: dict
       statefulset_spread:
-        description: What to do if the members cannot be spread over nodes. V(auto) decides from the nodes at the first deployment and keeps that choice.
+        description: >-
+          What to do if the members cannot be spread over nodes, V(ScheduleAnyway) or V(DoNotSchedule). V(auto) decides from the nodes at the first
+          deployment and keeps that choice.
         type: str
-        choices: [auto, ScheduleAnyway, DoNotSchedule]
       statefulset_protect:
         description: Allow only the current account to delete the StatefulSet, its PVCs and its namespace. If false, an existing protection is kept.
         type: bool
@@ -144,15 +145,15 @@ argument_specs:
         default: false
       statefulset_stable_seconds:
         description: Seconds that the cluster must stay healthy before the role ends.
-        type: int
+        type: raw
         default: 10
       statefulset_wait_timeout:
         description: Maximum number of seconds to wait for a healthy cluster.
-        type: int
+        type: raw
         default: 900
       statefulset_wait_patience:
         description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
-        type: int
+        type: raw
       statefulset_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader in the final health check.
         type: int
@@ -160,7 +161,7 @@ argument_specs:
         description: >-
           Minimum free space on every volume at the end, in percent. 0 turns the check off, which suits new volumes. They are empty, and the kubelet
           measures them only after a minute.
-        type: int
+        type: raw
         default: 0
       statefulset_evidence:
         description: Collect a redacted support bundle if the members do not become healthy, or if the update to a changed pod template fails.

@@ -1,6 +1,10 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Check the durations, sizes and choices
+  robustmq.placement_center.pc_variables:
+    role: statefulset
+
 - name: Deploy and report the result
   vars:
     # The results of the upgrade role apply only if this run staged a template. Otherwise they are from an earlier cluster.

@@ -24,10 +24,10 @@ argument_specs:
         type: int
       status_min_free_percent:
         description: Minimum free space on every volume, in percent. The default is 10 if the account may read node statistics. 0 turns the check off.
-        type: int
+        type: raw
       status_measure_timeout:
         description: Seconds to keep polling if the only problem is a volume that the kubelet has not measured since its pod started. 0 checks once.
-        type: int
+        type: raw
         default: 90
       status_content:
         description: When to compare the members' stored data. V(auto) compares it if the raft indexes are inconclusive, V(full) always, and V(off) never.
@@ -40,7 +40,6 @@ argument_specs:
       status_format:
         description: The output format. C(screen) prints a table, and C(json) prints the result as JSON.
         type: str
-        choices: [screen, json]
         default: screen
       status_must_pass:
         description: Fail unless the cluster is healthy.

@@ -20,7 +20,7 @@
         measure_timeout: "{{ status_measure_timeout }}"
         content: "{{ status_content | default(omit) }}"
         checks: "{{ status_checks }}"
-        show: "{{ status_format == 'screen' }}"
+        show: "{{ status_format | robustmq.placement_center.canonical('format') == 'screen' }}"
         must_pass: "{{ status_must_pass }}"
       register: status_health
 
@@ -30,7 +30,7 @@
         name: "{{ status_name }}"
         profile: "{{ status_profile }}"
         what_if: "{{ status_what_if }}"
-        show: "{{ status_format == 'screen' }}"
+        show: "{{ status_format | robustmq.placement_center.canonical('format') == 'screen' }}"
       register: status_placement
       when: status_health.members | length > 0
   always:
@@ -46,4 +46,4 @@
         namespace: "{{ status_namespace }}"
         name: "{{ status_name }}"
         results: "{{ status_results }}"
-        data: "{{ status_data if status_format == 'json' else {} }}"
+        data: "{{ status_data if status_format | robustmq.placement_center.canonical('format') == 'json' else {} }}"

@@ -24,13 +24,11 @@ argument_specs:
         type: bool
         default: true
       storage_reclaim_policy:
-        description: What happens to a volume when its PVC is deleted.
+        description: What happens to a volume when its PVC is deleted, C(Retain) or C(Delete).
         type: str
-        choices: [Retain, Delete]
       storage_binding_mode:
-        description: The volume binding mode, which decides when a volume is provisioned.
+        description: The volume binding mode, which decides when a volume is provisioned. One of C(WaitForFirstConsumer) or C(Immediate).
         type: str
-        choices: [WaitForFirstConsumer, Immediate]
       storage_require_driver:
         description: Fail if the cluster has no CSIDriver object for the provisioner.
         type: bool

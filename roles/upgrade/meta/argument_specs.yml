@@ -45,7 +45,7 @@ argument_specs:
         default: {}
       upgrade_grace_period:
         description: The termination grace period in seconds. By default, the current value is kept.
-        type: int
+        type: raw
       upgrade_member_settings:
         description: >-
           Settings to add to the member pods, with the keys labels, annotations, node_selector, tolerations, priority_class and pull_secrets.
@@ -56,7 +56,6 @@ argument_specs:
       upgrade_order:
         description: The order of the restarts. One of C(ordinal), C(leader_last) or C(auto), which selects the order with the shorter expected write delay.
         type: str
-        choices: [auto, ordinal, leader_last]
         default: auto
       upgrade_in_place:
         description: If only CPU and memory change and Kubernetes supports it, resize the pods without restarting them.
@@ -69,7 +68,6 @@ argument_specs:
       upgrade_on_failure:
         description: What to do if the update fails. C(hold) stops and changes nothing more. C(rollback) returns the members to the previous revision.
         type: str
-        choices: [hold, rollback]
         default: hold
       upgrade_allow_downgrade:
         description: Allow a version that is older than the running version.
@@ -89,29 +87,29 @@ argument_specs:
         default: true
       upgrade_image_timeout:
         description: Seconds that pulling the image may take.
-        type: int
+        type: raw
       upgrade_stable_seconds:
         description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
-        type: int
+        type: raw
       upgrade_step_timeout:
         description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
-        type: int
+        type: raw
       upgrade_wait_patience:
         description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
-        type: int
+        type: raw
       upgrade_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       upgrade_min_free_percent:
         description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
-        type: int
+        type: raw
         default: 0
       upgrade_backup_max_age:
         description: Fail unless the newest usable backup is younger than this many hours. 0 turns the check off.
-        type: int
+        type: raw
       upgrade_proof_max_age:
         description: Fail unless a restore test (C(drill)) passed within this many days. 0 turns the check off.
-        type: int
+        type: raw
       upgrade_signing_key_file:
         description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
         type: str
@@ -121,10 +119,10 @@ argument_specs:
         default: true
       upgrade_max_write_gap_ms:
         description: Stop before the next member if a write has waited longer than this many milliseconds. 0 means no limit.
-        type: int
+        type: raw
       upgrade_pause_writes:
         description: Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the raft log keeps.
-        type: int
+        type: raw
       upgrade_rest_partition:
         description: >-
           The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made outside this

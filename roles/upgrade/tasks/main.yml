@@ -1,6 +1,10 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Check the durations, sizes and choices
+  robustmq.placement_center.pc_variables:
+    role: upgrade
+
 - name: Update and report the result
   vars:
     # If staging failed, the other results are left over from a cluster that this play updated earlier.
@@ -25,7 +29,7 @@
         pre_stop: "{{ upgrade_pre_stop | default(omit) }}"
         member_settings: "{{ upgrade_member_settings | default(omit) }}"
         # Only a partition keeps evicted pods off the canary's revision and lets a second member restart on its old revision.
-        order: "{{ 'ordinal' if upgrade_order == 'auto' and upgrade_partitioned else upgrade_order }}"
+        order: "{{ 'ordinal' if upgrade_order | robustmq.placement_center.canonical('order') == 'auto' and upgrade_partitioned else upgrade_order }}"
         allow_downgrade: "{{ upgrade_allow_downgrade }}"
         allow_unknown_version: "{{ upgrade_allow_unknown_version }}"
         force: "{{ upgrade_force }}"
@@ -38,7 +42,9 @@
         signing_key_file: "{{ upgrade_signing_key_file | default(omit) }}"
       register: upgrade_staged
       vars:
-        upgrade_partitioned: "{{ upgrade_canary | robustmq.placement_center.given(false) or upgrade_pause_writes | default(0) | int > 0 }}"
+        upgrade_partitioned: >-
+          {{ upgrade_canary | robustmq.placement_center.given(false)
+             or upgrade_pause_writes | default(0) | robustmq.placement_center.canonical('pause_writes') | int > 0 }}
 
     - name: Update the members
       ansible.builtin.import_tasks: steps.yml

@@ -40,7 +40,7 @@
       when: upgrade_evidence | robustmq.placement_center.given(true) and not ansible_check_mode
 
     - name: Roll back if requested
-      when: upgrade_on_failure == 'rollback' and upgrade_steps.state | default('') == 'held'
+      when: upgrade_on_failure | robustmq.placement_center.canonical('on_failure') == 'rollback' and upgrade_steps.state | default('') == 'held'
       block:
         - name: Roll back the members
           robustmq.placement_center.pc_rollback:
