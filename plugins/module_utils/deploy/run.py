@@ -15,6 +15,7 @@ from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
 from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
+from ..k8s.openshift import wait_for_uid_range
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes.observe import check_network_policy_enforcement
 from ..operation.run_context import run_with_lease
@@ -107,6 +108,8 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
     # A deployment defines the object defaults itself and does not inherit them from the StatefulSet.
     ctx.object_defaults.inherit_from_statefulset(None)
     facts = replace(apply.read_deploy_facts(ctx.kube, cluster, params), is_image_specified=is_image_specified)
+    if sts_options and facts.statefulset is None:
+        facts = replace(facts, namespace=wait_for_uid_range(ctx.kube, facts.namespace))
     existing_objects.set_default_openshift_user(
         sts_options, facts.namespace, None if facts.is_first_start_unfinished else facts.statefulset
     )
@@ -154,15 +157,26 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
     return deploy_plan
 
 
+def _dry_run_in_new_namespace(
+    ctx: ModuleContext, deploy_plan: DeployPlan, objects: list[dict[str, t.Any]]
+) -> list[plan.ObjectChange]:
+    """Dry-run the objects in the namespace that was just created, and return the planned changes.
+
+    On OpenShift the members' default user is known only now, so the objects are built again.
+    """
+    cluster, facts = deploy_plan.cluster, replace(deploy_plan.facts, namespace={})
+    if sts_options := ctx.params["statefulset"]:
+        namespace = wait_for_uid_range(ctx.kube, ctx.kube.get("Namespace", ctx.namespace))
+        existing_objects.set_default_openshift_user(sts_options, namespace, None)
+        desired = apply.build_desired_objects(cluster, ctx.params, facts)
+        objects = [obj for obj in desired if "namespace" in obj["metadata"]]
+    return apply.dry_run_objects(ctx.kube, cluster, objects, facts, deploy_plan.force_conflicts)
+
+
 def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     """Write all planned changes except a pod template change that needs a rolling update."""
-    facts_with_namespace = replace(deploy_plan.facts, namespace={})
     deploy_plan.changes = admission_checks.create_namespace_and_dry_run_objects(
-        ctx.kube,
-        deploy_plan.changes,
-        lambda objects: apply.dry_run_objects(
-            ctx.kube, deploy_plan.cluster, objects, facts_with_namespace, deploy_plan.force_conflicts
-        ),
+        ctx.kube, deploy_plan.changes, lambda objects: _dry_run_in_new_namespace(ctx, deploy_plan, objects)
     )
     # Patch the PVCs first, while the resourceVersions that were read are still current.
     apply.apply_pvc_finalizer_changes(ctx.kube, deploy_plan.pvc_guard_changes)

@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
+import copy
+import re
+
 from ..aliases import Object
-from ..untrusted import parse_non_negative_int
 
 CONTAINER_SECURITY_CONTEXT = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
 
@@ -26,8 +28,26 @@ def build_pod_security_context(uid: int) -> Object:
 
 
 DEFAULT_RUN_AS_USER = 1000  # the members' UID unless another one is configured
-OPENSHIFT_UID_RANGE_ANNOTATION = "openshift.io/sa.scc.uid-range"  # project annotation: "FIRST_UID/COUNT"
+# These namespace annotations set the user IDs, group IDs and SELinux level of an OpenShift project's pods.
+OPENSHIFT_SCC_ANNOTATION_PREFIX = "openshift.io/sa.scc."
+OPENSHIFT_UID_RANGE_ANNOTATION = f"{OPENSHIFT_SCC_ANNOTATION_PREFIX}uid-range"  # FIRST/COUNT or FIRST-LAST
+OPENSHIFT_SELINUX_LEVEL_ANNOTATION = f"{OPENSHIFT_SCC_ANNOTATION_PREFIX}mcs"
+_UID_RANGE_PATTERN = re.compile(r"(?P<first>[0-9]{1,10})(?P<separator>[/-])(?P<number>[0-9]{1,10})")
 INHERITED_SECURITY_FIELDS = ("runAsGroup", "fsGroup", "supplementalGroups", "seLinuxOptions")
+
+
+def read_uid_range(namespace: Object | None) -> range:
+    """Return the UIDs that an OpenShift project allows; empty outside OpenShift."""
+    text = _read_annotation(namespace, OPENSHIFT_UID_RANGE_ANNOTATION)
+    match = _UID_RANGE_PATTERN.fullmatch(text)
+    if not match:
+        return range(0)
+    first, number = int(match["first"]), int(match["number"])
+    return range(first, first + number if match["separator"] == "/" else number + 1)
+
+
+def _read_annotation(namespace: Object | None, key: str) -> str:
+    return str(((namespace or {}).get("metadata", {}).get("annotations") or {}).get(key, ""))
 
 
 def get_openshift_project_uid(namespace: Object | None) -> int | None:
@@ -35,10 +55,50 @@ def get_openshift_project_uid(namespace: Object | None) -> int | None:
 
     OpenShift assigns this UID to pods that do not specify one.
     """
-    uid_range = ((namespace or {}).get("metadata", {}).get("annotations") or {}).get(
-        OPENSHIFT_UID_RANGE_ANNOTATION, ""
-    )
-    return parse_non_negative_int(str(uid_range).partition("/")[0].partition("-")[0])
+    uids = read_uid_range(namespace)
+    return uids.start if uids else None
+
+
+def fit_statefulset_to_project(statefulset: Object, namespace: Object | None) -> Object:
+    """Return the StatefulSet with the user, fsGroup and SELinux level that an OpenShift project allows.
+
+    Use this for a pod template that was written for another namespace. A pod whose user changes always gets
+    an fsGroup, so that the kubelet gives the new user access to the previous user's files. Outside OpenShift
+    the StatefulSet is returned unchanged.
+    """
+    uids = read_uid_range(namespace)
+    if not uids:
+        return statefulset
+
+    def is_outside_range(value: object) -> bool:
+        return isinstance(value, int) and value not in uids
+
+    fitted = copy.deepcopy(statefulset)
+    pod_spec = fitted["spec"]["template"]["spec"]
+    project_level = _read_annotation(namespace, OPENSHIFT_SELINUX_LEVEL_ANNOTATION)
+    needs_fs_group = False
+    for owner in (pod_spec, *(pod_spec.get("initContainers") or ()), *pod_spec["containers"]):
+        context = owner.get("securityContext") or {}
+        needs_fs_group |= is_outside_range(context.get("fsGroup"))
+        if is_outside_range(context.get("runAsUser")):
+            if context.get("runAsGroup") == context["runAsUser"]:
+                context["runAsGroup"] = uids.start
+            context["runAsUser"] = uids.start
+            needs_fs_group = True
+        if project_level and "level" in (context.get("seLinuxOptions") or {}):
+            context["seLinuxOptions"]["level"] = project_level
+    if needs_fs_group:
+        pod_spec["securityContext"] = {**(pod_spec.get("securityContext") or {}), "fsGroup": uids.start}
+    return fitted
+
+
+def describe_security_context_change(saved: Object, fitted: Object) -> list[str]:
+    """Return a line that says what ``fit_statefulset_to_project`` changed; empty if nothing changed."""
+    if fitted == saved:
+        return []
+    fs_group = (fitted["spec"]["template"]["spec"].get("securityContext") or {}).get("fsGroup")
+    settings = f"user and fsGroup {fs_group}" if fs_group else "SELinux level"
+    return [f"the members get the {settings} of this OpenShift project, instead of the backup's"]
 
 
 def build_helper_pod_security_context(
