@@ -15,6 +15,7 @@ shared:  # what is named more than once below; the client passes over it
     name: &its_name placement-center
   variables: &variables |  # for every job: whatever no survey asks; empty is unset
     pc_backup_secret: ""
+    pc_backup_service_account: ""
     pc_drill_namespace: ""
     pc_evidence_dest: ""
     pc_report_dest: ""

@@ -22,11 +22,21 @@ options:
         namespace. The repository is created if it does not exist.
       - The location must not contain credentials, because it is visible in a Job's spec. Write an C(@) in a
         directory name as C(%40).
+      - C(sftp:) and C(rclone:) repositories need a O(restic_image) of your own.
     type: str
   secret:
-    description: Name of the Secret that provides restic's environment variables. It must contain
-      C(RESTIC_PASSWORD), and for S3 also C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY). If unset, the
-      name is C(NAME-backup).
+    description:
+      - Name of the Secret with restic's password (C(RESTIC_PASSWORD)) and the storage's credentials. If
+        unset, the name is C(NAME-backup).
+      - Each key is an environment variable, and also a file in C(/credentials). To use a credentials file,
+        add the file and a variable with its path, such as
+        C(GOOGLE_APPLICATION_CREDENTIALS=/credentials/key.json).
+    type: str
+  service_account:
+    description:
+      - Name of an existing ServiceAccount in the cluster's namespace for the pods that run restic. Use it to
+        reach the repository with a workload identity. If unset, the pods use the members' ServiceAccount.
+      - Other pods, such as the members and the pods that verify a copy, never get this ServiceAccount.
     type: str
   ca:
     description:

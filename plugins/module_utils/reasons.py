@@ -725,6 +725,10 @@ RULES: t.Mapping[str, Rule] = {
         "Correct the address in ``pc_backup_repository``, or allow the data mover pods (restic or rclone) to"
         " connect to that address. Then run the playbook again."
     ),
+    "repository_unsupported": Rule(
+        "Set ``pc_backup_repository`` to a repository that starts with s3:, rest:, azure:, gs:, b2:, swift:"
+        " or pvc:. For any other repository, set ``pc_restic_image`` to your own image that can reach it."
+    ),
     "repository_full": Rule(
         "Free up space in the backup repository or enlarge its storage, then run the playbook again."
     ),
@@ -763,7 +767,8 @@ RULES: t.Mapping[str, Rule] = {
         " snapshot backup, and about 6,000 for a repository backup."
     ),
     "retention_failed": Rule(
-        "Fix the error that the message reports. The next backup tries again to remove the old backups."
+        "Fix the error that the message reports. The next backup tries again to remove the old backups. If"
+        " the repository is append-only, unset ``pc_keep_last``, ``pc_keep_daily`` and ``pc_keep_weekly``."
     ),
     "backup_missing": Rule(
         "Set ``pc_backup_id`` to a backup that the message lists. If the backup is stored elsewhere, set"

@@ -39,6 +39,12 @@ class BackupMethod(t.Protocol):
         :raises BadInput: a parameter is invalid for this method.
         """
 
+    def check_storage_access(self, runner: JobRunner) -> None:
+        """Check, without writing anything, that the Jobs have what they need to use the storage.
+
+        :raises Refused: the Jobs cannot use the storage.
+        """
+
     def prepare_storage(self, runner: JobRunner, ref: BackupRef) -> None:
         """Prepare the backup storage before any data is copied.
 
@@ -122,6 +128,7 @@ class BackupMethod(t.Protocol):
 
         :param ref: identifies the newest backup.
         :param now: when the newest backup was created, in RFC 3339 format.
+        :raises PcError: some data was not deleted.
         """
 
 

@@ -13,17 +13,15 @@ import typing as t
 from ..aliases import Object, Options
 from ..copies import jobs, mover_output
 from ..copies.job_runner import JobRunner
+from ..copies.repository_access import check_repository_access
 from ..errors import BadInput, Refused
 from ..k8s.client import Kube
-from . import manifests
-from .catalog import parse_timestamp
+from . import manifests, restic_retention
 from .manifests import BackupRef, CopySource, Signature, StoredBackup
+from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_cluster_tag, build_tags, find_backup_id
 
 STORES_SEPARATE_COPY, NEEDS_SECRET = True, True
 LOCATION_SCHEMA: t.Mapping[str, type] = {"repository": str, "snapshot": str}
-DATA_TAG, MANIFEST_TAG, ID_TAG_PREFIX = "pc-data", "pc-manifest", "pc-id="
-# Newer data without a manifest may belong to a running backup of another cluster with the same name.
-MIN_ORPHAN_AGE_HOURS = 24
 # Timeout for the repository check before copying. restic itself would retry for 15 minutes.
 REPOSITORY_TIMEOUT_SECONDS = 60.0
 
@@ -42,6 +40,14 @@ def validate_params(params: Options) -> None:
             " ``pvc:CLAIM/folder``.",
             "repository_missing",
         )
+
+
+def check_storage_access(runner: JobRunner) -> None:
+    """Check the repository's type and the Jobs' ServiceAccount.
+
+    :raises Refused: restic's Jobs cannot work with these settings.
+    """
+    check_repository_access(runner.kube, runner.mover)
 
 
 def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
@@ -83,7 +89,7 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
     :raises Refused: restic failed, or did not store every file.
     """
     task = jobs.build_backup_task(
-        ref.object_name("store"), source.pvc, source.member_pvc, _build_tags(ref, DATA_TAG), source.node
+        ref.object_name("store"), source.pvc, source.member_pvc, build_tags(ref, DATA_TAG), source.node
     )
     result = runner.run_or_raise(task, format_progress)
     summaries = mover_output.list_messages_of_type(result.log, "summary")
@@ -111,7 +117,7 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
 def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature) -> None:
     """Store the manifest as a separate restic snapshot. The manifest's ConfigMap must already exist."""
     host = manifest["source"]["claim"]
-    tags = ",".join(_build_tags(ref, MANIFEST_TAG))
+    tags = ",".join(build_tags(ref, MANIFEST_TAG))
     args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
     name = ref.object_name(manifests.UNFINISHED_MANIFEST_SUFFIX)
     runner.run_or_raise(jobs.build_restic_task(name, *args, configmap=name))
@@ -126,7 +132,8 @@ def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) ->
     """
     if runner is None:
         return []
-    tags = [MANIFEST_TAG, _build_cluster_tag(ref)]
+    check_storage_access(runner)
+    tags = [MANIFEST_TAG, build_cluster_tag(ref)]
     if ref.id:
         tags.append(f"{ID_TAG_PREFIX}{ref.id}")
 
@@ -147,7 +154,7 @@ def _read_stored_backup(runner: JobRunner, job_prefix: str, snapshot: Object) ->
         result = runner.run_or_raise(jobs.build_restic_task(f"{job_prefix}-{stem}", *args))
         files[file] = result.log.strip()
 
-    backup_id = _find_backup_id(snapshot.get("tags") or ())
+    backup_id = find_backup_id(snapshot)
     return manifests.parse_stored_backup(files, backup_id, "repository")
 
 
@@ -195,82 +202,7 @@ def restore_into_pvc(
     runner.run_or_raise(task._replace(affinity=affinity), format_progress)
 
 
-def delete_backups(
-    runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Object]
-) -> t.Iterator[Object]:
-    """Remove the restic snapshots of expired backups with ``restic forget --prune``.
-
-    This removes both the data and the manifest of each backup. It also removes data that interrupted backup
-    runs left behind.
-
-    :raises PcError: restic failed.
-    """
-    if not expired:
-        return
-    listing = runner.run_or_raise(
-        jobs.build_restic_task(ref.object_name("list"), "snapshots", "--tag", _build_cluster_tag(ref))
-    )
-    snapshot_ids = select_snapshots_to_forget(
-        mover_output.parse_snapshot_list(listing.log), [manifest["id"] for manifest in expired], now
-    )
-    if snapshot_ids:
-        # A killed pod never releases its lock, and any lock blocks a prune. ``restic unlock`` removes locks
-        # that were not renewed for 30 minutes.
-        runner.run_or_raise(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
-        runner.run_or_raise(
-            jobs.build_restic_task(ref.object_name("forget"), "forget", "--prune", *snapshot_ids)
-        )
-    yield from expired
-
-
-def select_snapshots_to_forget(
-    snapshots: t.Sequence[t.Mapping[str, t.Any]], expired_ids: t.Collection[str], now: str
-) -> list[str]:
-    """Return the IDs of the restic snapshots to remove with ``restic forget``.
-
-    These are the data and manifest snapshots of each expired backup, and data snapshots older than
-    ``MIN_ORPHAN_AGE_HOURS`` whose manifest was never stored.
-
-    :param now: when the newest backup was created, in RFC 3339 format.
-    """
-    ids_with_manifest = set()
-    for snapshot in snapshots:
-        tags = snapshot.get("tags") or ()
-        if MANIFEST_TAG in tags:
-            ids_with_manifest.add(_find_backup_id(tags))
-
-    snapshot_ids = []
-    for snapshot in snapshots:
-        tags = snapshot.get("tags") or ()
-        backup_id = _find_backup_id(tags)
-        is_orphan = DATA_TAG in tags and backup_id and backup_id not in ids_with_manifest
-        if backup_id in expired_ids or (is_orphan and _is_orphan_old_enough_to_delete(snapshot, now)):
-            snapshot_ids.append(str(snapshot["id"]))
-    return snapshot_ids
-
-
-def _is_orphan_old_enough_to_delete(snapshot: t.Mapping[str, t.Any], now: str) -> bool:
-    try:
-        age = parse_timestamp(now) - parse_timestamp(str(snapshot["time"]))
-    except (ValueError, OverflowError):
-        return False  # keep a snapshot of unknown age
-    return age.total_seconds() > MIN_ORPHAN_AGE_HOURS * 3600
-
-
-def _find_backup_id(tags: t.Iterable[str]) -> str:
-    for tag in sorted(tags):
-        if tag.startswith(ID_TAG_PREFIX):
-            return tag.removeprefix(ID_TAG_PREFIX)
-    return ""
-
-
-def _build_tags(ref: BackupRef, kind: str) -> list[str]:
-    return [kind, f"{ID_TAG_PREFIX}{ref.id}", _build_cluster_tag(ref)]
-
-
-def _build_cluster_tag(ref: BackupRef) -> str:
-    """Return the restic tag that all snapshots of one cluster have."""
-    return f"pc-set={ref.namespace}/{ref.name}"
+delete_backups = restic_retention.delete_backups
 
 
 def _generate_read_only_job_prefix(ref: BackupRef) -> str:

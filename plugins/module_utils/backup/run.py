@@ -284,6 +284,7 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     with RunContext(ctx, "backup") as run:
         run.raise_if_restore_unfinished()
         backup_run = build_backup_run(run, options, store, signing_keys)
+        backup_run.method.check_storage_access(backup_run.runner)
         leftovers = store.list_leftover_objects(signing_keys)
         if (leftovers or backup_run.scaler.has_stopped_member()) and not ctx.check_mode:
             run.take_lease()

@@ -32,6 +32,10 @@ def validate_params(params: Options) -> None:
     """Do nothing, because this method has no options to validate."""
 
 
+def check_storage_access(runner: JobRunner) -> None:
+    """Do nothing, because no Job needs credentials for a VolumeSnapshot."""
+
+
 def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
     """Do nothing, because VolumeSnapshots need no prepared storage."""
 

@@ -298,8 +298,8 @@ class BackupStore:
                 deleted_ids.append(manifest["id"])
                 log(f"deleted backup {manifest['id']}, which expired under the retention policy")
         except PcError as exc:
-            return [], [
-                Reason("retention_failed", f"Could not delete expired backups: {end_sentence(str(exc))}")
+            return deleted_ids, [
+                Reason("retention_failed", f"Could not delete all expired backups: {end_sentence(str(exc))}")
             ]
         return deleted_ids, []
 

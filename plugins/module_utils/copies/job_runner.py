@@ -443,10 +443,17 @@ def _is_owned_by_job(pod: Object, job_name: str, uid: str) -> bool:
 
 
 def find_keys_with_trailing_newline(secret_data: t.Mapping[str, str]) -> list[str]:
-    """Return the Secret keys whose value ends with a newline, as ``echo VALUE | base64`` produces."""
-    keys = []
+    """Return the Secret keys whose value ends with a newline, as ``echo VALUE | base64`` produces.
+
+    A key that is used as a file, because another value is its path, may end with a newline.
+    """
+    values = {}
     for key, value in sorted(secret_data.items()):
         with contextlib.suppress(ValueError):
-            if base64.b64decode(value).endswith((b"\n", b"\r")):
-                keys.append(key)
-    return keys
+            values[key] = base64.b64decode(value)
+    paths = {value.strip() for value in values.values()}
+    return [
+        key
+        for key, value in values.items()
+        if value.endswith((b"\n", b"\r")) and f"{jobs.CREDENTIALS_MOUNT}/{key}".encode() not in paths
+    ]

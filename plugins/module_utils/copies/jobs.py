@@ -3,7 +3,7 @@
 """Builds the mover Jobs, which run restic or rclone to read or fill a volume. Pure.
 
 restic moves the data, and rclone lists a volume's files with their hashes. Both run unprivileged. They get
-their credentials as environment variables from a Secret, so a Job manifest never contains any.
+their credentials from a Secret, as environment variables and files, so a Job manifest never contains any.
 """
 
 from __future__ import annotations
@@ -21,6 +21,10 @@ DATA_MOUNT = "/data"  # the PVC that the task reads or fills
 SOURCE_MOUNT = "/source"  # the source PVC of a file copy
 REPOSITORY_MOUNT = "/repository"  # a PVC that contains the restic repository
 CONFIGMAP_MOUNT = "/papers"  # a ConfigMap with files that accompany the data
+CREDENTIALS_MOUNT = "/credentials"  # each key of the backup Secret, as a file
+CREDENTIALS_FILE_MODE = 0o440  # the files belong to root and to the pod's fsGroup
+# Azure injects a workload identity only into pods with this label. AWS and Google need no label.
+AZURE_WORKLOAD_IDENTITY_LABELS = {"azure.workload.identity/use": "true"}
 # A CA certificate is not secret, so it is stored in a pod annotation and mounted as a file.
 CA_MOUNT, CA_ANNOTATION, CA_FILE = "/ca", f"{KEY_PREFIX}ca", "ca.crt"
 MAX_CA_LENGTH = 200_000  # characters; a pod's annotations are limited to 256 KiB in total
@@ -53,8 +57,9 @@ class DataMoverConfig:
     images: t.Mapping[str, str]  # program -> image
     resources: t.Mapping[str, t.Any] = field(default_factory=dict)
     repository: str = ""  # a restic repository URL, or pvc:CLAIM[/folder]
-    secret_name: str = ""  # the Secret with the repository password and access keys, as environment variables
+    secret_name: str = ""  # the Secret with the repository password and the access keys
     ca_certificate: str = ""  # verifies the repository's server, instead of the image's own CA bundle
+    service_account: str = ""  # for restic's pods; if empty, they inherit the members' ServiceAccount
 
     def parse_pvc_repository(self) -> tuple[str, str] | None:
         """Return the PVC name and folder of a ``pvc:`` repository, or None for any other repository."""
@@ -163,6 +168,11 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
     pod_metadata: Object = {"labels": labels, "annotations": dict(DO_NOT_EVICT_ANNOTATIONS)}
     if _needs_custom_ca(mover, task):
         pod_metadata["annotations"][CA_ANNOTATION] = mover.ca_certificate
+    if mover.service_account and task.program == "restic":
+        pod_spec["serviceAccountName"] = mover.service_account
+        del pod_spec["automountServiceAccountToken"]  # the ServiceAccount's own setting applies
+        if mover.repository.startswith("azure:"):
+            pod_metadata["labels"] = {**labels, **AZURE_WORKLOAD_IDENTITY_LABELS}
     spec = {
         "activeDeadlineSeconds": task.deadline_seconds,
         "ttlSecondsAfterFinished": DAY_SECONDS,
@@ -184,8 +194,17 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
 
 
 def is_equivalent_job(existing: Object, desired: Object) -> bool:
-    """Return whether an existing Job has the same image, arguments and PVCs as the desired Job."""
-    program = desired["spec"]["template"]["spec"]["containers"][0]["name"]
+    """Return whether an existing Job has the desired Job's image, arguments, PVCs and identity."""
+    existing_spec, desired_spec = (job["spec"]["template"]["spec"] for job in (existing, desired))
+    existing_account = existing_spec.get("serviceAccountName")  # it may be inherited from the members
+    if desired_spec.get("serviceAccountName", existing_account) != existing_account:
+        return False
+    existing_user, desired_user = (
+        (spec.get("securityContext") or {}).get("runAsUser") for spec in (existing_spec, desired_spec)
+    )
+    if existing_user != desired_user:
+        return False
+    program = desired_spec["containers"][0]["name"]
     return _read_image_args_and_pvcs(existing, program) == _read_image_args_and_pvcs(desired, program)
 
 
@@ -252,6 +271,8 @@ def _build_volume_mounts(mover: DataMoverConfig, task: DataMoverTask) -> list[Ob
     if task.source_pvc:
         mounts.append({"name": "source", "mountPath": SOURCE_MOUNT, "readOnly": True})
 
+    if task.program == "restic":
+        mounts.append({"name": "credentials", "mountPath": CREDENTIALS_MOUNT, "readOnly": True})
     if _needs_custom_ca(mover, task):
         mounts.append({"name": "ca", "mountPath": CA_MOUNT, "readOnly": True})
     if task.configmap:  # mount each file separately, because a ConfigMap directory contains symlinks
@@ -285,6 +306,10 @@ def _build_volumes(mover: DataMoverConfig, task: DataMoverTask) -> list[Object]:
         volumes.append({"name": "source", "persistentVolumeClaim": source_volume})
     if task.configmap:
         volumes.append({"name": "papers", "configMap": {"name": task.configmap}})
+    if task.program == "restic":
+        # A missing Secret is reported through envFrom, which fails sooner and more clearly than a mount.
+        secret = {"secretName": mover.secret_name, "defaultMode": CREDENTIALS_FILE_MODE, "optional": True}
+        volumes.append({"name": "credentials", "secret": secret})
     if _needs_custom_ca(mover, task):
         item = {"path": CA_FILE, "fieldRef": {"fieldPath": f"metadata.annotations['{CA_ANNOTATION}']"}}
         volumes.append({"name": "ca", "downwardAPI": {"items": [item]}})

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import typing as t
 from dataclasses import replace
 
@@ -22,6 +23,9 @@ from .jobs import DataMoverConfig, extract_ca_certificates, validate_repository
 # CRI-O rejects an image name without a registry if the node has several search registries.
 DEFAULT_RESTIC_IMAGE = "docker.io/restic/restic:0.18.1"
 DEFAULT_RCLONE_IMAGE = "docker.io/rclone/rclone:1.76.0"
+_SERVICE_ACCOUNT_PATTERN = re.compile(
+    r"(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*"
+)
 
 RCLONE_SPEC: dict[str, t.Any] = {
     "rclone_image": {"type": "str", "default": DEFAULT_RCLONE_IMAGE},
@@ -30,6 +34,7 @@ RCLONE_SPEC: dict[str, t.Any] = {
 MOVER_SPEC: dict[str, t.Any] = {
     "repository": {"type": "str"},
     "secret": {"type": "str", "no_log": False},  # only the Secret's name
+    "service_account": {"type": "str"},
     "ca": {"type": "str"},
     "restic_image": {"type": "str", "default": DEFAULT_RESTIC_IMAGE},
     **RCLONE_SPEC,
@@ -79,7 +84,22 @@ def build_data_mover_config(
         repository=validate_repository(params["repository"] or ""),
         secret_name=params["secret"] or f"{ctx.name}-backup",
         ca_certificate=_load_ca_certificates(params["ca"] or ""),
+        service_account=_validate_service_account(params["service_account"] or ""),
     )
+
+
+def _validate_service_account(name: str) -> str:
+    """Return the name unchanged.
+
+    :raises BadInput: the name is neither empty nor a valid name for a ServiceAccount.
+    """
+    if name and not _SERVICE_ACCOUNT_PATTERN.fullmatch(name):
+        hint = (
+            "Set ``pc_backup_service_account`` to the name of a Kubernetes ServiceAccount in the cluster's"
+            " namespace. A cloud role or account is attached to that ServiceAccount."
+        )
+        raise BadInput("service_account", name, "it is not a valid ServiceAccount name.", hint)
+    return name
 
 
 def _load_ca_certificates(pem_or_path: str) -> str:

@@ -51,6 +51,7 @@ _RESTIC_ERROR_REGEXES = (
             r"|time is too large|\((401|403)\)|error 40[13]|invalid header field value"
             r"|not authorized to|authentication ?failed|failed to authenticate"
             r"|(provided|security) token .*(expired|invalid)"
+            r"|s3\.getCredentials|could not find default credentials|DefaultAzureCredential"
         ),
     ),
     ("repository_missing", r"(bucket|container) does not exist"),
@@ -87,6 +88,7 @@ RESTIC_ERROR_PATTERNS = tuple(
 )
 # Lines that report a retry. They do not count as progress.
 RETRY_LINE_PATTERN = re.compile(r"returned error, retrying after|^Load\(.*\) failed:|^Save\(.*\) failed:")
+_DELETION_ERROR_PATTERNS = (re.compile(r"^Remove\(.*\) failed:"), re.compile(r"^unable to remove "))
 _RCLONE_ERROR_PATTERN = re.compile(r"^\S+ \S+ ERROR\s*: ")  # follows the date and time
 _ERROR_SUMMARY_PATTERN = re.compile(
     r"There were \d+ errors?|at least one source file could not be read|^Fatal: unable to save snapshot: no"
@@ -166,6 +168,15 @@ def find_error_being_retried(log: str) -> MoverFailure | None:
     if not RETRY_LINE_PATTERN.search(message):
         return None
     return MoverFailure(_match_reason_code(message), message)
+
+
+def find_deletion_error(log: str) -> str:
+    """Return restic's error about a file that it could not delete; empty if there is none."""
+    for pattern in _DELETION_ERROR_PATTERNS:  # only the first kind of line has the storage's own error
+        for line in log.splitlines():
+            if pattern.search(line):
+                return format_safe_excerpt(line)
+    return ""
 
 
 def is_permanent_failure(failure: MoverFailure) -> bool:

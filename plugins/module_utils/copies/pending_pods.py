@@ -29,6 +29,11 @@ HINT_BY_ERROR_TEXT = {
     "is suspended": "Set kueue.x-k8s.io/queue-name in ``pc_labels`` to the namespace's Kueue queue.",
     "pod_image": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that the nodes can pull.",
     "StartError": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that contain restic and rclone.",
+    "executable file not found": "Set ``pc_restic_image`` to an image that has the missing program.",
+    "error looking up service account": "Create the ServiceAccount, or fix ``pc_backup_service_account``.",
+    "unable to start the sftp session": (
+        "Set ``pc_restic_image`` to an image in which ssh can log in without a prompt, as the members' user."
+    ),
     "OOMKilled": "Raise the memory limit of the restic and rclone pods in ``pc_mover_resources``.",
     "certificate is valid for": (
         "In ``pc_backup_repository``, use a host that the repository's TLS certificate is valid for."

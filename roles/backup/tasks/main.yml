@@ -20,6 +20,7 @@
         keep_weekly: "{{ backup_keep_weekly | default(omit) }}"
         repository: "{{ backup_repository }}"
         secret: "{{ backup_secret }}"
+        service_account: "{{ backup_service_account | default(omit) }}"
         ca: "{{ backup_ca | default(omit) }}"
         restic_image: "{{ backup_restic_image | default(omit) }}"
         rclone_image: "{{ backup_rclone_image | default(omit) }}"

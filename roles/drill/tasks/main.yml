@@ -13,6 +13,7 @@
         stable_seconds: "{{ drill_stable_seconds | default(omit) }}"
         repository: "{{ drill_repository }}"
         secret: "{{ drill_secret }}"
+        service_account: "{{ drill_service_account | default(omit) }}"
         ca: "{{ drill_ca | default(omit) }}"
         restic_image: "{{ drill_restic_image | default(omit) }}"
         rclone_image: "{{ drill_rclone_image | default(omit) }}"

@@ -66,6 +66,9 @@ argument_specs:
         description: The Secret with RESTIC_PASSWORD and the repository's access keys. The default is C(NAME-backup).
         type: str
         default: ""
+      restore_service_account:
+        description: The ServiceAccount of the pods that run restic, for workload identity. The default is the members' ServiceAccount.
+        type: str
       restore_ca:
         description: The CA certificate of the repository, as PEM text or as the path of a PEM file.
         type: str

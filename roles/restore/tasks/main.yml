@@ -27,6 +27,7 @@
             stable_seconds: "{{ restore_stable_seconds | default(omit) }}"
             repository: "{{ restore_repository }}"
             secret: "{{ restore_secret }}"
+            service_account: "{{ restore_service_account | default(omit) }}"
             ca: "{{ restore_ca | default(omit) }}"
             restic_image: "{{ restore_restic_image | default(omit) }}"
             rclone_image: "{{ restore_rclone_image | default(omit) }}"

@@ -13,11 +13,13 @@ import threading
 import typing as t
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+from tests.integration.support.cluster import NAME as CLUSTER_NAME
 from tests.integration.support.cluster import Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import reset_port_connections
-from tests.integration.support.members.member_processes import read_node_ip
+from tests.integration.support.members.member_processes import find_volume_mount, read_node_ip
 from tests.integration.support.playbooks.backup_runs import PASSWORD, apply_restic_secret
+from tests.integration.support.services.s3_gateway import Gateway
 
 NAME = "s3"
 PORT = 9000
@@ -83,10 +85,13 @@ class S3:
             "pc_backup_repository": f"s3:http://{NAME}.{self.cluster.namespace}.svc.cluster.local:{PORT}/bucket/pc",
         }
 
-    def apply_credentials(self, key: str = ACCESS_KEY) -> None:
-        """Write restic's Secret with this S3 access key."""
+    def apply_credentials(self, key: str = ACCESS_KEY, cluster: Cluster | None = None) -> None:
+        """Write restic's Secret with this S3 access key. ``cluster`` selects another namespace."""
         apply_restic_secret(
-            self.cluster, RESTIC_PASSWORD=PASSWORD, AWS_ACCESS_KEY_ID=key, AWS_SECRET_ACCESS_KEY=SECRET_KEY
+            cluster or self.cluster,
+            RESTIC_PASSWORD=PASSWORD,
+            AWS_ACCESS_KEY_ID=key,
+            AWS_SECRET_ACCESS_KEY=SECRET_KEY,
         )
 
     def route_to_server(self) -> None:
@@ -116,6 +121,44 @@ class S3:
         finally:
             server.shutdown()
             server.server_close()
+
+    @contextlib.contextmanager
+    def route_through_gateway(self) -> t.Iterator[Gateway]:
+        """Send all requests through a gateway that can deny deletions, during the block."""
+        with Gateway(read_node_ip(), (self._pod_ip, PORT), (ACCESS_KEY, SECRET_KEY)) as gateway:
+            threading.Thread(target=gateway.serve_forever, daemon=True).start()
+            try:
+                self._set_endpoints([], PORT, lambda status: status == 0)
+                self._set_endpoints(
+                    [read_node_ip()], gateway.server_port, lambda status: status in (200, 403)
+                )
+                yield gateway
+                self.route_to_server()
+            finally:
+                gateway.shutdown()
+
+    def list_repository_files(self, folder: str) -> set[str]:
+        """Return the names of the files in one folder of the restic repository, read from the volume."""
+        path = find_volume_mount(self.cluster, NAME) / "bucket/pc" / folder
+        return {file.name for file in path.rglob("*") if file.is_file()}
+
+    def run_restic(self, *args: str) -> int:
+        """Run restic on the repository in a pod, as an administrator would, and return its exit code."""
+        container = {
+            "name": "restic",
+            "image": "docker.io/restic/restic:0.18.1",
+            "args": ["--no-cache", "--repo", self.backup_variables["pc_backup_repository"], *args],
+            "envFrom": [{"secretRef": {"name": f"{CLUSTER_NAME}-backup"}}],
+        }
+        spec = {"restartPolicy": "Never", "containers": [container]}
+        pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"generateName": "restic-"}, "spec": spec}
+        command = ("create", "-n", self.cluster.namespace, "-f", "-", "-o", "jsonpath={.metadata.name}")
+        name = kubectl(*command, text=json.dumps(pod))
+        status = wait_until(
+            lambda: self.cluster.get("pod", name)["status"],
+            lambda status: status["phase"] in ("Succeeded", "Failed"),
+        )
+        return int(status["containerStatuses"][0]["state"]["terminated"]["exitCode"])
 
     def _set_endpoints(
         self, addresses: list[str], port: int, is_expected_status: t.Callable[[int], bool]

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.c
     parse_timestamp,
     select_expired_backup_ids,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.restic import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.restic_retention import (
     select_snapshots_to_forget,
 )
 from hypothesis import given

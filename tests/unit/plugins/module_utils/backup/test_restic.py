@@ -31,7 +31,8 @@ NO_IDS = ["", "--repo=/elsewhere", "latest", WHOLE.upper(), f"{WHOLE}\n", f"{SHO
 class Says:
     """Runs every task with the same log."""
 
-    mover = DataMoverConfig("ns", {}, {}, {}, repository="s3:x")
+    kube = None
+    mover = DataMoverConfig("ns", {}, {}, {"restic": "restic:1"}, repository="s3:x")
 
     def __init__(self, log: object) -> None:
         self.output = json.dumps(log)
@@ -49,9 +50,8 @@ class Says:
 def test_what_is_no_id_is_not_forgotten_dumped_or_restored(said: object) -> None:
     tags = ["pc-data", "pc-manifest", f"pc-id={REF.id}"]
     runner = Says([{"id": said, "tags": tags, "time": "2026-11-25T07:05:01Z"}])
-    assert list(
-        restic.delete_backups(t.cast(JobRunner, runner), REF, "2026-11-26T00:00:00Z", [{"id": REF.id}])
-    )
+    with pytest.raises(Refused):
+        list(restic.delete_backups(t.cast(JobRunner, runner), REF, "2026-11-26T00:00:00Z", [{"id": REF.id}]))
     assert restic.list_stored_backups(t.cast(t.Any, None), REF, t.cast(JobRunner, runner)) == []
     assert "forget" not in runner.args and "dump" not in runner.args
 

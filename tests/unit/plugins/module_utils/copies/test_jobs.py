@@ -78,7 +78,8 @@ def test_every_job_is_unprivileged_and_holds_no_secret(mover: DataMoverConfig, t
     assert one.get("envFrom", []) == (
         [{"secretRef": {"name": "pc-backup"}}] if task.program == "restic" else []
     )
-    assert "secret" not in json.dumps(spec["volumes"])
+    mounted_secrets = [volume["secret"]["secretName"] for volume in spec["volumes"] if "secret" in volume]
+    assert mounted_secrets == (["pc-backup"] if task.program == "restic" else [])
 
 
 @pytest.mark.parametrize("task", TASKS.values(), ids=TASKS.keys())
@@ -154,7 +155,7 @@ def test_a_claim_that_is_the_repository_is_mounted_for_restic_alone(repository: 
 
 def test_any_other_repository_is_restics_own_word() -> None:
     assert env(MOVER, TASKS["asking"])["RESTIC_REPOSITORY"] == "s3:https://s3.example.com/b"
-    assert [v["name"] for v in pod(MOVER, TASKS["asking"])["volumes"]] == ["tmp"]
+    assert [v["name"] for v in pod(MOVER, TASKS["asking"])["volumes"]] == ["tmp", "credentials"]
 
 
 def test_papers_are_mounted_one_by_one() -> None:
