@@ -13,6 +13,8 @@ from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.client import Kube
+from ..k8s.openshift import fit_statefulset_to_namespace
+from ..k8s.security import describe_security_context_change
 from ..k8s.volume_specs import build_pv_deletion_patch, build_pv_reservation_patch, build_reclaim_policy_patch
 from ..k8s.volumes import patch_pv_after_owner_check
 from ..nodes import spread
@@ -282,10 +284,14 @@ class RestoreExecutor:
     def _recreate_object_from_backup(self, state: RestoreState, action: model.RecreateMissingObject) -> None:
         saved_object = manifest_objects.index_objects_by_kind_and_name(self.manifest)[action.kind_and_name]
         raise_first(manifest_objects.check_for_added_privileges(saved_object))
+        journal = _get_journal(state)
+        if saved_object["kind"] == "StatefulSet":
+            fitted = fit_statefulset_to_namespace(self.kube, saved_object, journal.namespace)
+            for line in describe_security_context_change(saved_object, fitted):
+                self.volume_restorer.log(line)
+            saved_object = fitted
         self.kube.create(
-            manifest_objects.prepare_object_to_be_recreated(
-                saved_object, _get_journal(state), self.api_server_cidrs
-            )
+            manifest_objects.prepare_object_to_be_recreated(saved_object, journal, self.api_server_cidrs)
         )
 
     def _block_clients(self, state: RestoreState, _action: model.BlockClients) -> None:

@@ -30,6 +30,7 @@ from ..copies.mover_options import build_data_mover_config
 from ..copies.mover_output import HashedFile
 from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
+from ..k8s.openshift import fit_statefulset_to_namespace, wait_for_uid_range
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..k8s.volumes import ClaimRef, patch_pv_after_owner_check
 from ..progress import Progress
@@ -129,6 +130,15 @@ def _has_untrusted_manifest(backup: StoredBackup, keys: SigningKeys | None) -> b
     return get_rule(catalog.find_problem_code(backup, keys)).manifest_untrusted
 
 
+def check_storage_access(ctx: ModuleContext, manifest: Object) -> None:
+    """Check, without changing anything, that the mover Jobs of a restore test can use the backup's storage.
+
+    :raises Refused: the Jobs cannot use the storage.
+    """
+    method, _location = methods.find_storage_method_and_location(manifest)
+    method.check_storage_access(_build_read_only_job_runner(ctx, ctx.progress, manifest))
+
+
 def _build_read_only_job_runner(
     ctx: ModuleContext, progress: Progress, manifest: Object | None = None
 ) -> JobRunner:
@@ -141,19 +151,24 @@ def _build_read_only_job_runner(
 
 
 def build_mover_config_for_backup(
-    ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None
+    ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None, is_restore_test: bool = False
 ) -> DataMoverConfig:
     """Return the configuration for the data mover (restic and rclone) Jobs.
 
-    If a backup manifest is given, the Jobs run as the same user as the pods of the backed-up StatefulSet. The
-    Jobs also use the repository from the manifest, unless the module options name another repository.
+    The Jobs run as the user of the members that will use the restored files. A restore keeps an existing
+    StatefulSet; otherwise the members come from the backed-up StatefulSet. The Jobs use the repository from
+    the backup manifest, unless the module options name another repository.
     """
     saved_statefulset = manifest_objects.find_statefulset(manifest) if manifest else None
-    template = (saved_statefulset or {}).get("spec", {}).get("template", {})
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     if saved_statefulset:  # if the StatefulSet is gone, new objects inherit their defaults from the saved one
-        statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
         ctx.object_defaults.inherit_from_statefulset(statefulset or saved_statefulset)
+        if statefulset is None or is_restore_test:
+            statefulset = fit_statefulset_to_namespace(ctx.kube, saved_statefulset, ctx.namespace)
+    elif statefulset is None:  # the Jobs get the project's first UID
+        wait_for_uid_range(ctx.kube, ctx.kube.get("Namespace", ctx.namespace))
 
+    template = (statefulset or {}).get("spec", {}).get("template", {})
     mover = build_data_mover_config(ctx, labels, template.get("spec", {}))
     if mover.repository:
         return mover
@@ -190,6 +205,8 @@ def read_target_cluster_state(
     storage_class = kube.get("StorageClass", class_name) if class_name else None
     quotas = [] if is_resuming else kube.list_objects("ResourceQuota", ctx.namespace).items
     snapshot_problem = ""
+    if has_needed_secret:
+        method.check_storage_access(job_runner)
     if has_needed_secret and not is_resuming:
         snapshot_problem = _explain_why_backup_is_unreadable(
             job_runner, ctx.name, manifest, ctx.params["clone"]

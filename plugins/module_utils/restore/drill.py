@@ -29,6 +29,7 @@ from ..deploy.settings import ClusterSpec
 from ..errors import BadInput, Forbidden, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import get_desired_ordinals
+from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.volume_specs import build_pv_reservation_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.model import MAX_COUNTED_GAP_SECONDS
@@ -80,13 +81,14 @@ class RestoreTester:
         """
         journal = self.journal
         hostnames = objects.read_member_hostnames(self.manifest, self.profile)
-        self.volume_restorer.restore_volumes(journal, list(journal.ordinals), {}, self._label_restored_volume)
-
+        # The namespace comes first, so that controllers can set it up while the volumes are restored.
         if not journal.prepared_namespace:
             cluster_namespace = self.kube.get("Namespace", journal.namespace)
             self.kube.create(
                 objects.build_scratch_namespace(self.scratch_namespace, self.drill_labels, cluster_namespace)
             )
+        self.volume_restorer.restore_volumes(journal, list(journal.ordinals), {}, self._label_restored_volume)
+
         api_server_peers = read_api_server_peers(self.kube, journal.namespace, journal.name)
         self._create_object_with_drill_labels(
             objects.build_drill_network_policy(self.scratch_namespace, self.drill_labels, api_server_peers)
@@ -109,7 +111,10 @@ class RestoreTester:
             host: self._create_member_service(ordinal) for ordinal, host in sorted(hostnames.items())
         }
         drill_statefulset = objects.build_drill_statefulset(
-            statefulset, self.scratch_namespace, journal.replicas, service_ips
+            fit_statefulset_to_namespace(self.kube, statefulset, self.scratch_namespace),
+            self.scratch_namespace,
+            journal.replicas,
+            service_ips,
         )
         self._copy_pod_secrets(
             self.kube.inject_defaults(drill_statefulset),
@@ -406,7 +411,7 @@ def run_restore_test(
         prepared_namespace=scope.prepared_namespace,
     )
     mover = backup_source.build_mover_config_for_backup(
-        ctx, objects.build_drill_labels(ctx.namespace, ctx.name), manifest
+        ctx, objects.build_drill_labels(ctx.namespace, ctx.name), manifest, is_restore_test=True
     )
     volume_restorer = VolumeRestorer(
         ctx.kube, JobRunner(ctx.kube, mover, run.log, run.waiter), manifest, profile, run.log
@@ -423,7 +428,8 @@ def run_restore_test(
         run.waiter,
         params["stable_seconds"],
     )
-    drill_dry_run.check_drill_objects_can_be_created(ctx.kube, manifest, profile, journal, mover, statefulset)
+    sample = fit_statefulset_to_namespace(ctx.kube, statefulset, scope.prepared_namespace or ctx.namespace)
+    drill_dry_run.check_drill_objects_can_be_created(ctx.kube, manifest, profile, journal, mover, sample)
     try:
         tester.restore_and_verify(statefulset)
         passed_at = time.strftime(

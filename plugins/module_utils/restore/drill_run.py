@@ -36,6 +36,7 @@ def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
     raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
     raise_first(drill.check_drill_pod_privileges(ctx, backup))
     drill.check_volume_snapshots_exist(ctx, backup)
+    backup_source.check_storage_access(ctx, backup.manifest)
     warnings = [
         *gaps.list_message_loss_warnings(backup.manifest),
         *catalog.warn_about_legacy_signatures([backup], keys),

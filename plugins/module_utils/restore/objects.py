@@ -22,6 +22,7 @@ from ..errors import Refused
 from ..k8s.objects import DISABLED_DNS_SETTINGS
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.quantities import parse_quantity
+from ..k8s.security import OPENSHIFT_SCC_ANNOTATION_PREFIX
 from ..k8s.volume_specs import build_pvc
 from ..server.profiles import Profile
 from ..volumes import data_annotations
@@ -185,8 +186,6 @@ def read_member_hostnames(manifest: t.Mapping[str, t.Any], profile: Profile) -> 
 
 
 POD_SECURITY_LABEL_PREFIX = "pod-security.kubernetes.io/"  # namespace labels for Pod Security admission
-# These annotations set the user and group IDs for the pods of an OpenShift project.
-OPENSHIFT_SCC_ANNOTATION_PREFIX = "openshift.io/sa.scc."
 
 
 def build_scratch_namespace(

@@ -18,6 +18,8 @@ from ..context import ModuleContext
 from ..deploy import admin_secret, settings
 from ..errors import BadInput, Refused, raise_first
 from ..k8s.objects import get_desired_ordinals
+from ..k8s.openshift import fit_statefulset_to_namespace
+from ..k8s.security import describe_security_context_change
 from ..progress import Progress
 from ..server.calls import KeyValueClient
 from ..server.profiles import Profile
@@ -144,6 +146,10 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
             ctx.kube, cluster_spec, manifest_with_services, target.statefulset, params["admin_secret"]
         )
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
+    if statefulset and target.statefulset is None:
+        fitted = fit_statefulset_to_namespace(ctx.kube, statefulset, ctx.namespace)
+        user_lines = [f"  {line}" for line in describe_security_context_change(statefulset, fitted)]
+        plan = replace(plan, lines=(*plan.lines, *user_lines))
     for line in plan.lines:
         progress.log(line)
     raise_first(refusals)
