@@ -10,7 +10,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..errors import call_or_return_failure
+from ..errors import PcError, call_or_return_failure
 from ..k8s.client import Kube, ObjectList
 from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..k8s.event_messages import find_pod_creation_error
@@ -22,7 +22,7 @@ from ..server.calls import RecordComparer
 from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, INTERNAL_KEY_PREFIX, Profile
-from . import content, scheduling
+from . import content, node_search, scheduling
 from . import views as cluster_views
 from .content import ComparableMembers
 from .members import find_orphaned_pods
@@ -284,16 +284,8 @@ class Observer:
 
         :param obstacles: why a member's own node would reject its pod, by ordinal.
         """
-        node_list = (
-            get_value_unless_failed(call_or_return_failure(Reason, self.kube.list_objects, "Node"))
-            if obstacles
-            else None
-        )
-        if node_list is None:  # many accounts may not list nodes; leave the decision to the scheduler
-            return {}
-
-        reasons = {}
-        for ordinal, obstacle in obstacles.items():
+        requests = {}
+        for ordinal in obstacles:
             volume_name = pvcs[ordinal].volume if ordinal in pvcs else ""
             volume = (
                 get_value_unless_failed(
@@ -303,8 +295,20 @@ class Observer:
                 else None
             )
             peer_nodes = [pod["spec"].get("nodeName", "") for other, pod in pods.items() if other != ordinal]
-            if not scheduling.list_schedulable_nodes(pods[ordinal], volume, node_list.items, peer_nodes):
-                location = scheduling.describe_volume_location(volume)
+            requests[ordinal] = node_search.PodToPlace(pods[ordinal], volume, peer_nodes)
+        if not requests:
+            return {}
+        try:
+            nodes = node_search.read_nodes_for_moves(
+                self.kube, list(requests.values()), page_size=node_search.SMALL_PAGE_SIZE
+            )
+        except PcError:  # many accounts may not list nodes; leave the decision to the scheduler
+            return {}
+
+        reasons = {}
+        for ordinal, (pod, volume, peer_nodes) in requests.items():
+            if not scheduling.list_schedulable_nodes(pod, volume, nodes.values(), peer_nodes):
+                obstacle, location = obstacles[ordinal], scheduling.describe_volume_location(volume)
                 reasons[ordinal] = (
                     f"{obstacle}, and no other node can run pod {self.name}-{ordinal} with its volume."
                     + (f" The volume needs a node {location}." if location else "")

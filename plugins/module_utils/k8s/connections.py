@@ -77,7 +77,8 @@ def open_connection(options: t.Mapping[str, t.Any]) -> Connection:
             settings = credential_plugins.add_plugin_credentials(settings, settings.plugin_context, persist)
             credentials.remember_secrets(settings.list_secrets())
         pool = _create_pool(settings, _create_tls_context(settings))
-        return Connection(settings, pool, *map(credentials.read_pem, (settings.cert, settings.ca)))
+        ca_cert = credentials.read_pem(settings.ca if settings.verify else None)
+        return Connection(settings, pool, credentials.read_pem(settings.cert), ca_cert)
     except PcError:
         raise
     except Exception as exc:  # the libraries raise many types, and all mean unusable settings
@@ -99,7 +100,7 @@ def _create_tls_context(settings: auth.ConnectionSettings) -> ssl.SSLContext:
     # Verify as kubectl does, on every Python. The certificates of older EKS and GKE clusters lack the key
     # identifiers that strict verification demands, and a kubeconfig may name an intermediate CA.
     context.verify_flags = context.verify_flags & ~ssl.VERIFY_X509_STRICT | ssl.VERIFY_X509_PARTIAL_CHAIN
-    if settings.ca:
+    if settings.verify and settings.ca:
         context.load_verify_locations(cadata=credentials.read_pem(settings.ca).decode("ascii", "ignore"))
     elif settings.verify and settings.host.startswith("https"):
         context.load_default_certs()

@@ -135,8 +135,8 @@ class Closed(Api):
         found = super().get(kind, name)
         return {**found, **node(name, **CORDONED)} if kind == "Node" and found else found
 
-    def list_objects(self, kind: str, _namespace: str = "", field_selector: str = "") -> ObjectList:
-        return ObjectList([node("node", **CORDONED)], "1") if kind == "Node" else super().list_objects(kind)
+    def iter_pages(self, _kind: str, **_options: t.Any) -> t.Iterator[ObjectList]:
+        yield ObjectList([node("node", **CORDONED)], "1")
 
 
 def test_it_is_seen_at_one_look() -> None:
