@@ -32,63 +32,78 @@ UNFINISHED_CALL_CODES = ("DeadlineExceeded", "Unavailable", "Aborted", "Canceled
 MAX_COUNTED_FAILURES = 5
 
 
-def delete_pvc_and_its_volume(
-    kube: Kube, pvc: Object, timeout_seconds: float = PROVISIONING_WAIT_SECONDS
-) -> None:
+def delete_pvc_and_its_volume(kube: Kube, pvc: Object) -> None:
     """Delete a temporary PVC and its volume, whatever the reclaim policy of the StorageClass is.
 
     :raises TimedOut: the volume is still being provisioned. The PVC is kept, so that a later run finds it.
     """
-    if pvc["spec"].get("volumeName"):
-        set_pv_reclaim_policy_to_delete(kube, pvc)
-        kube.delete({**pvc, "kind": PVC_KIND})
-    else:
-        _delete_unbound_pvc(
-            kube, pvc, timeout_seconds, lambda bound: set_pv_reclaim_policy_to_delete(kube, bound)
-        )
+
+    def wait_and_delete() -> None:
+        current = pvc if _is_bound(pvc) else _wait_for_end_of_provisioning(kube, pvc)
+        if current is not None:
+            set_pv_reclaim_policy_to_delete(kube, current)
+            _delete_unless_provisioning_has_started(kube, current)
+
+    retry_on_conflict(wait_and_delete)
 
 
-def delete_pvc_and_unused_volume(
-    kube: Kube, pvc: Object, timeout_seconds: float = PROVISIONING_WAIT_SECONDS
-) -> None:
-    """Delete a PVC on which no pod can start any more, and leave a bound volume to its reclaim policy.
+def delete_pvc_and_unused_volume(kube: Kube, pvc: Object) -> None:
+    """Delete a PVC whose pod has been stopped, and leave a bound volume to its reclaim policy.
 
     If the PVC is still waiting for a new volume, that volume has never been used, so it is deleted too.
 
     :raises TimedOut: the volume is still being provisioned. The PVC is kept, so that a later run finds it.
     """
-
-    def discard_volume_if_new(bound: Object) -> None:
-        if bound["spec"]["volumeName"].endswith(bound["metadata"]["uid"]):  # as provisioners name a volume
-            with contextlib.suppress(Forbidden):
-                set_pv_reclaim_policy_to_delete(kube, bound)
-
-    if has_requested_volume(pvc):
-        _delete_unbound_pvc(kube, pvc, timeout_seconds, discard_volume_if_new)
-    else:
-        kube.delete({**pvc, "kind": PVC_KIND})
+    discard_volume_being_provisioned(kube, pvc)
+    kube.delete({**pvc, "kind": PVC_KIND})
 
 
-def has_requested_volume(pvc: Object) -> bool:
+def discard_volume_being_provisioned(kube: Kube, pvc: Object) -> Object | None:
+    """If a PVC is waiting for a new volume, wait for that volume and set its reclaim policy to Delete.
+
+    Return the PVC as it was last read, or None if it is gone.
+
+    :raises TimedOut: the volume is still being provisioned.
+    """
+    if not _has_requested_volume(pvc):
+        return pvc
+    current = _wait_for_end_of_provisioning(kube, pvc)
+    # A provisioner names a new volume after the PVC's UID. Any other volume may contain data.
+    if current and current["spec"].get("volumeName", "").endswith(current["metadata"]["uid"]):
+        with contextlib.suppress(Forbidden):
+            set_pv_reclaim_policy_to_delete(kube, current)
+    return current
+
+
+def _is_bound(pvc: Object) -> bool:
+    return bool(pvc.get("status", {}).get("phase") != "Pending")
+
+
+def _has_requested_volume(pvc: Object) -> bool:
     """Return whether a PVC is unbound and a provisioner has been asked to create its volume."""
-    annotations = pvc["metadata"].get("annotations") or {}
-    return PROVISIONER_ANNOTATION in annotations and not pvc.get("spec", {}).get("volumeName")
+    return PROVISIONER_ANNOTATION in (pvc["metadata"].get("annotations") or {}) and not _is_bound(pvc)
 
 
-def wait_for_end_of_provisioning(
-    kube: Kube, pvc: Object, timeout_seconds: float = PROVISIONING_WAIT_SECONDS
-) -> Object | None:
+def _delete_unless_provisioning_has_started(kube: Kube, pvc: Object) -> None:
+    """Delete a PVC. Raise Conflict if the PVC is unbound and has changed since it was read."""
+    if _is_bound(pvc):
+        kube.delete({**pvc, "kind": PVC_KIND})
+    else:
+        kube.delete({**pvc, "kind": PVC_KIND}, if_unchanged=True)
+
+
+def _wait_for_end_of_provisioning(kube: Kube, pvc: Object) -> Object | None:
     """Wait until no volume is being created for a PVC. Return the current PVC, or None if it is gone.
 
     :raises TimedOut: the volume is still being provisioned.
     """
     namespace, name, uid = (pvc["metadata"][key] for key in ("namespace", "name", "uid"))
     started_at = time.monotonic()
-    for _attempt in poll_until_timeout(timeout_seconds, POLL_SECONDS):
+    for _attempt in poll_until_timeout(PROVISIONING_WAIT_SECONDS, POLL_SECONDS):
         # Every documented Role can list PVCs, but not every Role can get them.
         listing = kube.list_objects(PVC_KIND, namespace, field_selector=f"metadata.name={name}")
         current = next((item for item in listing.items if item["metadata"]["uid"] == uid), None)
-        if current is None or not has_requested_volume(current):
+        if current is None or not _has_requested_volume(current):
             return current
         events = list_object_events(kube, namespace, uid)
         if not is_provisioner_working(events, time.monotonic() - started_at):
@@ -106,26 +121,13 @@ def is_provisioner_working(events: t.Sequence[Object], waited_seconds: float) ->
         count = event.get("count") or 1
         if event.get("reason") == "Provisioning":
             attempts += count
-        elif event.get("reason") == "ProvisioningFailed" and not any(
-            f"code = {code}" in event.get("message", "") for code in UNFINISHED_CALL_CODES
-        ):
+        elif event.get("reason") == "ProvisioningFailed" and not is_unfinished_call(event.get("message", "")):
             failures += count
     if not attempts and not failures:
         return waited_seconds < PROVISIONER_REACTION_SECONDS
     return failures < min(attempts, MAX_COUNTED_FAILURES)
 
 
-def _delete_unbound_pvc(
-    kube: Kube, pvc: Object, timeout_seconds: float, handle_bound_pvc: t.Callable[[Object], None]
-) -> None:
-    def wait_and_delete() -> None:
-        current = wait_for_end_of_provisioning(kube, pvc, timeout_seconds)
-        if current is None:
-            return
-        if current["spec"].get("volumeName"):
-            handle_bound_pvc(current)
-            kube.delete(current)
-        else:  # the precondition fails if provisioning has started since the PVC was read
-            kube.delete(current, if_unchanged=True)
-
-    retry_on_conflict(wait_and_delete)
+def is_unfinished_call(error_message: str) -> bool:
+    """Return whether a provisioner's error only says that the storage backend has not answered yet."""
+    return any(f"code = {code}" in error_message for code in UNFINISHED_CALL_CODES)

@@ -16,6 +16,7 @@ from ..aliases import Object
 from ..backup import manifests
 from ..errors import Conflict, Forbidden, Refused, TimedOut
 from ..k8s.client import Kube
+from ..k8s.pvc_deletion import delete_pvc_and_unused_volume
 from ..k8s.volume_specs import build_pv_deletion_patch
 from ..k8s.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
 from . import objects
@@ -181,7 +182,11 @@ def _delete_objects_then_network_policy(kube: Kube, leftovers: t.Sequence[Object
     """
     non_policies = [obj for obj in leftovers if obj["kind"] != NETWORK_POLICY_KIND]
     for obj in non_policies or leftovers:
-        if "deletionTimestamp" not in obj["metadata"]:
+        if "deletionTimestamp" in obj["metadata"]:
+            continue
+        if obj["kind"] == PVC_KIND:
+            delete_pvc_and_unused_volume(kube, obj)
+        else:
             kube.delete(obj)
 
 

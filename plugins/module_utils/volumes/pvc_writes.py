@@ -12,6 +12,7 @@ from ..cluster import names
 from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import get_owner_uids
+from ..k8s.pvc_deletion import discard_volume_being_provisioned
 from ..wait import poll_until_timeout
 from . import data_annotations
 from .data_annotations import DataAnnotation
@@ -51,7 +52,8 @@ def write_data_annotations(
 def delete_pvc(kube: Kube, pvc: Object, dry_run: bool = False) -> None:
     """Remove the protective finalizer from a member's PVC, and then delete the PVC.
 
-    If a run is killed between the two writes, the next run deletes the PVC.
+    If a run is killed between the two writes, the next run deletes the PVC. If the PVC is still waiting for
+    a new volume, that volume is deleted too.
     """
     for is_last_attempt in (False, False, True):
         patch = names.build_finalizer_removal_patch(pvc)
@@ -65,6 +67,8 @@ def delete_pvc(kube: Kube, pvc: Object, dry_run: bool = False) -> None:
             if is_last_attempt or current_pvc is None or current_pvc["metadata"]["uid"] != metadata["uid"]:
                 raise
             pvc = current_pvc
+    if not dry_run:
+        discard_volume_being_provisioned(kube, pvc)
     kube.delete({**pvc, "kind": PVC_KIND}, dry_run)
 
 
