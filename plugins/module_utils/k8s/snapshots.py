@@ -13,17 +13,19 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..aliases import Object
+from ..aliases import Log, Object
 from ..errors import Conflict, PcError, Refused, TimedOut, end_sentence, retry_on_conflict
+from ..redact import MAX_LINE_LENGTH, format_safe_excerpt
 from ..wait import Waiter
 from .client import Kube
+from .pvc_deletion import delete_pvc_and_its_volume
 from .volume_specs import ReadySnapshot
-from .volumes import set_pv_reclaim_policy_to_delete
 
 SNAPSHOT_API_VERSION = "snapshot.storage.k8s.io/v1"
 DEFAULT_CLASS_ANNOTATION = "snapshot.storage.kubernetes.io/is-default-class"  # on a VolumeSnapshotClass
 POLL_INTERVAL_SECONDS = 0.2
-DRIVER_ERROR_TIMEOUT_SECONDS = 10.0  # how long to tolerate an error, because the CSI driver retries
+SLOW_SNAPSHOT_SECONDS = 10.0  # after this long, the wait is logged and the snapshot is read less often
+SLOW_POLL_INTERVAL_SECONDS = 2.0
 # A running snapshot controller adds its finalizer to a new VolumeSnapshot within this time.
 SNAPSHOT_CONTROLLER_TIMEOUT_SECONDS = 60.0
 
@@ -35,6 +37,7 @@ class VolumeSnapshotClient:
     kube: Kube
     namespace: str
     waiter: Waiter
+    log: Log = lambda _line: None
 
     def choose_snapshot_class(self, driver: str, requested: str) -> str:
         """Return the name of the VolumeSnapshotClass to use with this CSI driver.
@@ -74,7 +77,7 @@ class VolumeSnapshotClient:
 
         The deletion policy is set to Retain, so the stored snapshot survives the deletion of the namespace.
 
-        :raises Refused: the CSI driver reports an error, which the message quotes.
+        :raises Refused: the CSI driver still reports an error at the timeout. The message quotes the error.
         :raises TimedOut: the snapshot does not become ready in time.
         """
         self.kube.create(self.build_snapshot_object(name, pvc_name, snapshot_class, labels))
@@ -142,10 +145,13 @@ class VolumeSnapshotClient:
         )
 
     def _wait_for_status_field(self, name: str, *fields: str) -> Object:
-        """Return the VolumeSnapshot once it is bound and one of these status fields is set."""
+        """Return the VolumeSnapshot once it is bound and one of these status fields is set.
+
+        An error in the status does not end the wait. The CSI sidecar retries after every error, and clears
+        the error only when the snapshot is ready, even if a retry has succeeded long before.
+        """
         start = content_checked_at = time.monotonic()
-        failing_since = 0.0
-        content_error = ""
+        content_error = logged_line = ""
         while True:
             self.waiter.check()
             snapshot = self.require_snapshot(name)
@@ -156,15 +162,13 @@ class VolumeSnapshotClient:
 
             now = time.monotonic()
             # Some drivers report errors only on the VolumeSnapshotContent.
-            if now - content_checked_at > DRIVER_ERROR_TIMEOUT_SECONDS:
+            if now - content_checked_at > min(SLOW_SNAPSHOT_SECONDS, self.waiter.timeout_seconds / 2):
                 content_checked_at, content_error = now, self._read_snapshot_content_error(content_name)
             error = status.get("error", {}).get("message", "") or content_error
-            if not error:
-                failing_since = 0.0
-            elif not failing_since:
-                failing_since = now
-            if error and now - failing_since > DRIVER_ERROR_TIMEOUT_SECONDS:
-                raise Refused("snapshot_failed", end_sentence(f"VolumeSnapshot {name} failed: {error}"))
+            is_slow = now - start > SLOW_SNAPSHOT_SECONDS
+            if (error or is_slow) and (line := _format_waiting_line(name, error)) != logged_line:
+                logged_line = line
+                self.log(line)
 
             if (
                 now - start > SNAPSHOT_CONTROLLER_TIMEOUT_SECONDS
@@ -181,13 +185,11 @@ class VolumeSnapshotClient:
                     "Install or repair the CSI snapshot controller, then run the playbook again.",
                 )
             if now - start > self.waiter.timeout_seconds:
-                message = f"VolumeSnapshot {name} is not ready after {self.waiter.timeout_seconds:.0f} s."
-                raise TimedOut(
-                    message, "Check the snapshot controller and the CSI driver, then run the playbook again."
-                )
+                raise _build_timeout_error(name, error, self.waiter.timeout_seconds)
 
             version = snapshot["metadata"]["resourceVersion"]
-            self.kube.wait_for_change("VolumeSnapshot", self.namespace, version, POLL_INTERVAL_SECONDS, name)
+            poll_seconds = SLOW_POLL_INTERVAL_SECONDS if is_slow else POLL_INTERVAL_SECONDS
+            self.kube.wait_for_change("VolumeSnapshot", self.namespace, version, poll_seconds, name)
 
     def _read_snapshot_content_error(self, content_name: str) -> str:
         """Return the error in a VolumeSnapshotContent's status; empty if absent or unreadable."""
@@ -280,7 +282,8 @@ class VolumeSnapshotClient:
                 )
                 continue
             if obj["kind"] == "PersistentVolumeClaim":
-                set_pv_reclaim_policy_to_delete(self.kube, obj)
+                delete_pvc_and_its_volume(self.kube, obj)
+                continue
             self.kube.delete(obj)
 
     def _patch_snapshot_content_or_fail(self, content_name: str, snapshot_name: str, patch: Object) -> Object:
@@ -327,6 +330,25 @@ class VolumeSnapshotClient:
         has_same_name = (ref.get("namespace"), ref.get("name")) == (self.namespace, snapshot_name)
         has_other_uid = snapshot_uid and ref.get("uid") not in (None, "", snapshot_uid)
         return has_same_name and not has_other_uid
+
+
+def _format_waiting_line(name: str, error: str) -> str:
+    line = f"waiting for VolumeSnapshot {name} to become ready"
+    if not error:
+        return line
+    return f"{line}; the CSI driver retries after this error: {format_safe_excerpt(error, MAX_LINE_LENGTH)}"
+
+
+def _build_timeout_error(name: str, error: str, timeout_seconds: float) -> PcError:
+    message = f"VolumeSnapshot {name} is not ready after {timeout_seconds:.0f} s."
+    if not error:
+        hint = (
+            "Check the snapshot controller and the CSI driver, then run the playbook again. If snapshots are"
+            " only slow on this storage, increase ``pc_step_timeout``."
+        )
+        return TimedOut(message, hint)
+    excerpt = format_safe_excerpt(error, MAX_LINE_LENGTH)
+    return Refused("snapshot_failed", end_sentence(f"{message} The CSI driver's last error was: {excerpt}"))
 
 
 def _build_deletion_policy_patch(keep_data: bool) -> Object:

@@ -138,7 +138,7 @@ def test_storage_that_refuses_or_fails_after_the_first_backup_is_told_by_the_nex
 def test_a_snapshot_that_the_driver_fails_or_somebody_deletes_is_no_backup(cluster: Cluster) -> None:
     with written_to(cluster):
         with fail_snapshots(cluster, 2, "RESOURCE_EXHAUSTED too many snapshots"):
-            failed = expect_backup_failure(cluster)
+            failed = expect_backup_failure(cluster, pc_step_timeout=20)
             assert failed["reason"] == "snapshot_failed" and "too many snapshots" in failed["msg"], failed
             nothing_left(cluster)
             run = begun(cluster)
