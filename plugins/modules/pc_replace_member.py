@@ -26,6 +26,9 @@ description:
   - The module deletes the old PVC, and a finalizer keeps it in Terminating until the member is no longer a
     voter in any group. A StatefulSet creates no pod while its PVC is Terminating, so a voter never starts on
     an empty volume.
+  - If the choice or the length of a write pause depends on the storage speed, the module first times a trial
+    copy while all members keep running. It stores the times in an annotation on the StatefulSet, even if the
+    task then fails a precondition. Check mode makes no trial copy, and uses the stored times if they exist.
   - The old PersistentVolume is kept, with the reclaim policy C(Retain). RV(kept) has the command that deletes
     it.
   - The module can be interrupted at any time. Run it again to continue from the cluster's state and from an
@@ -74,19 +77,28 @@ options:
     description:
       - How the member's new volume gets its data.
       - V(join) gives the member an empty volume, which the other members fill through raft.
-      - V(seed) gives the member a copy of another voter's volume. The copy comes from a VolumeSnapshot, or is
-        made file by file while that voter is stopped. The raft membership does not change, so this also works
-        if the raft groups have different leaders.
-      - V(auto) uses V(join), with two exceptions. It uses V(seed) if the raft groups have different leaders,
-        because a member can then neither leave nor rejoin. It also uses V(seed) if old raft log entries have
-        been purged and the server's raft snapshots cannot fill an empty volume. The snapshots have this
-        defect with the profile C(v0_4), and with the profile C(v0_1) at 2 MB of data or more.
+      - V(seed) gives the member a copy of another voter's volume. The copy comes from a VolumeSnapshot.
+        Without a VolumeSnapshotClass, V(seed) works like V(files). The raft membership does not change, so
+        this also works if the raft groups have different leaders.
+      - V(files) stops another voter and copies its volume file by file, even if a VolumeSnapshotClass exists.
+        It needs O(pause_writes). If snapshots take minutes, this pause is often shorter than that of V(seed).
+      - V(auto) uses V(seed) in two cases. The first is that the raft groups have different leaders, because a
+        member can then neither leave nor rejoin. The second is that old raft log entries have been purged and
+        the server's raft snapshots cannot fill an empty volume. The snapshots have this defect with the
+        profiles C(v0_4) and C(v0_1). In every other case, V(auto) uses V(join).
+      - Even in those two cases, V(auto) uses V(join) if the server cannot start on another member's data
+        (profile C(contract)), or if a copy is not possible. A copy is not possible if a permission is
+        missing, a dry run fails, or there is no VolumeSnapshotClass and O(pause_writes) is V(0). With the
+        profile C(v0_1), V(auto) also uses V(join) below 2 MB of data, unless the member is already stuck in a
+        raft snapshot transfer. If the leaders differ, the join then fails with C(join_blocked).
+      - With the profile C(v0_4) and a purged raft log, V(auto) never uses V(join), because the member would
+        miss records. The task fails if no copy is possible.
     type: str
-    choices: [auto, seed, join]
+    choices: [auto, seed, join, files]
     default: auto
   seed_from:
     description:
-      - Ordinal of the member whose volume is copied. Setting this option implies O(fill=seed).
+      - Ordinal of the member whose volume is copied. With this option, O(fill=auto) means O(fill=seed).
       - The task fails if that member is missing records. If two members have different records and neither is
         known to be missing any, this option decides which member is correct.
       - If unset, the module chooses the best source among the members that have all records.
@@ -141,7 +153,8 @@ plan:
     - {"step": "join", "object": "placement-center-1", "groups": ["metadata_0"]}
   # If messages will be lost, the first step is discard_messages, with "why" and up to 100 "topics".
   # With node_off, the plan starts with taint, followed by move or replace.
-  # If a volume is copied, the steps are hold, delete, stop, copy (with "why"), release and start.
+  # If a volume is copied, the steps are hold, delete, stop, copy, release and start.
+  # The copy step has "why" and the expected "seconds", which are null until the storage has been measured.
   # If the source must be stopped, pause precedes copy, with "why", the expected "seconds" and the "bytes".
 groups:
   description: State of each raft group at the end of the run, and the member's role in it.

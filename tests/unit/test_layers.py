@@ -69,6 +69,7 @@ IO_FILES = {
     "copies.job_runner",
     "copies.seed_options",
     "copies.snapshot_clone",
+    "copies.storage_speed",
     "deploy.admin_secret",
     "deploy.apply",
     "deploy.bootstrap_run",

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Creates a seed volume on storage without snapshots, by copying the files of a stopped member in a Job."""
+"""Creates a seed volume without a snapshot, by copying the files of a stopped member in a Job."""
 
 from __future__ import annotations
 
@@ -13,23 +13,27 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import scheduling, views
 from ..cluster.content import get_leader_log_indexes
-from ..cluster.model import EvaluatedState, Member, Pvc
+from ..cluster.model import EvaluatedState, Member, Pod, Pvc
 from ..cluster.names import ReplacementRecord
 from ..errors import PcError, Refused
 from ..k8s.client import require_statefulset
 from ..k8s.quantities import parse_quantity
+from ..operation.copy_estimates import CopyTimings
 from . import jobs
+from .job_names import shorten_job_name
 from .snapshot_clone import ClonedVolume, VolumeCopier
 
 
-def estimate_bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
+def estimate_bytes_to_copy(copier: VolumeCopier, source: Member, is_requested: bool = False) -> int | None:
     """Estimate how many bytes a file-by-file copy of the source member's volume must transfer.
 
     The estimate is the volume's used space, or its full size if the kubelet reports no usage. Return None if
     no file copy is needed, because a VolumeSnapshotClass is available or was configured.
+
+    :param is_requested: the user has chosen the file copy, even if snapshots are available.
     """
     pvc = t.cast(Pvc, source.pvc)
-    if copier.snapshot_class or not _has_no_snapshot_class(copier, pvc):
+    if not is_requested and (copier.snapshot_class or not _has_no_snapshot_class(copier, pvc)):
         return None
 
     usage = None
@@ -63,15 +67,19 @@ def _limit_task_to_pod_node_and_lifetime(
     elapsed_seconds = now - (views.parse_timestamp(blocker_pod["metadata"]["creationTimestamp"]) or now)
     remaining_seconds = max(1, round(blocker_pod["spec"]["activeDeadlineSeconds"] - elapsed_seconds))
 
-    node_requirement = {"key": "metadata.name", "operator": "In", "values": [blocker_pod["spec"]["nodeName"]]}
-    node_affinity = {
-        "requiredDuringSchedulingIgnoredDuringExecution": {
-            "nodeSelectorTerms": [{"matchFields": [node_requirement]}]
-        }
-    }
-    return task._replace(
-        owner_pod=blocker_pod, deadline_seconds=remaining_seconds, affinity={"nodeAffinity": node_affinity}
-    )
+    affinity = _build_affinity_for_node(blocker_pod["spec"]["nodeName"])
+    return task._replace(owner_pod=blocker_pod, deadline_seconds=remaining_seconds, affinity=affinity)
+
+
+def _build_affinity_for_node(node_name: str) -> Object:
+    """Return an affinity for one node. Unlike ``nodeName``, it lets the scheduler request a new volume."""
+    requirement = {"key": "metadata.name", "operator": "In", "values": [node_name]}
+    selector = {"nodeSelectorTerms": [{"matchFields": [requirement]}]}
+    return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": selector}}
+
+
+def _build_copy_task(source_pvc: Pvc, target_pvc_name: str) -> jobs.DataMoverTask:
+    return jobs.build_pvc_copy_task(shorten_job_name(target_pvc_name), source_pvc.name, target_pvc_name)
 
 
 @dataclass(frozen=True)
@@ -92,9 +100,7 @@ class FileCopier:
         copier.require_node_ready_or_off(member.pod.node if member.pod else "")
         self._check_member_can_be_scheduled(source_pvc, member, state)
         copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc), dry_run=True)
-        copier.kube.create(
-            jobs.build_job(copier.mover, jobs.build_pvc_copy_task(name, source_pvc.name, name)), dry_run=True
-        )
+        copier.kube.create(jobs.build_job(copier.mover, _build_copy_task(source_pvc, name)), dry_run=True)
 
     def pre_pull_image(self, source: Member) -> None:
         """Pull the rclone image onto the source member's node by running rclone there once.
@@ -102,10 +108,25 @@ class FileCopier:
         A problem with the image is then found before any member is stopped.
         """
         node = source.pod.node if source.pod else ""
-        task = jobs.build_rclone_task(
-            f"{self.volume_copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version"
-        )
-        self.volume_copier.runner.run_or_raise(task._replace(node=node))
+        name = shorten_job_name(f"{self.volume_copier.observer.name}-seed-trial-{secrets.token_hex(3)}")
+        self.volume_copier.runner.run_or_raise(jobs.build_rclone_task(name, "version")._replace(node=node))
+
+    def time_trial_volume(self, source: Member) -> CopyTimings:
+        """Run rclone on a new, empty volume on the source member's node, and return how long each step took.
+
+        The volume is deleted again.
+        """
+        copier = self.volume_copier
+        self.pre_pull_image(source)  # the real copy does not wait for the image either
+
+        with copier.trial_pvc_name_with_cleanup() as name:
+            started_at = time.monotonic()
+            copier.kube.create(copier.build_pvc(name, self._read_statefulset(), t.cast(Pvc, source.pvc)))
+            task = jobs.build_rclone_task(shorten_job_name(name), "version", pvc=name)
+            copier.runner.run_or_raise(
+                task._replace(affinity=_build_affinity_for_node(t.cast(Pod, source.pod).node))
+            )
+            return copier.build_timings(name, 0.0, time.monotonic() - started_at)
 
     def copy_files_to_new_volume(
         self, source: Member, state: EvaluatedState, record: ReplacementRecord, blocker_pod: Object
@@ -123,7 +144,7 @@ class FileCopier:
             copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc))
             copier.runner.run_or_raise(
                 _limit_task_to_pod_node_and_lifetime(
-                    blocker_pod, jobs.build_pvc_copy_task(name, source_pvc.name, name), copier.kube.now()
+                    blocker_pod, _build_copy_task(source_pvc, name), copier.kube.now()
                 )
             )
             volume = copier.wait_for_bound_volume(name)
@@ -164,7 +185,8 @@ class FileCopier:
             raise Refused(
                 "nowhere_to_go",
                 text,
-                "Install a VolumeSnapshotClass, or add a node that can access the source volume.",
+                "Add a node that can access the source volume. Or copy the volume with a snapshot, which"
+                " needs a VolumeSnapshotClass and ``pc_fill=seed``.",
             )
 
     def _read_statefulset(self) -> Object:

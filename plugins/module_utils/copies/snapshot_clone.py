@@ -26,11 +26,13 @@ from ..cluster.names import (
 )
 from ..cluster.observe import Observer
 from ..cluster.scheduling import is_out_of_service
+from ..cluster.views import parse_timestamp
 from ..errors import PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events
 from ..k8s.objects import get_true_condition_types
+from ..k8s.pvc_deletion import delete_pvc_and_its_volume, is_unfinished_call
 from ..k8s.quantities import parse_quantity
 from ..k8s.snapshots import VolumeSnapshotClient
 from ..k8s.volume_specs import (
@@ -39,11 +41,13 @@ from ..k8s.volume_specs import (
     build_pv_reservation_patch,
     build_reclaim_policy_patch,
 )
-from ..k8s.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check, set_pv_reclaim_policy_to_delete
+from ..k8s.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
+from ..operation.copy_estimates import CopyTimings
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter
 from . import commit_index, isolation, verification
 from .commit_index import LogIndexByGroup
+from .job_names import shorten_job_name
 from .job_runner import JobRunner
 from .jobs import DataMoverConfig
 from .verification import VolumeCopyVerifier
@@ -62,6 +66,7 @@ class ClonedVolume(t.NamedTuple):
 
     volume: str
     log_ends: LogIndexByGroup  # group -> last log index in the copy
+    timings: CopyTimings | None = None  # None for a file copy, whose duration depends on the data
 
 
 @dataclass(frozen=True)
@@ -83,7 +88,7 @@ class VolumeCopier:
     @property
     def snapshots(self) -> VolumeSnapshotClient:
         """The VolumeSnapshot client for the cluster's namespace."""
-        return VolumeSnapshotClient(self.kube, self.observer.namespace, self.waiter)
+        return VolumeSnapshotClient(self.kube, self.observer.namespace, self.waiter, self.log)
 
     @property
     def labels(self) -> dict[str, str]:
@@ -102,7 +107,9 @@ class VolumeCopier:
         def attempt(flush_delay_seconds: int) -> ClonedVolume:
             with (
                 self.clone_pvc_name_with_cleanup(record) as name,
-                verification.keep_disk_synced(self.runner, f"{name}-sync", source, flush_delay_seconds),
+                verification.keep_disk_synced(
+                    self.runner, shorten_job_name(f"{name}-sync"), source, flush_delay_seconds
+                ),
             ):
                 return self._clone_and_verify(name, source, state, record.node)
 
@@ -124,6 +131,58 @@ class VolumeCopier:
                 return self._clone_and_verify(name, source, state, record.node)
 
         return verification.retry_after_disk_sync(attempt, UNMOUNT_SECONDS, self.log)
+
+    def time_trial_clone(self, source: Member, state: EvaluatedState) -> CopyTimings:
+        """Snapshot a running member's volume, run a server on a clone, and return how long each step took.
+
+        The snapshot and the clone are deleted again.
+        """
+        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
+        source_pvc = t.cast(Pvc, source.pvc)
+        groups = commit_index.describe_raft_groups(state.observation, state.health)
+
+        with self.trial_pvc_name_with_cleanup() as name:
+            started_at = time.monotonic()
+            snapshot = self.snapshots.create_and_wait_until_ready(
+                name, source_pvc.name, self.find_snapshot_class(source_pvc), self.labels
+            )
+            snapshot_seconds = time.monotonic() - started_at
+            self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot))
+            try:
+                self._read_raft_status_of_copy(statefulset, source, name, f"{name}-open", groups)
+            except Refused as error:
+                # The real copy is retried after a disk sync, so unsynced data does not matter here.
+                if error.reason not in verification.UNSYNCED_DISK_CODES:
+                    raise
+            return self.build_timings(name, snapshot_seconds, time.monotonic() - started_at)
+
+    def build_timings(self, pvc_name: str, snapshot_seconds: float, total_seconds: float) -> CopyTimings:
+        """Return the timings of a copy on whose PVC a pod has just run.
+
+        The creation times of the PVC and of its PersistentVolume show how long provisioning took.
+        """
+        pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.observer.namespace)
+        volume_name = pvc["spec"].get("volumeName") if pvc else ""
+        volume = self.kube.get("PersistentVolume", volume_name) if volume_name else None
+        requested_at, provisioned_at = (
+            parse_timestamp(obj["metadata"].get("creationTimestamp")) if obj else None
+            for obj in (pvc, volume)
+        )
+        remaining_seconds = total_seconds - snapshot_seconds
+        clone_seconds = provisioned_at - requested_at if provisioned_at and requested_at else 0.0
+        clone_seconds = min(max(clone_seconds, 0.0), remaining_seconds)
+        return CopyTimings(snapshot_seconds, clone_seconds, remaining_seconds - clone_seconds)
+
+    @contextlib.contextmanager
+    def trial_pvc_name_with_cleanup(self) -> t.Iterator[str]:
+        """Yield a unique name for the PVC of a trial copy, and delete the trial's objects afterwards."""
+        name = f"{self.observer.name}-seed-trial-{secrets.token_hex(3)}"
+        try:
+            yield name
+        finally:
+            with contextlib.suppress(PcError):  # the next run deletes any leftovers
+                self.delete_temporary_objects()
+                self._delete_temporary_clone_pvc(name)  # a ResourceQuota counts the PVC until it is gone
 
     def prepare_source_member(self, source: Member, state: EvaluatedState, record: ReplacementRecord) -> None:
         """Wait until the source member has every write that the member being replaced may have acknowledged.
@@ -187,6 +246,8 @@ class VolumeCopier:
             name, source_pvc.name, self.find_snapshot_class(source_pvc), self.labels
         )
 
+        snapshot_seconds = time.monotonic() - started_at
+
         verification_pvc = f"{name}-twin"
         self.kube.create(self.build_pvc(verification_pvc, statefulset, source_pvc, snapshot))
         node_annotation = self._build_selected_node_annotation(node)
@@ -200,6 +261,7 @@ class VolumeCopier:
         problems = commit_index.find_raft_problems_in_copy(copy_views, required_indexes, groups)
         if problems:
             raise Refused(problems[0].code, problems[0].message)
+        timings = self.build_timings(verification_pvc, snapshot_seconds, time.monotonic() - started_at)
 
         if not node_annotation:
             same_node_annotation = self._read_selected_node_annotation(verification_pvc)
@@ -209,7 +271,7 @@ class VolumeCopier:
         seconds = time.monotonic() - started_at
         self.log(f"cloned the volume to PersistentVolume {volume_name} and verified it in {seconds:.0f} s")
         log_ends = {group: view.last_log or 0 for group, view in copy_views.items()}
-        return ClonedVolume(volume_name, log_ends)
+        return ClonedVolume(volume_name, log_ends, timings)
 
     @property
     def _verifier(self) -> VolumeCopyVerifier:
@@ -305,10 +367,14 @@ class VolumeCopier:
         With this annotation, the provisioner does not wait for a pod to use the PVC. The result is empty if
         the node is deleted, not Ready or cordoned.
         """
+        return {SELECTED_NODE_ANNOTATION: node_name} if self.can_provision_on_node(node_name) else {}
+
+    def can_provision_on_node(self, node_name: str) -> bool:
+        """Return whether the node exists, is Ready and is not cordoned."""
         node = self.kube.get("Node", node_name) if node_name else None
-        if node is None or "Ready" not in get_true_condition_types(node) or node["spec"].get("unschedulable"):
-            return {}
-        return {SELECTED_NODE_ANNOTATION: node_name}
+        if node is None:
+            return False
+        return "Ready" in get_true_condition_types(node) and not node["spec"].get("unschedulable")
 
     def _read_selected_node_annotation(self, pvc_name: str) -> dict[str, str]:
         """Return a PVC's selected-node annotation; empty if it has none."""
@@ -378,7 +444,8 @@ class VolumeCopier:
             waited_seconds = time.monotonic() - started_at
             if waited_seconds > min(self.waiter.timeout_seconds, PROVISIONING_RETRY_SECONDS):
                 warning = self._read_latest_pvc_warning(pvc)
-                if warning.startswith("ProvisioningFailed") or waited_seconds > self.waiter.timeout_seconds:
+                has_failed = warning.startswith("ProvisioningFailed") and not is_unfinished_call(warning)
+                if has_failed or waited_seconds > self.waiter.timeout_seconds:
                     raise TimedOut(
                         end_sentence(f"Timed out waiting for PVC {pvc_name} to be bound: {warning}"),
                         self._format_kubectl_describe_hint(pvc_name),
@@ -404,8 +471,9 @@ class VolumeCopier:
     def _delete_object(self, obj: Object) -> None:
         """Delete an object. A PVC's volume is deleted too, whatever its StorageClass's reclaim policy is."""
         if obj["kind"] == "PersistentVolumeClaim":
-            set_pv_reclaim_policy_to_delete(self.kube, obj)
-        self.kube.delete(obj)
+            delete_pvc_and_its_volume(self.kube, obj)
+        else:
+            self.kube.delete(obj)
 
     # Handing the seed over to the member
 

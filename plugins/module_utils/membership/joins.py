@@ -21,6 +21,7 @@ from ..cluster.raft import get_leader_status_by_group
 from ..copies.commit_index import choose_voter_to_copy
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..operation import pod_specs, raft_membership, state_annotations, steps
+from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold
 from ..operation.raft_membership import JOIN_OUTSIDE_CLUSTER, JOIN_STALLED, RaftMembership
@@ -40,6 +41,7 @@ class ScaleOptions(t.NamedTuple):
 
     replicas: int
     use_seed: bool = False
+    copy_timings: CopyTimings | None = None  # how fast the storage is; None if it has not been measured
 
 
 @dataclass(frozen=True)

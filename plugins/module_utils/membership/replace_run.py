@@ -33,7 +33,7 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
             "not_confirmed",
         )
     fill_mode = _choose_how_to_populate_volume(params)
-    if fill_mode == seed.FILL_SEED and ctx.profile.identity_files:
+    if fill_mode in (seed.FILL_SEED, seed.FILL_FILES) and ctx.profile.identity_files:
         problem = (
             f"the server version (profile {ctx.profile.name}) cannot start on a copy of another member's"
             " volume."
@@ -47,9 +47,9 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
 
 
 def _choose_how_to_populate_volume(params: t.Mapping[str, t.Any]) -> str:
-    """Return how the new volume gets its data: ``seed`` (as a clone), ``join`` (through raft) or ``auto``.
+    """Return how the new volume gets its data, as one of ``seed.FILL_MODES``.
 
-    The result is the ``fill`` option, except that setting ``seed_from`` implies ``seed``.
+    The result is the ``fill`` option, except that setting ``seed_from`` turns ``auto`` into ``seed``.
 
     :raises BadInput: ``seed_from`` names the member that is replaced, or is combined with ``fill=join``.
     """
@@ -71,4 +71,4 @@ def _choose_how_to_populate_volume(params: t.Mapping[str, t.Any]) -> str:
             " empty volume.",
             "Unset either ``pc_seed_from`` or ``pc_fill``.",
         )
-    return seed.FILL_SEED
+    return seed.FILL_SEED if params["fill"] == seed.FILL_AUTO else str(params["fill"])

@@ -10,7 +10,7 @@ from ..cluster import content, history, members, names, pvc_findings
 from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
 from ..operation import state_annotations, steps
-from ..operation.downtime_estimates import SEED_AGE_SECONDS
+from ..operation.copy_estimates import NOT_MEASURED_MESSAGE, add_timings_to_reason, estimate_seed_age_seconds
 from ..operation.model import Hold
 from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
 from ..operation.steps import Action, Done, Patch, StepState
@@ -68,17 +68,13 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
 
     if options.use_seed and list_ordinals_to_add(state, options):
         next_ordinal = list_ordinals_to_add(state, options)[0]
-        yield from filter(
-            None,
-            [
-                content.check_write_rate(
-                    state.stability.write_rate,
-                    state.observation.snapshot_behavior,
-                    next_ordinal,
-                    SEED_AGE_SECONDS,
-                )
-            ],
+        rate_problem = content.check_write_rate(
+            state.stability.write_rate,
+            state.observation.snapshot_behavior,
+            next_ordinal,
+            estimate_seed_age_seconds(options.copy_timings),
         )
+        yield from filter(None, [add_timings_to_reason(rate_problem, options.copy_timings)])
     if state.sts.replicas != options.replicas:
         yield from joins.check_one_staying_member_leads_all_groups(
             state, list_ordinals_to_remove(state, options)
@@ -129,6 +125,15 @@ def build_plan(state: StepState, options: ScaleOptions) -> list[str]:
         for ordinal in list_ordinals_to_remove(state, options)
     ]
     return lines
+
+
+def describe_copy_duration(state: StepState, options: ScaleOptions) -> str:
+    """Return a sentence that says how long each volume copy takes; empty if no volume is copied."""
+    if not options.use_seed or not list_ordinals_to_add(state, options):
+        return ""
+    if options.copy_timings is None:
+        return NOT_MEASURED_MESSAGE
+    return f"Each volume copy takes about {options.copy_timings.total_seconds:.0f} s."
 
 
 def decide_next_scaling_action(

@@ -138,10 +138,7 @@ def _list_receipt_steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t
     return [step for step in steps if isinstance(step, dict)] if isinstance(steps, list) else []
 
 
-# A seed is a volume cloned from a healthy member. This is the expected time from cloning a running member's
-# volume until the member that starts on the seed follows the leader.
-SEED_AGE_SECONDS = 20.0
-MAX_SEEDS_PER_RUN = 3
+MAX_SEEDS_PER_RUN = 3  # a seed is a volume cloned from a healthy member
 
 
 @dataclass(frozen=True)

@@ -21,6 +21,7 @@ from ..context import ModuleContext
 from ..errors import BadInput, Refused, Unreachable, raise_first
 from ..k8s import rest
 from ..k8s.client import Kube, require_statefulset
+from ..k8s.pvc_deletion import delete_pvc_and_unused_volume
 from ..k8s.statefulset_patch import patch_without_restart
 from ..k8s.volumes import patch_pv_after_owner_check
 from ..reasons import get_rule
@@ -155,6 +156,13 @@ class StepwiseOperation(Operation[StepState]):
     def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterable[Object | None]:
         """Read any objects that the decisions need besides the StatefulSet, pods and PVCs."""
         return ()
+
+    def measure_before_start(self, state: StepState) -> bool:
+        """Take any measurement that needs writes, and return whether the plan must be made again.
+
+        The runner calls this method after the preconditions have passed, and never in check mode.
+        """
+        return False
 
     # Running the operation
 
@@ -305,6 +313,8 @@ class StepwiseOperation(Operation[StepState]):
             self._apply_patch(action.target, action.patch)
         elif isinstance(action, Create):
             kube.create(action.desired)
+        elif isinstance(action, Delete) and action.target["kind"] == PVC_KIND:
+            delete_pvc_and_unused_volume(kube, action.target)
         elif isinstance(action, Delete):
             kube.delete(action.target)
         elif isinstance(action, CreateMemberPod):
@@ -357,8 +367,10 @@ class _StepwiseProcedure(Procedure[StepState]):
         return Plan(bool(lines), {"summary": summary}, self._initial_state.observation.evictions_blocked)
 
     def check(self) -> None:
-        """Check the Kubernetes user's permissions, then log the plan."""
+        """Check the Kubernetes user's permissions, take any measurement, then log the plan."""
         raise_first(list(self._find_missing_permissions()))
+        if not self.run.ctx.check_mode and self._stepwise_operation.measure_before_start(self._initial_state):
+            self.plan()
         self.run.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
 
     def _find_missing_permissions(self) -> t.Iterator[Refused]:

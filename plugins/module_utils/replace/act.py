@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster import evaluation, members, names, shard_loss
+from ..cluster import evaluation, members, names, shard_loss, views
 from ..cluster.content import WriteRate
 from ..cluster.model import Member, Observation, Pvc, Reason
 from ..cluster.names import (
@@ -27,10 +27,12 @@ from ..cluster.shard_survey import read_shards_with_offsets
 from ..copies.file_clone import FileCopier, estimate_bytes_to_copy
 from ..copies.pod_blocker import PodSchedulingBlocker
 from ..copies.snapshot_clone import ClonedVolume, VolumeCopier
+from ..copies.storage_speed import StorageSpeed
 from ..copies.verification import UNSYNCED_DISK_CODES
 from ..deploy.active_config import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_return_failure, raise_first
 from ..k8s.client import Kube, require_statefulset
+from ..k8s.pvc_deletion import discard_volume_being_provisioned
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.model import Stability
@@ -101,7 +103,7 @@ class VolumeReplacement(Operation[ReplaceState]):
     ) -> ReplaceState:
         """Read the cluster, evaluate its health and return the new state.
 
-        This also sets ``use_seed`` and ``file_copy_bytes`` in ``options``, which depend on the cluster.
+        This also sets the ``options`` that depend on the cluster: whether and how a volume is copied.
         """
         observation = self.observer.observe()
         health = ignore_unfinished_operation_problems(
@@ -140,14 +142,33 @@ class VolumeReplacement(Operation[ReplaceState]):
         )
         if (use_seed and not self.options.use_seed) or is_resuming_with_seed:
             sizes = [
-                estimate_bytes_to_copy(self.copier, source)
+                estimate_bytes_to_copy(self.copier, source, self.options.is_file_copy_requested)
                 for source in self._list_clone_source_members(state)
             ]
             self.options = replace(self.options, file_copy_bytes=max(filter(None, sizes), default=None))
+            speed = self._build_storage_speed(state)
+            if speed and observation.sts and self.options.copy_timings is None:
+                timings = speed.read_stored_timings(observation.sts.annotations)
+                self.options = replace(self.options, copy_timings=timings)
         self.options = replace(self.options, use_seed=use_seed)
         return replace(
             state, history=decide.update_run_history(history, state, self.options, did_write, call_error)
         )
+
+    def measure_storage_speed(self, state: ReplaceState) -> None:
+        """Time a trial copy, and put the result into ``options``. The run must own the Lease."""
+        if speed := self._build_storage_speed(state):
+            self.options = replace(self.options, copy_timings=speed.measure(state))
+
+    def _build_storage_speed(self, state: ReplaceState) -> StorageSpeed | None:
+        """Return the timings' reader and writer for the chosen copy method; None if no source is running."""
+        sources = [source for source in self._list_clone_source_members(state) if source.pod and source.raft]
+        target = decide.find_member_to_replace(state, self.options)
+        if not sources or target is None:
+            return None
+        record, pod = names.read_unfinished_replacement(target.sts.annotations), target.membership.member.pod
+        node = record.node if record else pod.node if pod else ""
+        return StorageSpeed(self.copier, sources[-1], self.options.file_copy_bytes is not None, node)
 
     def _should_clone_volume(self, state: ReplaceState) -> bool:
         """Return whether the member should get a clone of a healthy volume instead of an empty volume.
@@ -268,8 +289,14 @@ class VolumeReplacement(Operation[ReplaceState]):
 
     def _clone_healthy_volume(self, action: CopyVolume, state: ReplaceState) -> None:
         record = decide.read_replacement_record(state)
+        speed = self._build_storage_speed(state)
         if action.max_stop_seconds:
-            new_seed = self._stop_member_and_copy_volume(action, state, record)
+            try:
+                new_seed = self._stop_member_and_copy_volume(action, state, record)
+            except Refused as error:
+                if speed and error.reason == "pause_exceeded":  # the stored timings were too optimistic
+                    speed.forget()
+                raise
             record = record._replace(source=action.source.ordinal)
         else:
             new_seed = self._copy_running_member_volume(action.source, state, record)
@@ -278,6 +305,8 @@ class VolumeReplacement(Operation[ReplaceState]):
             phase=PHASE_SEEDED, seed=new_seed.volume, marks=new_seed.log_ends, seeds=record.seeds + 1
         )
         self._update_progress_annotation(record, seeded_record)
+        if speed and new_seed.timings:
+            self.options = replace(self.options, copy_timings=speed.save(new_seed.timings))
 
     def _copy_running_member_volume(
         self, source: Member, state: ReplaceState, record: ReplacementRecord
@@ -379,7 +408,8 @@ class VolumeReplacement(Operation[ReplaceState]):
             patch_pv_after_owner_check(kube, action.name, patch, is_member_pvc, dry_run)
         elif isinstance(action, (AddFinalizer, RemoveFinalizer)):
             should_add = isinstance(action, AddFinalizer)
-            patch = _build_finalizer_patch(action.pvc, should_add)
+            pvc = action.pvc if should_add else self._discard_volume_being_provisioned(action.pvc)
+            patch = _build_finalizer_patch(pvc, should_add)
             kube.merge_patch("PersistentVolumeClaim", namespace, action.pvc.name, patch, dry_run)
         elif isinstance(action, DeleteMemberPvc):
             pvc_reference = _build_object_reference(
@@ -397,6 +427,17 @@ class VolumeReplacement(Operation[ReplaceState]):
             self.pod_blocker.create_member_pod(action.ordinal)
         elif isinstance(action, CreatePvc):
             self.pod_blocker.create_member_pvc()
+
+    def _discard_volume_being_provisioned(self, pvc: Pvc) -> Pvc:
+        """Make sure that a deleted PVC that was never bound leaves no disk, and return the current PVC."""
+        if pvc.volume or not pvc.terminating:
+            return pvc
+        for obj in self.kube.list_objects("PersistentVolumeClaim", self.observer.namespace).items:
+            if obj["metadata"]["uid"] == pvc.uid and (
+                current := discard_volume_being_provisioned(self.kube, obj)
+            ):
+                return views.parse_pvc(current, self.options.ordinal)
+        return pvc
 
     def _send_membership_change(self, action: LeaveRaftGroups | JoinRaftGroups, state: ReplaceState) -> bool:
         """Send the leave or join request to the raft leader. Return False if the leader rejects it."""

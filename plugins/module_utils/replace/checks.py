@@ -130,6 +130,7 @@ def build_replacement_plan(state: ReplaceState, options: ReplaceOptions) -> list
                     "step": "copy",
                     "object": pod_name,
                     "why": risk or "You requested a copy of a healthy member's volume.",
+                    "seconds": write_pause.estimate_copy_seconds(options),
                 }
             )
         elif membership.voter_in_groups:

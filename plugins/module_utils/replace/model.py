@@ -16,6 +16,7 @@ from ..cluster.names import ReplacementRecord
 from ..cluster.raft import HealthLimits
 from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import model
+from ..operation.copy_estimates import CopyTimings
 from ..operation.model import Hold, Wait
 from ..timing import Timing
 from ..volumes.model import PersistentVolumeView
@@ -38,7 +39,9 @@ class ReplaceOptions(Timing):
     max_write_pause_seconds: int = 0  # how long writes may be paused; only one pause is allowed
     restart_downtime_ms: int = 0  # how long a restarting member is down, according to the profile
     server_syncs_writes: bool = True  # a running member's disk contains every write that it acknowledged
-    file_copy_bytes: int | None = None  # upper bound for a file-by-file copy; None if VolumeSnapshots work
+    file_copy_bytes: int | None = None  # upper bound for a file-by-file copy; None if a snapshot is used
+    is_file_copy_requested: bool = False  # the user chose the file copy, even if snapshots are available
+    copy_timings: CopyTimings | None = None  # how fast the storage is; None if it has not been measured
     namespace: str = ""
     health_limits: HealthLimits = field(default_factory=HealthLimits)
     discard_messages: bool = False  # the user accepts the loss of messages stored on this member

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from dataclasses import replace
 from functools import cached_property
 
 from ..aliases import Object
@@ -20,12 +21,13 @@ from ..copies.seed_options import build_volume_copier, parse_discard_messages_op
 from ..deploy import destroy
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation import raft_membership
+from ..operation.copy_estimates import NOT_MEASURED_MESSAGE
 from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..operation.stepwise import read_step_options
 from ..volumes import data_annotations_act
-from . import checks, dead_node, dead_node_run, decide, message_shards, seed
+from . import checks, dead_node, dead_node_run, decide, message_shards, seed, write_pause
 from .act import VolumeReplacement, find_message_loss
 from .model import ReplaceOptions, ReplaceState, RunHistory
 from .progress import summarize_raft_groups
@@ -81,6 +83,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         self._ctx = ctx
         self._member_name = f"{ctx.name}-{options.ordinal}"
         self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+        options = replace(options, is_file_copy_requested=fill_mode == seed.FILL_FILES)
         self._replacement = VolumeReplacement(
             ctx.kube, run.observer, build_volume_copier(run, self._statefulset), options, fill_mode
         )
@@ -129,19 +132,47 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
             f"The volume of member {self._member_name}"
             f" {'has already been replaced' if is_finished else 'would be replaced'}."
         )
+        if any(step["step"] == "copy" and step["seconds"] is None for step in steps):
+            summary += f" {NOT_MEASURED_MESSAGE}"
         return Plan(not is_finished, {"summary": summary}, state.observation.evictions_blocked)
 
     def check(self) -> None:
-        """Check the preconditions, dry-run the writes, and log which messages are lost."""
-        raise_first(
-            [
-                *checks.check_preconditions(self._initial_state, self._options, self._statefulset),
-                *self._message_loss_refusals,
-            ]
-        )
+        """Measure the storage if necessary, check the preconditions, dry-run the writes and log any loss."""
+        if self._should_measure_storage():
+            self._measure_storage_and_plan_again()
+        raise_first(self._list_failed_preconditions())
         raise_first(self._replacement.dry_run(self._initial_state))
         for line in self.result["concerns"]:
             self.run.log(line)
+
+    def _list_failed_preconditions(self) -> list[Refused]:
+        return [
+            *checks.check_preconditions(self._initial_state, self._options, self._statefulset),
+            *self._message_loss_refusals,
+        ]
+
+    def _should_measure_storage(self) -> bool:
+        """Return whether to make a trial copy now. A run that fails for another reason makes no trial copy.
+
+        A missing consent to a write pause is not such a reason, because the error must name the pause's
+        length.
+        """
+        state, options = self._initial_state, self._options
+        if self._ctx.check_mode or not seed.needs_storage_measurement(state, options):
+            return False
+        pause_messages = [
+            reason.message for reason in write_pause.check_required_pause_is_allowed(state, options)
+        ]
+        return all(
+            str(refusal) in pause_messages for refusal in self._list_failed_preconditions()
+        ) and not self._replacement.dry_run(state)
+
+    def _measure_storage_and_plan_again(self) -> None:
+        self.run.take_lease()
+        self._replacement.measure_storage_speed(self._initial_state)
+        self._initial_state = self._replacement.observe_once(self._initial_state.history)
+        self._replacement.write_rate = self._initial_state.history.stability.write_rate
+        self.plan()
 
     def start(self) -> VolumeReplacement:
         """Return the operation that replaces the volume. The reconcile loop then runs it."""

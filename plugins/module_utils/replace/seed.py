@@ -24,6 +24,7 @@ from ..cluster.names import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ..copies.commit_index import choose_voter_to_copy, find_members_missing_records
 from ..errors import end_sentence
 from ..operation import raft_membership
+from ..operation.copy_estimates import can_seed_become_outdated, estimate_start_on_seed_seconds
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold, Wait
 from ..operation.raft_membership import RaftMembership
@@ -43,7 +44,7 @@ from .steps import stop_pod, wait_or_time_out
 
 LARGE_DATA_BYTES = 2 << 20  # total size of the records; a 5 MB raft snapshot has been seen to never finish
 
-FILL_AUTO, FILL_SEED, FILL_JOIN = FILL_MODES = "auto", "seed", "join"
+FILL_AUTO, FILL_SEED, FILL_JOIN, FILL_FILES = FILL_MODES = "auto", "seed", "join", "files"
 
 
 def should_clone_volume(
@@ -53,11 +54,11 @@ def should_clone_volume(
 
     None leaves the choice to the caller, which should clone a volume if that is worthwhile and possible.
 
-    :param fill_mode: ``seed`` always clones and ``join`` never does. ``auto`` clones only if an empty volume
-        is risky.
+    :param fill_mode: ``seed`` and ``files`` always clone, and ``join`` never does. ``auto`` clones only if an
+        empty volume is risky.
     """
     if fill_mode != FILL_AUTO:
-        return fill_mode == FILL_SEED
+        return fill_mode != FILL_JOIN
     if not explain_empty_volume_risk(membership, observation, health):
         return False
     would_miss_records = (
@@ -126,6 +127,28 @@ def wait_for_write_rate_measurement(state: ReplaceState) -> Wait | None:
     ):
         return Wait((Reason("not_stable", "The cluster's write rate is being measured."),))
     return None
+
+
+def needs_storage_measurement(state: ReplaceState, options: ReplaceOptions) -> bool:
+    """Return whether the storage speed is unknown although a decision about the next copy depends on it.
+
+    The speed determines how long a write pause lasts. Without a pause, the speed matters only if clients
+    write to a server version whose members must catch up from the raft log.
+    """
+    sts = state.observation.sts
+    record = names.read_unfinished_replacement(sts.annotations) if sts else None
+    is_copy_next = (
+        (record.by_copy and record.phase == PHASE_HELD and record.source is None)
+        if record
+        else options.use_seed
+    )
+    if not is_copy_next or options.copy_timings is not None:
+        return False
+    if write_pause.explain_why_pause_is_required(state, options):
+        return not write_pause.explain_why_pause_is_impossible(state, options)
+    return bool(write_pause.explain_why_writes_will_pause(state, options)) or can_seed_become_outdated(
+        state.observation, state.history.stability.write_rate
+    )
 
 
 def check_requested_clone_source(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
@@ -267,7 +290,11 @@ def choose_action_to_switch_to_clone(
     if volume is None:
         return SaveReplacementRecord(record_without_seed)
     if record.source is None and content.would_fall_behind_log_retention(
-        state.observation, state.health, state.history.stability.write_rate, record.marks
+        state.observation,
+        state.health,
+        state.history.stability.write_rate,
+        record.marks,
+        estimate_start_on_seed_seconds(options.copy_timings),
     ):
         return DiscardCopy(record.seed, pvc.name, record_without_seed)
 

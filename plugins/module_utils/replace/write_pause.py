@@ -17,17 +17,17 @@ from ..cluster import content, members
 from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
 from ..errors import Refused, end_sentence
-from ..operation import downtime_estimates
-from ..operation.downtime_estimates import SEED_AGE_SECONDS
+from ..operation import copy_estimates, downtime_estimates
 from .model import ReplaceOptions, ReplaceState
 
 REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, stopping two members does not stop writes
 # First the pod that creates or verifies the copy starts, then the members' pods. The storage controllers need
-# ``VOLUME_SETUP_SECONDS`` in between.
+# at least ``VOLUME_SETUP_SECONDS`` in between.
 POD_STARTS_PER_PAUSE = 2
 VOLUME_SETUP_SECONDS = 4.0
 COPY_BYTES_PER_SECOND = 60 << 20  # one node reads and writes, sharing a typical cloud disk's 125 MiB/s
 SAFETY_FACTOR = 2.5  # generous, because a pause that ends before the copy does is wasted
+SLOW_SNAPSHOT_SECONDS = 30.0  # with slower snapshots, a file copy often needs a shorter pause
 
 
 class PauseEstimate(t.NamedTuple):
@@ -41,30 +41,53 @@ class PauseEstimate(t.NamedTuple):
 def estimate_pause_duration(state: ReplaceState, options: ReplaceOptions) -> PauseEstimate:
     """Estimate how long writes are paused while a healthy member is stopped and its volume is copied."""
     restart_seconds = _estimate_restart_ms(state, options) / 1000
-    copy_seconds = (options.file_copy_bytes or 0) / COPY_BYTES_PER_SECOND
-    expected_seconds = POD_STARTS_PER_PAUSE * restart_seconds + VOLUME_SETUP_SECONDS + copy_seconds
+    setup_seconds = POD_STARTS_PER_PAUSE * restart_seconds + VOLUME_SETUP_SECONDS
+    if options.copy_timings:
+        measured_seconds = options.copy_timings.total_seconds + copy_estimates.HANDOVER_SECONDS
+        setup_seconds = max(setup_seconds, measured_seconds + restart_seconds)
+    expected_seconds = setup_seconds + _estimate_file_transfer_seconds(options)
     return PauseEstimate(expected_seconds, math.ceil(SAFETY_FACTOR * expected_seconds), restart_seconds)
 
 
+def estimate_copy_seconds(options: ReplaceOptions) -> float | None:
+    """Return how long the copy is expected to take, or None if the storage speed has not been measured."""
+    if options.copy_timings is None:
+        return None
+    return round(options.copy_timings.total_seconds + _estimate_file_transfer_seconds(options), 1)
+
+
+def _estimate_file_transfer_seconds(options: ReplaceOptions) -> float:
+    return (options.file_copy_bytes or 0) / COPY_BYTES_PER_SECOND
+
+
 def _estimate_restart_ms(state: ReplaceState, options: ReplaceOptions) -> int:
-    """Estimate how many milliseconds a member's restart takes, based on the other members' pods.
+    """Estimate how many milliseconds a member's restart takes, from the other pods and the attach time.
 
     The pod of the member that is being replaced is ignored. Otherwise deleting that pod would change the
     estimate that the user saw in the plan.
     """
     pods = [member.pod for member in state.observation.members if member.ordinal != options.ordinal]
-    return downtime_estimates.estimate_restart_downtime_ms(options.restart_downtime_ms, pods)
+    attach_ms = round(1000 * options.copy_timings.attach_seconds) if options.copy_timings else 0
+    return max(downtime_estimates.estimate_restart_downtime_ms(options.restart_downtime_ms, pods), attach_ms)
 
 
 def explain_why_pause_is_required(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
     """Return why a member must be stopped while its volume is copied, or None if it can keep running."""
     if options.file_copy_bytes is not None:
         size_mib = math.ceil(options.file_copy_bytes / (1 << 20))
+        if options.is_file_copy_requested:
+            message = (
+                f"You chose to copy the files (up to {size_mib} MiB), which no running server may have open."
+            )
+            return Reason("pause_required", message, options.ordinal)
         message = (
             f"The storage has no VolumeSnapshotClass, so up to {size_mib} MiB must be copied file by file."
         )
         return Reason("no_snapshot_class", message, options.ordinal)
-    return _check_write_rate(state, options, SEED_AGE_SECONDS)
+    return copy_estimates.add_timings_to_reason(
+        _check_write_rate(state, options, copy_estimates.estimate_seed_age_seconds(options.copy_timings)),
+        options.copy_timings,
+    )
 
 
 def check_required_pause_is_allowed(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
@@ -113,7 +136,7 @@ def check_pause_allowed(state: ReplaceState, options: ReplaceOptions, pause_reas
 
     :param pause_reason: why the pause is needed.
     """
-    obstacle = _explain_why_pause_is_impossible(state, options)
+    obstacle = explain_why_pause_is_impossible(state, options)
     if obstacle:
         explanation = end_sentence(f"No other member can be stopped to copy its volume: {obstacle}")
         return replace(pause_reason, message=f"{pause_reason.message} {explanation}")
@@ -127,10 +150,17 @@ def check_pause_allowed(state: ReplaceState, options: ReplaceOptions, pause_reas
         f" pauses writes for about {estimate.expected_seconds:.0f} s, and for {estimate.max_seconds} s at"
         " most."
     )
+    if options.copy_timings is None:
+        advice += f" {copy_estimates.NOT_MEASURED_MESSAGE}"
+    elif options.copy_timings.snapshot_seconds > SLOW_SNAPSHOT_SECONDS:
+        advice += (
+            " The replace_member playbook can copy without a snapshot, which may need a shorter pause:"
+            " set pc_fill=files."
+        )
     return replace(pause_reason, message=f"{pause_reason.message} {advice}")
 
 
-def _explain_why_pause_is_impossible(state: ReplaceState, options: ReplaceOptions) -> str:
+def explain_why_pause_is_impossible(state: ReplaceState, options: ReplaceOptions) -> str:
     if len(state.observation.members) != REQUIRED_MEMBER_COUNT:
         return f"a write pause needs a cluster of exactly {REQUIRED_MEMBER_COUNT} members"
     if _check_write_rate(

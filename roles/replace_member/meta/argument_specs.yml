@@ -23,7 +23,8 @@ argument_specs:
       replace_member_fill:
         description: >-
           How the new volume gets its data. With C(join), it starts empty and raft fills it. With C(seed), it is a copy of a healthy voter's volume,
-          and the raft membership does not change. C(auto) uses a copy if the server might not fill an empty volume.
+          and the raft membership does not change. C(files) is like C(seed), but stops that voter and copies its files instead of taking a
+          snapshot. C(auto) uses a copy if one is possible and a join would be blocked or might not fill an empty volume.
         type: str
       replace_member_gather:
         description: First move all raft leaders to one member, if no member could join or leave otherwise.

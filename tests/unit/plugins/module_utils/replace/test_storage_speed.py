@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measured storage timings decide whether a copy needs a write pause, and how long the pause lasts."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_names import (
+    shorten_job_name,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.copy_estimates import (
+    CopyTimings,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import (
+    checks,
+    seed,
+    write_pause,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import ReplaceOptions
+
+from .test_seed import hollow
+from .test_write_pause import ASKS, HELD, MAY, writing
+
+EBS = CopyTimings(snapshot_seconds=180, clone_seconds=5, attach_seconds=10)
+INSTANT = CopyTimings(0, 0, 0)
+FILES = replace(ASKS, file_copy_bytes=60 << 20, is_file_copy_requested=True)
+
+
+@pytest.mark.parametrize(
+    "rate, timings, codes",
+    [
+        (20, None, []),
+        (20, CopyTimings(1, 1, 3), []),
+        (20, EBS, ["log_window"]),
+        (3, EBS, []),
+        (20, CopyTimings(1, 1, 30), ["log_window"]),
+        (60, INSTANT, ["log_window"]),
+    ],
+    ids=["unmeasured", "fast", "slow snapshot", "few writes", "slow attach", "a false value opens no gate"],
+)
+def test_a_copy_that_would_be_outdated_is_refused(
+    rate: float, timings: CopyTimings | None, codes: list[str]
+) -> None:
+    reasons = seed.list_reasons_cloning_is_impossible(writing(rate), replace(ASKS, copy_timings=timings))
+    assert [reason.code for reason in reasons] == codes
+
+
+def test_the_offered_pause_covers_the_measured_copy_and_the_restart() -> None:
+    state, options = writing(20), replace(ASKS, copy_timings=EBS)
+    estimate = write_pause.estimate_pause_duration(state, options)
+    (refusal,) = seed.list_reasons_cloning_is_impossible(state, options)
+    assert f"pc_pause_writes={estimate.max_seconds}" in refusal.message and "pc_fill=files" in refusal.message
+
+    allowed = replace(options, max_write_pause_seconds=estimate.max_seconds)
+    assert not list(seed.list_reasons_cloning_is_impossible(state, allowed))
+    assert write_pause.compute_max_member_downtime_seconds(state, allowed) > 2 * EBS.total_seconds
+    plan = checks.build_replacement_plan(state, allowed)
+    assert {step["step"]: step["seconds"] for step in plan if "seconds" in step} == {
+        "pause": 207,
+        "copy": 195,
+    }
+
+
+def test_a_pause_that_is_shorter_than_the_measured_copy_is_not_started() -> None:
+    reasons = seed.list_reasons_cloning_is_impossible(writing(20), replace(MAY, copy_timings=EBS))
+    assert [reason.code for reason in reasons] == ["log_window"]
+
+
+def test_a_chosen_file_copy_needs_consent_to_its_pause() -> None:
+    assert [reason.code for reason in seed.list_reasons_cloning_is_impossible(writing(0), FILES)] == [
+        "pause_required"
+    ]
+    assert not list(
+        seed.list_reasons_cloning_is_impossible(writing(0), replace(FILES, max_write_pause_seconds=30))
+    )
+
+
+MEASUREMENT_CASES = {
+    "clients write": (10, ASKS, None, True),
+    "no client writes": (0, ASKS, None, False),
+    "the speed is known": (10, replace(ASKS, copy_timings=EBS), None, False),
+    "the member joins with an empty volume": (10, replace(ASKS, use_seed=False), None, False),
+    "a pause must be offered": (300, ASKS, None, True),
+    "no pause would help": (900, MAY, None, False),
+    "files are copied": (0, FILES, None, True),
+    "an allowed pause will be taken": (0, replace(MAY, server_syncs_writes=False), None, True),
+    "a resumed run has no copy yet": (10, ASKS, HELD, True),
+    "a resumed run must start the source first": (10, ASKS, HELD._replace(source=2), False),
+    "a resumed run must keep its copy": (10, ASKS, HELD._replace(phase=names.PHASE_SEEDED), False),
+}
+
+
+@pytest.mark.parametrize(
+    "rate, options, record, is_needed", MEASUREMENT_CASES.values(), ids=MEASUREMENT_CASES
+)
+def test_a_trial_copy_is_made_only_if_a_decision_depends_on_it(
+    rate: float, options: ReplaceOptions, record: names.ReplacementRecord | None, is_needed: bool
+) -> None:
+    annotations = (
+        names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"] if record else {}
+    )
+    assert (
+        seed.needs_storage_measurement(writing(rate, hollow(annotations=annotations)), options) is is_needed
+    )
+
+
+@pytest.mark.parametrize("length", [1, 45, 46, 52])
+def test_job_names_are_valid_and_distinct_for_every_cluster_name(length: int) -> None:
+    cluster = "n" * length
+    job_names = {
+        shorten_job_name(f"{cluster}-seed-{end}") for end in ("trial-abcdef", "1-abcdef", "1-abcdef-sync")
+    }
+    assert len(job_names) == 3
+    assert all(len(name) <= 63 and name.startswith(f"{cluster}-seed-") for name in job_names)
