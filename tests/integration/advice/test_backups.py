@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hints of backup, drill and restore, and of the upgrade checks that ask for a backup."""
+
+from __future__ import annotations
+
+import base64
+import re
+
+import pytest
+
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.playbooks.backup_runs import (
+    PASSWORD,
+    RESTIC,
+    apply_restic_secret,
+    create_pvc,
+    create_repository,
+)
+from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS
+
+BACKUP_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
+
+
+@pytest.mark.long
+def test_backup_too_old_and_proof_too_old(new_user):
+    new_user.succeed("deploy")
+    limits = {"pc_env": {"A": "b"}, "pc_backup_max_age": 24, "pc_proof_max_age": 7}
+    new_user.paste(new_user.fail("backup_too_old", "upgrade", "--check", **limits), ".backup")
+    new_user.paste(new_user.fail("proof_too_old", "upgrade", "--check", **limits), ".drill")
+    assert new_user.succeed("upgrade", "--check", **limits).changed
+
+
+@pytest.mark.long
+def test_no_snapshot_class_and_a_missing_or_wrong_repository_password(new_user):
+    new_user.variables |= NO_SNAPSHOTS
+    new_user.succeed("deploy")
+    advice = new_user.fail("no_snapshot_class", "backup")
+    assert all(name in advice.hint for name in ("pc_backup_source", *RESTIC))
+
+    create_pvc(new_user.cluster, "repository", "1Gi", storageClassName=NO_SNAPSHOTS["pc_storage_class"])
+    cold = {**RESTIC, "pc_backup_source": "cold"}
+    advice = new_user.fail("mover_stuck", "backup", **cold)
+    assert f"{NAME}-backup" in advice.message and "Secret" in advice.hint
+    apply_restic_secret(new_user.cluster, RESTIC_PASSWORD=PASSWORD)
+    assert new_user.succeed("backup", **cold).last_result("pc_backup")["level"] == 2
+
+
+def test_repository_password(user):
+    create_repository(user.cluster)
+    user.succeed("backup", **RESTIC, pc_backup_verify=False)
+    apply_restic_secret(user.cluster, RESTIC_PASSWORD="another password")
+    assert "Secret" in user.fail("repository_password", "backup", **RESTIC).hint
+    apply_restic_secret(user.cluster, RESTIC_PASSWORD=PASSWORD)
+    user.succeed("backup", **RESTIC, pc_backup_verify=False)
+
+
+def test_backup_missing(user):
+    user.succeed("backup")
+    mistyped = "20200101-000000-abcd"
+    advice = user.fail("backup_missing", "restore", pc_backup_id=mistyped)
+    listed = max(set(BACKUP_ID.findall(advice.message)) - {mistyped})
+    assert user.succeed("restore", pc_backup_id=listed).last_result("pc_restore")["state"] == "planned"
+
+
+def test_signature_unknown(new_user, tmp_path):
+    new_user.succeed("deploy")
+    backup_id = new_user.succeed("backup").last_result("pc_backup")["id"]
+    key = new_user.cluster.get("secret", f"{NAME}-backup-key")["data"]["key"]
+    (tmp_path / "key").write_bytes(base64.b64decode(key))
+    kubectl("delete", "secret", f"{NAME}-backup-key", "-n", new_user.cluster.namespace)
+
+    advice = new_user.fail("signature_unknown", "restore", pc_backup_id=backup_id)
+    assert "pc_backup_signing_key_file" in advice.hint
+    plan = new_user.succeed("restore", pc_backup_id=backup_id, pc_backup_signing_key_file=f"{tmp_path}/key")
+    assert plan.last_result("pc_restore")["state"] == "planned"

@@ -1,0 +1,91 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hints that a user meets before the first cluster is running."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+
+from tests.integration.support.access.operator_account import write_kubeconfig
+from tests.integration.support.cluster import kubectl
+from tests.integration.support.playbooks.user import IMAGE
+
+
+def test_variable_unknown(new_user):
+    advice = new_user.fail("variable_unknown", "status", pc_max_lags=5, pc_team="queue")
+    assert "pc_max_lag?" in advice.message and "pc_own_variables" in advice.hint
+    new_user.succeed("status", pc_max_lag=5, pc_team="queue", pc_own_variables=["pc_team"])
+
+
+def test_unreachable_because_of_a_mistyped_context(new_user):
+    context = kubectl("config", "current-context").strip()
+    advice = new_user.fail("unreachable", "status", pc_context=context[:-1])
+    new_user.succeed("status", pc_context=re.search(r"pc_context=([\w@-]+)", advice.hint)[1])
+
+
+def test_unauthorized(new_user, operator, tmp_path):
+    account = operator("observe")
+    config = json.loads((tmp_path / "operator.kubeconfig").read_text())
+    config["users"][0]["user"]["token"] = "expired"
+    (tmp_path / "operator.kubeconfig").write_text(json.dumps(config))
+    advice = new_user.fail("unauthorized", "status", pc_kubeconfig=account.kubeconfig)
+    assert "kubeconfig" in advice.hint
+    new_kubeconfig = write_kubeconfig(new_user.cluster.namespace, "operator", tmp_path)
+    new_user.succeed("status", pc_kubeconfig=new_kubeconfig)
+
+
+def test_forbidden(new_user, operator):
+    account = operator("observe", without=Permission("get", "statefulsets"))
+    advice = new_user.fail("forbidden", "status", pc_kubeconfig=account.kubeconfig)
+    named = re.search(r'cannot (\w+) resource "(\S+)" in API group "(\S*)"', advice.message)
+    assert named, advice
+    rule = {"verbs": [named[1]], "resources": [named[2]], "apiGroups": [named[3]]}
+    role = {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "rules": [rule]}
+    account.grant({**role, "metadata": {"name": "from-the-message"}})
+    new_user.succeed("status", pc_kubeconfig=account.kubeconfig)
+
+
+def test_set_missing(new_user):
+    new_user.paste(new_user.diagnose("set_missing"), "deploy")
+    new_user.assert_no_problem()
+
+
+def test_domain_differs(new_user):
+    advice = new_user.fail("domain_differs", "deploy", "--check", pc_cluster_domain="corp.internal")
+    new_user.paste(advice, "pc_cluster_domain=cluster.local")
+
+
+def test_class_missing(user, new_user):
+    """The other user's deployment has created the StorageClass ssd."""
+    missing = {"pc_storage_class": "gp3", "pc_storage_class_managed": False}
+    advice = new_user.fail("class_missing", "deploy", "--check", **missing)
+    assert user.cluster.get("pvc")["items"][0]["spec"]["storageClassName"] in advice.hint
+    new_user.paste(advice, "pc_storage_class=")
+
+
+def test_node_too_small(new_user):
+    resources = {"requests": {"cpu": "500", "memory": "32Mi"}, "limits": {"cpu": "500", "memory": "256Mi"}}
+    advice = new_user.fail("node_too_small", "deploy", "--check", pc_resources=resources)
+    assert "pc_resources" in advice.hint and "500" in advice.message
+    resources["requests"]["cpu"] = "50m"
+    new_user.succeed("deploy", "--check", pc_resources=resources)
+
+
+def test_quota_exceeded(new_user, space):
+    kubectl("create", "quota", "team", "--hard=requests.storage=2Gi", "-n", space)
+    advice = new_user.fail("quota_exceeded", "deploy", "--check")
+    assert "team" in advice.message and "3Gi" in advice.message, advice
+    kubectl("patch", "quota", "team", "-n", space, "-p", '{"spec":{"hard":{"requests.storage":"3Gi"}}}')
+    new_user.succeed("deploy")
+    new_user.assert_no_problem()
+
+
+def test_pod_image_in_a_first_deployment(new_user):
+    mistyped = IMAGE.replace("0.4.0", "0.4.10")
+    advice = new_user.fail("pod_image", "deploy", pc_image=mistyped)
+    assert mistyped in advice.message and "image" in advice.hint
+    new_user.succeed("deploy")
+    new_user.assert_no_problem()
