@@ -164,7 +164,7 @@ def build_backup_run(
         record_checker=MissingRecordChecker(raft_monitor),
         options=options,
         runner=JobRunner(ctx.kube, mover, run.log, run.waiter),
-        snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, run.waiter),
+        snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, run.waiter, run.log),
         scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter),
         kv_client=KeyValueClient(ctx.kube, ctx.namespace, ctx.profile),
         log=run.log,

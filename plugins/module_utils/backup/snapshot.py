@@ -212,4 +212,4 @@ def delete_backups(
 
 
 def _build_snapshot_client(runner: JobRunner) -> VolumeSnapshotClient:
-    return VolumeSnapshotClient(runner.kube, runner.mover.namespace, runner.waiter)
+    return VolumeSnapshotClient(runner.kube, runner.mover.namespace, runner.waiter, runner.log)
