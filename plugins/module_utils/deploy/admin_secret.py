@@ -13,7 +13,7 @@ import secrets
 
 from ..aliases import Object
 from ..cluster import names
-from ..errors import Refused
+from ..errors import Forbidden, Refused
 from ..k8s.client import Kube
 from . import admin_credentials
 from .admin_credentials import AdminSecret
@@ -44,6 +44,22 @@ def read_or_generate_secret(kube: Kube, cluster: ClusterSpec, configured_name: s
         admin_credentials.build_admin_secret(cluster, secrets.token_urlsafe(24), secrets.token_urlsafe(48)),
         needs_creation=True,
     )
+
+
+def read_secret_if_allowed(kube: Kube, cluster: ClusterSpec, configured_name: str) -> AdminSecret | None:
+    """Return the same as ``read_or_generate_secret``, but record a missing permission in the result.
+
+    A cluster that the first release deployed has no administrator Secret, and that release's Roles do not
+    allow reading one. Such a cluster can be deployed again for as long as its configuration stays the same.
+    """
+    try:
+        return read_or_generate_secret(kube, cluster, configured_name)
+    except Forbidden as error:
+        if configured_name:
+            raise
+        return AdminSecret(
+            {"metadata": {"name": names.get_admin_secret_name(cluster.name)}}, read_error=str(error)
+        )
 
 
 def _recover_deleted_secret(kube: Kube, cluster: ClusterSpec) -> Object | None:

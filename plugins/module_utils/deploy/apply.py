@@ -87,7 +87,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
         )
         admin_secret_future = submit_if(
             sts_options,
-            lambda: admin_secret.read_or_generate_secret(kube, cluster, sts_options["admin_secret"]),
+            lambda: admin_secret.read_secret_if_allowed(kube, cluster, sts_options["admin_secret"]),
         )
         storage_class_future = submit_if(class_name, kube.get, "StorageClass", class_name)
         drivers_future = submit_if(storage, kube.list_objects, "CSIDriver")
@@ -130,6 +130,10 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
             kube, cluster, statefulset, pvcs
         )
         storage_class = _get_result_or_none(storage_class_future)
+        secret = _get_result_or_none(admin_secret_future)
+        if secret and secret.read_error:  # this is reported later, if the members need the Secret
+            for permission in ADMIN_SECRET_PERMISSIONS:
+                del permission_futures[permission]
         driver_names = frozenset(
             driver["metadata"]["name"] for driver in _get_listed_objects_or_empty(drivers_future)
         )
@@ -168,7 +172,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
                 _get_result_or_none(nodes_future),
                 _get_result_or_none(policies_future) or (),
             ),
-            admin_secret=_get_result_or_none(admin_secret_future),
+            admin_secret=secret,
             active_configs=_read_active_configs(kube, cluster, statefulset, orphans),
             network_policies=_get_result_or_none(policies_future) or (),
             missing_permissions=tuple(

@@ -8,9 +8,16 @@ import collections
 import json
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
 
 from tests.integration.support.cluster import NAME, XFS, wait_healthy
-from tests.integration.support.playbooks import backup_runs, replace_runs, restore_runs, upgrade_runs
+from tests.integration.support.playbooks import (
+    backup_runs,
+    releases,
+    replace_runs,
+    restore_runs,
+    upgrade_runs,
+)
 from tests.integration.support.playbooks.expand_runs import run_expand
 from tools.interface import RELEASES
 
@@ -86,7 +93,9 @@ def test_backup_drill_and_restore(cluster, use_only):
     succeeded(cluster.play("deploy"))
 
     use_only("backup")
-    backup_id = backup_runs.create_backup(cluster)["id"]
+    run = succeeded(backup_runs.run_backup(cluster))
+    assert run_summary.WARNING_BY_BACKUP_LEVEL[1] in run.output and "not_opened" in run.output
+    backup_id = run.last_result("pc_backup")["id"]
 
     use_only("backup", "drill")
     succeeded(cluster.play("drill", pc_backup_id=backup_id))
@@ -103,9 +112,30 @@ def test_upgrade_and_expand(cluster, use_only):
     succeeded(cluster.play("deploy", **XFS))
 
     use_only("upgrade")
-    succeeded(upgrade_runs.run_upgrade(cluster, "0.4.0"))
+    run = succeeded(upgrade_runs.run_upgrade(cluster, "0.4.0"))
+    assert run.output.count(f"PodDisruptionBudget {NAME} could not be") == 1, "it was never changed"
     assert upgrade_runs.read_member_versions(cluster) == ["0.4.0"] * 3
 
     use_only("expand", "node-statistics")
     succeeded(run_expand(cluster, "2Gi"))
     assert {pvc["status"]["capacity"]["storage"] for pvc in cluster.get("pvc")["items"]} == {"2Gi"}
+
+
+def test_a_v0_4_cluster_of_the_first_release_is_deployed_again_without_access_to_secrets(
+    cluster, use_only, tmp_path
+):
+    v0_4 = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
+    use_only("deploy", "api-server")
+    cluster.env |= releases.install_release("a44cf7e2", tmp_path)
+    succeeded(cluster.play("deploy", **v0_4))
+    revision = cluster.get("statefulset", NAME)["status"]["updateRevision"]
+
+    del cluster.env["ANSIBLE_COLLECTIONS_PATH"]
+    assert "publicly known" in succeeded(cluster.play("deploy", **v0_4)).output
+    assert cluster.get("statefulset", NAME)["status"]["updateRevision"] == revision
+
+    # A new configuration takes the credentials from a Secret.
+    before = cluster.read_resource_versions()
+    failure = cluster.play("deploy", **v0_4, pc_log_level="debug").failure()
+    assert failure["reason"] == "forbidden" and "docs/permissions/administrator.yml" in failure["msg"]
+    assert cluster.read_resource_versions() == before
