@@ -23,9 +23,9 @@ argument_specs:
         description: How the backup is stored. See the C(method) option of C(pc_backup).
         type: str
       backup_source:
-        description: What restic copies from. One of C(snapshot), C(cold) (the member with the highest ordinal, stopped during the copy) or C(live).
+        description: >-
+          What restic copies from. One of C(auto), C(snapshot), C(cold) (the member with the highest ordinal, stopped during the copy) or C(live).
         type: str
-        choices: [auto, snapshot, cold, live]
       backup_grade_c:
         description: Allow a copy of live files (grade C).
         type: bool
@@ -50,10 +50,10 @@ argument_specs:
         type: int
       backup_keep_daily:
         description: Number of days for which the newest backup of the day is kept.
-        type: int
+        type: raw
       backup_keep_weekly:
         description: Number of weeks for which the newest backup of the week is kept.
-        type: int
+        type: raw
       backup_repository:
         description: The restic repository, for example C(s3:https://host/bucket) or C(pvc:CLAIM/folder).
         type: str
@@ -86,4 +86,4 @@ argument_specs:
         type: int
       backup_step_timeout:
         description: Seconds that one step may run without progress.
-        type: int
+        type: raw

@@ -1,6 +1,10 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Check the durations, sizes and choices
+  robustmq.placement_center.pc_variables:
+    role: backup
+
 - name: Back up and report the result
   block:
     - name: Copy the volumes, verify the copies, sign the manifest

@@ -28,7 +28,7 @@ argument_specs:
         default: ""
       drill_stable_seconds:
         description: Seconds that the test cluster must stay healthy.
-        type: int
+        type: raw
       drill_repository:
         description: The restic repository. The default is the repository that the backup manifest names.
         type: str
@@ -61,4 +61,4 @@ argument_specs:
         type: int
       drill_step_timeout:
         description: Seconds that one step may run without progress.
-        type: int
+        type: raw

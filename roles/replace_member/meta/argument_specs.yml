@@ -45,7 +45,7 @@ argument_specs:
         elements: str
       replace_member_pause_writes:
         description: Seconds for which writes may be paused, if a member must stop while its volume is copied.
-        type: int
+        type: raw
       replace_member_rclone_image:
         description: The container image with rclone, which copies the files if the storage does not support snapshots.
         type: str
@@ -66,14 +66,14 @@ argument_specs:
         default: auto
       replace_member_stable_seconds:
         description: Seconds that the cluster must stay healthy before the role ends.
-        type: int
+        type: raw
       replace_member_step_timeout:
         description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
-        type: int
+        type: raw
       replace_member_wait_patience:
         description: >-
           Seconds that a pod may stay in an error state that rarely clears without help. Also how long a join may stall before the role completes it.
-        type: int
+        type: raw
       replace_member_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int

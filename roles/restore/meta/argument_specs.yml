@@ -38,7 +38,6 @@ argument_specs:
       restore_on_failure:
         description: What to do if the restore cannot continue. C(hold) stops it, and C(rollback) undoes it.
         type: str
-        choices: [hold, rollback]
       restore_again:
         description: Restore the most recently restored backup a second time.
         type: bool
@@ -57,7 +56,7 @@ argument_specs:
         default: false
       restore_stable_seconds:
         description: Seconds that the restored cluster must stay healthy before clients are allowed to connect.
-        type: int
+        type: raw
       restore_repository:
         description: The restic repository. The default is the repository that the backup manifest names.
         type: str
@@ -90,7 +89,7 @@ argument_specs:
         type: int
       restore_step_timeout:
         description: Seconds that one step may run without progress.
-        type: int
+        type: raw
         default: 900
       restore_receipt_dest:
         description: >-
