@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     ApiServerFailing,
     Conflict,
+    FieldConflict,
     Forbidden,
     PcError,
     Unreachable,
@@ -153,6 +154,13 @@ CASES: list[tuple[str, list[t.Any], t.Any, int]] = [
 def test_how_it_ends(actions: list[t.Any], end: t.Any, writes: int) -> None:
     ended, _lines = run(Script(list(actions)))
     assert (ended.action, ended.write_count, ended.rollback_cause) == (end, writes, None)
+
+
+def test_a_field_conflict_is_never_retried() -> None:
+    script = Script([Write(FieldConflict("helm owns the field")), Write()])
+    with pytest.raises(FieldConflict):
+        run(script)
+    assert script.acted == 1
 
 
 def test_without_the_lease_nothing_is_written() -> None:
