@@ -9,6 +9,9 @@ class ModuleDocFragment:
     """Documentation of ``CLUSTER_SPEC``."""
 
     DOCUMENTATION = r"""
+notes:
+  - An option that is a time also accepts a unit, such as V(90s) or V(5m). A size can be written as V(20 Gi)
+    or V(20GiB), and the case of a choice does not matter. An ambiguous value such as V(20GB) is rejected.
 options:
   namespace:
     description: Namespace of the placement-center cluster.

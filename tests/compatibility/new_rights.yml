@@ -119,4 +119,6 @@ optional:
 # Known breaks. Add nothing here: make the code work without the right instead.
 required:
   - rights: ["administrator: *"]
-    without: With the profile v0_4, deploy fails with the reason forbidden, because it reads the administrator's Secret.
+    without: >-
+      With the profile v0_4, deploy fails before any write for a new cluster or a changed configuration, because the members would otherwise get the
+      server's publicly known administrator password. An unchanged cluster of release a44cf7e2 can be deployed again (deploy/admin_secret.py).
