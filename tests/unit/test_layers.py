@@ -24,7 +24,7 @@ LAYERS = [
     "compat wait local_files progress timing",
     "k8s",
     "server kubectl_commands",
-    "cluster",
+    "cluster spelling",
     "connection",
     "context",
     "module",
