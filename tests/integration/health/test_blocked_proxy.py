@@ -22,6 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_
     API_SERVERS_ANNOTATION,
 )
 
+from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.access.operator_account import Operator, load_documented_roles
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
@@ -164,7 +165,21 @@ def test_without_port_forwards_every_playbook_names_the_policy(
     assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == uids
 
 
-def test_stale_addresses_are_reported_and_deploy_renews_them_without_a_restart(cluster: Cluster) -> None:
+def put_nodes_on_an_overlay(path: str, response: Object) -> None:
+    """Edit a list of nodes, so that each has a flannel pod CIDR and a Calico tunnel address."""
+    for node in response.get("items", ()) if path.startswith("/api/v1/nodes?") else ():
+        node["spec"]["podCIDRs"] = ["198.51.100.0/24"]
+        node["metadata"].setdefault("annotations", {}).update(
+            {
+                "flannel.alpha.coreos.com/backend-type": "vxlan",
+                "projectcalico.org/IPv4IPIPTunnelAddr": "203.0.113.64",
+            }
+        )
+
+
+def test_stale_addresses_are_reported_and_deploy_renews_them_without_a_restart(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     deploy_cluster(cluster)
     uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
     policy = cluster.get("networkpolicy", NAME)
@@ -178,8 +193,12 @@ def test_stale_addresses_are_reported_and_deploy_renews_them_without_a_restart(c
     assert status.exit_code == 0 and "policy_stale" in status.output, status.output
     assert read_node_ip() in find_warning(probe_health(cluster.namespace), "policy_stale")
 
-    deploy_cluster(cluster)
-    assert cluster.get("networkpolicy", NAME)["spec"] == policy["spec"]
+    with faulty_api_proxy(edit=put_nodes_on_an_overlay) as (options, _faults):
+        (tmp_path / "kubeconfig").write_text(json.dumps(options["kubeconfig"]))
+        deploy_cluster(cluster, pc_kubeconfig=str(tmp_path / "kubeconfig"))
+    for rule in cluster.get("networkpolicy", NAME)["spec"]["ingress"]:
+        cidrs = {peer["ipBlock"]["cidr"] for peer in rule["from"] if "ipBlock" in peer}
+        assert cidrs == {f"{read_node_ip()}/32", "198.51.100.0/32", "203.0.113.64/32"}
     assert not find_warning(probe_health(cluster.namespace), "policy_stale")
 
     tunnel = {"namespaceSelector": {"matchLabels": {"team": "platform"}}, "podSelector": {"matchLabels": {}}}
