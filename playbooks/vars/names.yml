@@ -35,8 +35,11 @@ pc_shared_encrypted: "{{ pc_shared_kubeconfig is string and pc_shared_kubeconfig
 pc_shared_begun: {context: ""}  # the first task pins the context, because the current context can change during a run
 pc_shared_connection:
   # The lookup is inline because Ansible evaluates every variable that an expression names, even in a branch that is not taken.
-  kubeconfig: "{{ (lookup('unvault', pc_shared_kubeconfig) | robustmq.placement_center.structured if pc_shared_encrypted else pc_shared_kubeconfig) or omit }}"
+  kubeconfig: >-
+    {{ (lookup('unvault', pc_shared_kubeconfig) | robustmq.placement_center.kubeconfig('', pc_shared_here)
+        if pc_shared_encrypted else pc_shared_kubeconfig) or omit }}
   context: "{{ pc_context | default('') | robustmq.placement_center.given(pc_shared_begun.context | default(omit, true)) }}"
+  request_timeout: "{{ pc_request_timeout | default('') | robustmq.placement_center.given(omit) }}"
 pc_shared_labels:
   labels: "{{ pc_labels | default('') | robustmq.placement_center.structured({}) }}"
   annotations: "{{ pc_annotations | default('') | robustmq.placement_center.structured({}) }}"
