@@ -96,7 +96,7 @@ def _run_drain(
     """Restart the members on the given nodes. The nodes are cordoned, so the new pods start elsewhere."""
     observation, cordon = initial.observation, ctx.params["cordon"]
     node_names = sorted(set(ctx.params["nodes"]))
-    layout = read_node_layout(ctx.kube, initial.statefulset, observation)
+    layout = read_node_layout(ctx.kube, initial.statefulset, observation, node_names)
     moves = drain.plan_member_moves(layout, node_names)
     restart_plan = restart.plan_restart(
         observation, f"on:{','.join(node_names)}", [move.ordinal for move in moves]
