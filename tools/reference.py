@@ -29,8 +29,13 @@ POD_CREATING_PLAYBOOKS = (
     "deploy, upgrade, backup, restore, drill, replace_member, scale, gather, hibernate, fence, recover"
 )
 OBJECT_CREATING_PLAYBOOKS = f"{POD_CREATING_PLAYBOOKS}, rollback, restart, drain, expand, wake"
+MEMBERS_NOTE = " ``deploy`` and ``upgrade`` also apply the variable to the members."
 STATIC_VARIABLE_ROWS = {
-    "pc_annotations": ("{}", OBJECT_CREATING_PLAYBOOKS, "Annotations of everything that is made."),
+    "pc_annotations": (
+        "{}",
+        OBJECT_CREATING_PLAYBOOKS,
+        "Annotations of the objects that the playbook creates, except a StorageClass." + MEMBERS_NOTE,
+    ),
     "pc_context": (
         "the current one",
         "all",
@@ -50,12 +55,13 @@ STATIC_VARIABLE_ROWS = {
     "pc_labels": (
         "{}",
         OBJECT_CREATING_PLAYBOOKS,
-        "Labels of everything that is made, as a policy may want them; without it the set's own.",
+        "Labels of the objects that the playbook creates, except a StorageClass. The StatefulSet's labels are"
+        " inherited." + MEMBERS_NOTE,
     ),
     "pc_node_selector": (
         "{}",
         POD_CREATING_PLAYBOOKS,
-        "Node labels that the members need, and other pods that are made; else these have the members'.",
+        "Node selector of helper pods. If unset, they use the members' selector." + MEMBERS_NOTE,
     ),
     "pc_own_variables": (
         "[]",
@@ -65,12 +71,12 @@ STATIC_VARIABLE_ROWS = {
     "pc_priority_class": (
         "",
         POD_CREATING_PLAYBOOKS,
-        "Priority class of the members, and of other pods that are made; else these have the members'.",
+        "PriorityClass of helper pods. If unset, they use the members' class." + MEMBERS_NOTE,
     ),
     "pc_pull_secrets": (
         "[]",
         POD_CREATING_PLAYBOOKS,
-        "Names of secrets to pull images with, the members' and all others; these have the members' too.",
+        "Names of image pull Secrets for helper pods, in addition to the members' Secrets." + MEMBERS_NOTE,
     ),
     "pc_serial": (
         "100%",
@@ -85,7 +91,7 @@ STATIC_VARIABLE_ROWS = {
     "pc_tolerations": (
         "[]",
         POD_CREATING_PLAYBOOKS,
-        "Tolerations of the members, and of every other pod that is made; these have the members' too.",
+        "Tolerations of helper pods, in addition to the members' tolerations." + MEMBERS_NOTE,
     ),
 }
 
@@ -104,6 +110,11 @@ Variables
 The same in every playbook that knows them; an empty string and null mean unset, a zero and an empty list do
 not. A name that begins with ``pc_`` and is not on this page is refused. The connection is kubernetes.core's:
 ``K8S_AUTH_KUBECONFIG``, ``K8S_AUTH_HOST`` and ``K8S_AUTH_API_KEY``.
+
+You can give one file of variables to every playbook. A playbook ignores the variables of other playbooks, and
+warns if such a variable was typed on the command line. A playbook that includes another one also uses that
+one's variables: ``hibernate`` and ``restore`` can run ``backup``, ``recover`` can run ``deploy``, and
+``deploy`` updates members with the steps of ``upgrade``.
 
 """
 OPTIONS_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.options:

@@ -12,6 +12,7 @@ import typing as t
 
 from ansible import context
 from ansible.errors import AnsibleError
+from ansible.parsing.splitter import parse_kv
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, raise_first
@@ -27,6 +28,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     leading_zeros,
     run_summary,
     terminal,
+    unused_variables,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
@@ -65,7 +67,8 @@ class ActionModule(ActionBase):
             if options["role"]:
                 self._check_role_variables(options["role"], task_vars or {})
                 return {**result, "context": ""}
-            self._check_playbook_variables(task_vars or {}, options["own"])
+            if warnings := self._check_playbook_variables(task_vars or {}, options["own"]):
+                result["warnings"] = warnings
             return {**result, "context": self._find_kubeconfig_context(task_vars or {})}
         except Refused as exc:
             messages = strip_backticks({**exc.partial_result, "msg": exc.full_message, "hint": exc.hint})
@@ -78,8 +81,13 @@ class ActionModule(ActionBase):
             terminal.print_summary(f"the variable check (host {host})", run_summary.build_summary_rows(run))
         return terminal.shorten_failure_output(self._task, failure, host)
 
-    def _check_playbook_variables(self, variables: t.Mapping[str, t.Any], own: t.Collection[str]) -> None:
-        """Raise Refused if a ``pc_`` variable is unknown, invalid or would be ignored."""
+    def _check_playbook_variables(
+        self, variables: t.Mapping[str, t.Any], own: t.Collection[str]
+    ) -> list[str]:
+        """Check the ``pc_`` variables, and return warnings about valid ones that have no effect.
+
+        :raises Refused: a variable is unknown or invalid, or is set where Ansible ignores it.
+        """
         known = variable_checks.find_known_variables(
             path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
         )
@@ -102,6 +110,37 @@ class ActionModule(ActionBase):
                 *self._check_ignored_variables(variables, known),
             ]
         )
+        with_values = {name for name, value in given.items() if not is_unset(value) and value not in ([], {})}
+        return self._warn_about_variables_without_effect(variables, with_values, typed, mapped)
+
+    def _warn_about_variables_without_effect(
+        self,
+        variables: t.Mapping[str, t.Any],
+        names: set[str],
+        typed: list[str],
+        mapped: t.Mapping[str, t.Any],
+    ) -> list[str]:
+        """Return warnings about the named variables that the playbook on the command line does not use.
+
+        :param typed: the raw ``-e`` arguments.
+        """
+        playbook = unused_variables.find_playbook_name(
+            [str(path) for path in context.CLIARGS.get("args") or ()]
+        )
+        if not playbook:
+            return []
+        typed_names = {
+            name
+            for argument in typed
+            if not argument.startswith("@")
+            for name in (self._loader.load(argument) if argument[:1] == "{" else parse_kv(argument))
+        }
+        warnings = unused_variables.warn_about_unused_variables(playbook, names & typed_names, mapped)
+        if playbook == "deploy":
+            warnings += unused_variables.warn_about_switched_off_variables(
+                names, lambda switch: bool(self._templar.template(variables[switch]))
+            )
+        return warnings
 
     def _check_role_variables(self, role: str, variables: t.Mapping[str, t.Any]) -> None:
         """Raise Refused if a duration, size or choice of the role is invalid.

@@ -21,6 +21,8 @@ description:
   - Rejects a number with a leading zero that YAML reads as octal, such as V(01000).
   - Rejects a value that contains a carriage return, which comes from a file saved with Windows line endings.
   - Rejects a value that does not have the type that the roles expect, and reports a reason code for it.
+  - Warns about a variable on the command line that only other playbooks use. For C(deploy), it also warns
+    about a variable that another variable turns off.
   - Ignores registered task results and the variables of other hosts.
   - Returns the current kubeconfig context. The playbook uses that context until it ends, even if the current
     context is switched in the meantime.

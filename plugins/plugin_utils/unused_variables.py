@@ -1,0 +1,105 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds variables that are valid, but that have no effect in the playbook that is running.
+
+They cause a warning and not an error, because one set of variables is meant to be given to every playbook.
+"""
+
+from __future__ import annotations
+
+import pathlib
+import re
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION, PLAYBOOKS
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
+    INTERNAL_PREFIX,
+    PREFIX,
+)
+
+ROOT = pathlib.Path(__file__).parents[2]
+WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a module or a key
+COMMENT = re.compile(r"(?:^|\s)# .*")
+INCLUDED_ROLE = re.compile(rf"name: {re.escape(COLLECTION)}\.(\w+)(?:,?\s+tasks_from: (\w+))?")
+PLAY_ROLE = re.compile(r"- role: (.*)")
+# A switch in names.yml -> the variable that sets it, and the variables that have no effect if it is false.
+DEPLOY_SWITCHES = {
+    "pc_shared_managed": (
+        "pc_storage_class_managed",
+        ("pc_storage_parameters", "pc_storage_provisioner", "pc_storage_require_driver"),
+    ),
+    "statefulset_network_policy": ("pc_network_policy", ("pc_clients", "pc_http_clients")),
+    "statefulset_protect": ("pc_protect", ("pc_protect_users",)),
+}
+
+
+def find_playbook_name(arguments: t.Sequence[str]) -> str:
+    """Return the collection's playbook that the command line names; empty for any other, or for several."""
+    name = arguments[0].removeprefix(f"{COLLECTION}.") if len(arguments) == 1 else ""
+    return name if name in PLAYBOOKS and name != arguments[0] else ""
+
+
+def list_used_variables(playbook: str, mapped: t.Mapping[str, t.Any]) -> set[str]:
+    """Return the ``pc_`` variables that reach a task of the playbook.
+
+    :param mapped: the template that sets each role variable from ``pc_`` variables (``names.yml``).
+    """
+    texts: dict[pathlib.Path, str] = {}
+    _read_with_includes(ROOT / f"playbooks/{playbook}.yml", ROOT / "playbooks/tasks", texts)
+    pending = set(WORD.findall("\n".join(texts.values())))
+    words: set[str] = set()
+    while pending:
+        word = pending.pop()
+        words.add(word)
+        pending |= set(WORD.findall(str(mapped.get(word, "")))) - words
+    return {word for word in words if word.startswith(PREFIX) and not word.startswith(INTERNAL_PREFIX)}
+
+
+def _read_with_includes(
+    path: pathlib.Path, task_folder: pathlib.Path, texts: dict[pathlib.Path, str]
+) -> None:
+    """Add a file to ``texts``, with the task files and roles that it may include."""
+    if path in texts or not path.is_file():
+        return
+    text = texts[path] = COMMENT.sub("", path.read_text(encoding="utf-8"))
+    # The name of an included file can be the result of an expression.
+    for task_file in task_folder.glob("*.yml"):
+        if re.search(rf"'{task_file.stem}'|\b{task_file.name}", text):
+            _read_with_includes(task_file, task_folder, texts)
+
+    play_roles = [(word, "") for line in PLAY_ROLE.findall(text) for word in re.findall(r"\w+", line)]
+    for role, entry_point in (*play_roles, *INCLUDED_ROLE.findall(text)):
+        folder = ROOT / "roles" / role
+        for file in (f"tasks/{entry_point or 'main'}.yml", "vars/main.yml"):
+            _read_with_includes(folder / file, folder / "tasks", texts)
+
+
+def warn_about_unused_variables(
+    playbook: str, names: t.Iterable[str], mapped: t.Mapping[str, t.Any]
+) -> list[str]:
+    """Return a warning that names the variables that the playbook does not use; empty if it uses all.
+
+    :param names: the ``pc_`` variables that were typed on the command line for this one run.
+    """
+    unused = sorted(set(names) - list_used_variables(playbook, mapped))
+    if not unused:
+        return []
+    warning = (
+        f"These variables have no effect in the {playbook} playbook: {', '.join(unused)}. The page Variables"
+        " of the documentation names the playbooks that use each variable."
+    )
+    return [warning]
+
+
+def warn_about_switched_off_variables(names: t.Container[str], is_on: t.Callable[[str], bool]) -> list[str]:
+    """Return a warning for each variable of the deploy playbook that another variable turns off.
+
+    :param names: the ``pc_`` variables that have a value.
+    :param is_on: returns the value of a key of ``DEPLOY_SWITCHES``.
+    """
+    return [
+        f"{name} has no effect, because {switch} is false."
+        for role_variable, (switch, dependents) in DEPLOY_SWITCHES.items()
+        for name in dependents
+        if name in names and not is_on(role_variable)
+    ]

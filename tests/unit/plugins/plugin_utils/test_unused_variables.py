@@ -1,0 +1,95 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every variable that the manual lists for a playbook reaches a task, and any other one is reported."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import unused_variables
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import PLAYBOOKS
+
+from tools import reference
+from tools.environment import ROOT
+from tools.role_options import ROLES, read_role_options
+
+MAPPED = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
+MEMBER_SETTINGS = (
+    *("pc_labels", "pc_annotations", "pc_node_selector"),
+    *("pc_tolerations", "pc_priority_class", "pc_pull_secrets"),
+)
+
+
+def test_each_playbook_uses_the_variables_that_the_manual_lists_for_it() -> None:
+    documented = {
+        (playbook, variable)
+        for variable, meanings in reference.collect_variable_meanings().items()
+        for playbooks in meanings.values()
+        for playbook in playbooks
+    }
+    for variable, (_default, playbooks, _meaning) in reference.STATIC_VARIABLE_ROWS.items():
+        documented |= {
+            (name, variable) for name in (PLAYBOOKS if playbooks == "all" else playbooks.split(", "))
+        }
+    used = {
+        (playbook, variable)
+        for playbook in PLAYBOOKS
+        for variable in unused_variables.list_used_variables(playbook, MAPPED)
+    }
+    assert len(documented) > 300 and documented - used == set()
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_each_role_passes_all_of_its_variables_to_a_task(role: str) -> None:
+    text = "".join(
+        path.read_text()
+        for folder in ("tasks", "vars")
+        for path in (ROOT / "roles" / role / folder).glob("*.yml")
+    )
+    assert set(read_role_options(role)) - set(re.findall(r"\w+", text)) == set()
+
+
+def test_an_upgrade_passes_metadata_and_scheduling_variables_to_the_members() -> None:
+    reached = reference.find_input_variables(MAPPED["upgrade_member_settings"], MAPPED)
+    assert reached == set(MEMBER_SETTINGS)
+
+
+@pytest.mark.parametrize(
+    "playbook, unused, used",
+    [
+        ("restart", "pc_image", "pc_ordinal"),
+        ("upgrade", "pc_replicas", "pc_annotations"),
+        ("deploy", "pc_order", "pc_allow_downgrade"),
+        ("hibernate", "pc_backup_id", "pc_backup_method"),
+        ("status", "pc_labels", "pc_kubeconfig"),
+    ],
+)
+def test_a_variable_of_another_playbook_is_reported(playbook: str, unused: str, used: str) -> None:
+    (warning,) = unused_variables.warn_about_unused_variables(playbook, [unused, used], MAPPED)
+    assert unused in warning and used not in warning
+    assert unused_variables.warn_about_unused_variables(playbook, [used], MAPPED) == []
+
+
+def test_a_variable_that_another_one_turns_off_is_reported() -> None:
+    names = {"pc_protect_users", "pc_clients"}
+    (warning,) = unused_variables.warn_about_switched_off_variables(
+        names, lambda switch: switch != "statefulset_protect"
+    )
+    assert "pc_protect_users" in warning
+    for switch, (variable, _dependents) in unused_variables.DEPLOY_SWITCHES.items():
+        assert reference.find_input_variables(MAPPED[switch], MAPPED) == {variable}
+
+
+@pytest.mark.parametrize(
+    "arguments, expected",
+    [
+        (["robustmq.placement_center.status"], "status"),
+        (["status"], ""),
+        (["site.yml"], ""),
+        (["robustmq.placement_center.deploy", "robustmq.placement_center.backup"], ""),
+    ],
+)
+def test_only_a_single_playbook_of_the_collection_is_checked(arguments: list[str], expected: str) -> None:
+    assert unused_variables.find_playbook_name(arguments) == expected
