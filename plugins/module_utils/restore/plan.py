@@ -506,7 +506,7 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
         ),
         model.DeletePvc: lambda action: (
             f"deleting PVC {action.pvc}; the member's original volume is kept"
-            if not action.pvc.startswith(f"{name}-b-")
+            if manifests.parse_object_name_suffix(name, action.pvc) is None
             else ""
         ),
         model.CreateMemberPvc: lambda action: (
