@@ -27,6 +27,11 @@ class PolicyFacts(t.NamedTuple):
     has_cilium: bool = False
 
 
+def find_blocked_proxy_code(reasons: t.Sequence[Reason]) -> str:
+    """Return the code of the first reason if that is a blocked pod proxy; otherwise an empty string."""
+    return reasons[0].code if reasons and reasons[0].code in BLOCKED_PROXY_CODES else ""
+
+
 def restricts_ingress(policy: Object, pod_labels: t.Mapping[str, str]) -> bool:
     """Return whether a NetworkPolicy limits the connections to pods with these labels."""
     spec = policy["spec"]

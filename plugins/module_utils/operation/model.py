@@ -17,7 +17,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from ..cluster.blocked_proxy import BLOCKED_PROXY_CODES
+from ..cluster.blocked_proxy import find_blocked_proxy_code
 from ..cluster.content import WriteRate, measure_write_rate
 from ..cluster.evaluation import find_persistent_problem_code
 from ..cluster.model import Health, Member, Observation, Reason
@@ -100,7 +100,7 @@ def decide_wait_or_timeout(
 
     :param reasons: what the operation is waiting for.
     """
-    if reasons and reasons[0].code in BLOCKED_PROXY_CODES and stall.stalled_seconds >= STUCK_TIMEOUT_SECONDS:
+    if find_blocked_proxy_code(reasons) and stall.stalled_seconds >= STUCK_TIMEOUT_SECONDS:
         return Hold(reasons)
     return (
         build_stop_action_for_timeout(stall.stalled_seconds, reasons)

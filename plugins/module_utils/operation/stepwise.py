@@ -355,12 +355,11 @@ class _StepwiseProcedure(Procedure[StepState]):
         do.
         """
         self.run.raise_if_restore_unfinished()
-        raise_first(
-            [
-                reason.to_error()
-                for reason in self._stepwise_operation.check_preconditions(self._initial_state)
-            ]
-        )
+        failed = list(self._stepwise_operation.check_preconditions(self._initial_state))
+        if failed and (blocked_proxy := self._initial_state.observation.blocked_proxy):
+            # Checks of the members fail because nothing is known about them, so report that cause first.
+            failed = [blocked_proxy, *(reason for reason in failed if reason != blocked_proxy)]
+        raise_first([reason.to_error() for reason in failed])
 
         lines = self.result["plan"] = self._stepwise_operation.describe_plan(self._initial_state)
         summary = lines[0] if lines else self._idle_summary

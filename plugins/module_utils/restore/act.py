@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Forbidden, PcError, raise_first
+from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
@@ -47,7 +48,7 @@ class RestoreExecutor:
     observer: RestoreObserver
     volume_restorer: VolumeRestorer
     planned_journal: RestoreJournal  # the journal to write if the restore has not started yet
-    api_server_cidrs: tuple[str, ...]
+    api_server_cidrs: tuple[ApiServerSource, ...]
     manifest: Object
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 

@@ -17,6 +17,7 @@ from ..backup import manifests
 from ..backup.gaps import format_member_list
 from ..backup.manifests import StoredBackup
 from ..cluster import evaluation
+from ..cluster.blocked_proxy import find_blocked_proxy_code
 from ..cluster.model import Reason
 from ..cluster.names import find_data_pvc_template
 from ..cluster.observe import Observer
@@ -37,7 +38,8 @@ from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient, read_member_records
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
-from ..wait import Waiter
+from ..timing import STUCK_TIMEOUT_SECONDS
+from ..wait import StuckDetector, Waiter
 from . import backup_source, drill_cleanup, drill_dry_run, manifest_objects, objects, verify
 from .backup_source import VolumeRestorer
 from .drill_cleanup import DrillObjectFilter
@@ -244,6 +246,7 @@ class RestoreTester:
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
         passing_since = 0.0
         last_logged_code = ""
+        is_blocked = StuckDetector[t.Sequence[Reason]](STUCK_TIMEOUT_SECONDS, find_blocked_proxy_code)
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
             check_started_at = time.monotonic()
             failures = self.waiter.retry(lambda: self._find_verification_failures(observer))
@@ -258,6 +261,8 @@ class RestoreTester:
             if failures and failures[0].code != last_logged_code:
                 last_logged_code = failures[0].code
                 self.log(f"waiting: {last_logged_code}: {failures[0].message}")
+            if is_blocked(failures, time.monotonic()):  # this says nothing about the backup
+                raise Refused(failures[0].code, f"Cannot check the test members. {failures[0].message}")
             if last_logged_code == verify.CONTENT_LOST_CODE:
                 break
 

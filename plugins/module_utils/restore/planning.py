@@ -250,7 +250,7 @@ def _build_plan_from_cluster_state(
         original_volumes=original_volumes,
         objects_to_recreate=missing_objects,
         stored_backup=backup,
-        warnings=tuple(warnings),
+        warnings=(*warnings, *filter(None, [observation.blocked_proxy if observation else None])),
     )
 
 
