@@ -1,8 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+minor_changes:
+  - An upgrade that stops at a broken member offers the ``rollback`` command. ``not_expandable`` and ``foreign_change`` give a ``kubectl`` command, and
+    ``quota_exceeded`` says which limit would be enough.
 bugfixes:
-  - >-
-    hints name the variable of the playbooks beside a module's option, as ``pc_restore_clone=true`` beside ``clone true``; the option alone did
-    nothing there.
-  - upgrade - ``pc_image_timeout`` gives a large image more time to come to the nodes, as a hint has said without a way to do it.
-  - hints name the object and its namespace in commands of ``kubectl``.
+  - The hints of ``claim_lost`` and ``nothing_to_replace`` no longer contradict each other for a member that is still running.
