@@ -109,7 +109,8 @@ Variables
 
 The same in every playbook that knows them; an empty string and null mean unset, a zero and an empty list do
 not. A name that begins with ``pc_`` and is not on this page is refused. The connection is kubernetes.core's:
-``K8S_AUTH_KUBECONFIG``, ``K8S_AUTH_HOST`` and ``K8S_AUTH_API_KEY``.
+``K8S_AUTH_KUBECONFIG``, ``K8S_AUTH_HOST`` and ``K8S_AUTH_API_KEY``. :doc:`values` lists the ways in
+which you can write durations, sizes and choices.
 
 You can give one file of variables to every playbook. A playbook ignores the variables of other playbooks, and
 warns if such a variable was typed on the command line. A playbook that includes another one also uses that

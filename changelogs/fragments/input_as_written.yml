@@ -5,6 +5,7 @@ security_fixes:
   - Backups - a comment in a key file no longer signs new backups. Backups that were signed with a comment still verify, with the warning
     ``signing_key_legacy``. Take a new backup, and remove the comment once you no longer need the older ones.
 minor_changes:
+  - pc_stage - ``min_free_percent`` defaults to 0, which skips the check. The first release used 10.
   - Playbooks, roles and modules accept durations such as ``90s`` and ``5m``, sizes such as ``20 Gi`` and ``20GiB``, ``10%``, and choices in any case, such
     as ``v0.4``, ``Tuned`` and ``INFO``. An ambiguous size such as ``20GB`` is rejected with both meanings. The new filter ``canonical`` converts such values.
   - The collection needs a kubernetes.core that is older than 7.0.0.

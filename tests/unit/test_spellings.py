@@ -113,6 +113,7 @@ def test_a_spelling_with_one_meaning_is_accepted(name: str, written: t.Any, cano
             for text in ("soon", "1:30", "1m30", "-5m", "5mo", "")
         ),
         ("step_timeout", "1e99999999", "bad_input", "seconds"),
+        ("values", {"raft": {"heartbeat_interval_ms": "soon"}}, "config_invalid", "milliseconds"),
         ("min_free_percent", "0.1", "bad_input", "min_free_percent"),
         ("on_failure", "rolback", "bad_input", "hold rollback"),
     ],

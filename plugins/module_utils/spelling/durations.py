@@ -37,7 +37,7 @@ _PLAIN_NUMBER = re.compile(r"[+-]?\d+(?:_\d+)*(?:\.\d*)?(?:e[+-]?\d{1,2})?")
 _PART = re.compile(r"(\d+(?:\.\d+)?|\.\d+)\s*([a-z]+)\s*")
 
 
-def convert_duration(option: str, value: object, unit: Unit) -> int:
+def convert_duration(option: str, value: object, unit: Unit, reason: str = "bad_input") -> int:
     """Return the duration as a number of ``unit``. A plain number already has that unit.
 
     :raises BadInput: the value is not a duration, or not a whole number of the unit. It is never rounded,
@@ -49,11 +49,13 @@ def convert_duration(option: str, value: object, unit: Unit) -> int:
     symbol = unit.abbreviations[0]
     if amount is None:
         hint = f"Write a number of {unit.name}, or a number with a unit, such as ``2{symbol}``."
-        raise BadInput(option, value, "it is not a duration.", f"{hint} The units are ms, s, m, h, d and w.")
+        raise BadInput(
+            option, value, "it is not a duration.", f"{hint} The units are ms, s, m, h, d and w.", reason
+        )
     if amount.denominator != 1:
         nearest = [f"``{count}{symbol}``" for count in (math.floor(amount), math.ceil(amount)) if count > 0]
         hint = f"Write {' or '.join(nearest or [f'``1{symbol}``'])}."
-        raise BadInput(option, value, f"it must be a whole number of {unit.name}.", hint)
+        raise BadInput(option, value, f"it must be a whole number of {unit.name}.", hint, reason)
     return int(amount)
 
 

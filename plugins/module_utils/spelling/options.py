@@ -191,7 +191,7 @@ def _convert_server_config(label: str, value: t.Any, tables: t.Sequence[Options]
         if _INTEGER.fullmatch(item.strip()):
             return int(item)
         unit = find_time_unit(key) if key.endswith(("_ms", "_sec")) else None
-        return durations.convert_duration(item_label, item, unit) if unit else item
+        return durations.convert_duration(item_label, item, unit, "config_invalid") if unit else item
 
     return _convert_entries(label, value, convert)
 
