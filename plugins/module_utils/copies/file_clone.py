@@ -142,10 +142,9 @@ class FileCopier:
 
         with copier.clone_pvc_name_with_cleanup(record) as name:
             copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc))
-            copier.runner.run_or_raise(
-                _limit_task_to_pod_node_and_lifetime(
-                    blocker_pod, _build_copy_task(source_pvc, name), copier.kube.now()
-                )
+            task = _build_copy_task(source_pvc, name)
+            self._run_copy_task(
+                source, _limit_task_to_pod_node_and_lifetime(blocker_pod, task, copier.kube.now())
             )
             volume = copier.wait_for_bound_volume(name)
 
@@ -154,6 +153,23 @@ class FileCopier:
             f" {time.monotonic() - started_at:.0f} s"
         )
         return ClonedVolume(volume, get_leader_log_indexes(state.observation, state.health))
+
+    def _run_copy_task(self, source: Member, task: jobs.DataMoverTask) -> None:
+        """Run the Job that copies the files.
+
+        :raises Refused: the Job failed. The code is ``pause_exceeded`` if its deadline ended the Job.
+        """
+        deadline = time.monotonic() + task.deadline_seconds - 1  # Kubernetes counts in whole seconds
+        try:
+            self.volume_copier.runner.run_or_raise(task)
+        except Refused as error:
+            if error.reason != "mover_killed" or time.monotonic() < deadline:
+                raise
+            text = (
+                f"Member {source.ordinal} was stopped to copy its files, but the allowed pause ended before"
+                f" Job {task.name} was finished. The member is starting again."
+            )
+            raise Refused("pause_exceeded", text) from error
 
     def _check_member_can_be_scheduled(self, source_pvc: Pvc, member: Member, state: EvaluatedState) -> None:
         """Check that the member's pod can be scheduled in the node or zone of the source volume.
