@@ -206,15 +206,14 @@ def decide_next_repair_action(state: StepState, template_digest: str) -> Action:
     if not sts.generation_observed:
         return steps.decide_wait_or_stop(state, *state.health.reasons)
 
-    if pod_creation := steps.plan_next_pod_creation(
-        state, [member.ordinal for member in observation.members]
-    ):
-        return pod_creation
     for member in _list_outdated_crashed_members(state):
         pod = state.find_pod(member.ordinal)
         if pod and member.pod and pod["metadata"]["uid"] == member.pod.uid:
             return Delete(f"{member.pod.name}  replacing the pod, because the member is already down", pod)
-
+    if pod_creation := steps.plan_next_pod_creation(
+        state, [member.ordinal for member in observation.members]
+    ):
+        return pod_creation
     if deletions := [reason for reason in state.health.reasons if reason.code == "pod_terminating"]:
         return steps.decide_wait_or_stop(state, *deletions)
 
