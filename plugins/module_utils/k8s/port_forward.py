@@ -18,6 +18,7 @@ import selectors
 import threading
 import time
 import typing as t
+import weakref
 
 from ..errors import Unreachable, end_sentence
 from ..redact import format_safe_excerpt
@@ -39,6 +40,8 @@ DATA_CHANNEL, ERROR_CHANNEL, PORT_NUMBER_BYTES = 0, 1, 2
 MAX_ERROR_BYTES = 1 << 16
 # Opening a port-forward takes several round trips, so one that has answered is kept for the next request.
 MAX_IDLE_SECONDS, MAX_IDLE_PER_PORT = 10.0, 8
+# Further requests to one port wait for a busy port-forward, for at most this part of their timeout.
+MAX_BUSY_PER_PORT, MAX_WAIT_FRACTION = 4, 0.25
 
 
 class _ForwardingFailed(OSError):
@@ -172,6 +175,8 @@ class PortForwarder:
         self._transport = transport
         self._lock = threading.Lock()
         self._idle_tunnels: dict[tuple[str, str, int], list[_Tunnel]] = {}
+        self._slots: dict[tuple[str, str, int], threading.Semaphore] = {}
+        weakref.finalize(self, _close_tunnels, self._idle_tunnels.values())
 
     def send(self, request: PodRequest) -> HttpResponse:
         """Send a request and return the pod's response.
@@ -181,6 +186,16 @@ class PortForwarder:
         :raises Unreachable: the pod did not respond.
         """
         deadline = time.monotonic() + request.timeout_seconds
+        key = request.namespace, request.pod, request.port
+        slots = self._slots.setdefault(key, threading.Semaphore(MAX_BUSY_PER_PORT))
+        has_slot = slots.acquire(timeout=MAX_WAIT_FRACTION * request.timeout_seconds)
+        try:
+            return self._exchange(request, deadline)
+        finally:
+            if has_slot:
+                slots.release()
+
+    def _exchange(self, request: PodRequest, deadline: float) -> HttpResponse:
         idle_tunnel = self._take_idle_tunnel(request)
         tunnel = idle_tunnel or self._open_tunnel(request, deadline)
         try:
@@ -257,6 +272,12 @@ class PortForwarder:
         status = rest.parse_status_object(response.body) or {}
         detail = format_safe_excerpt(str(status.get("message") or response.body.decode(errors="replace")))
         raise PortForwardUnavailable(f"the API server answered with HTTP {response.status} ({detail})")
+
+
+def _close_tunnels(tunnel_lists: t.Iterable[list[_Tunnel]]) -> None:
+    for tunnels in list(tunnel_lists):
+        for tunnel in list(tunnels):
+            tunnel.socket.close()
 
 
 def _start_request(tunnel: _Tunnel, request: PodRequest, deadline: float) -> http.client.HTTPResponse:

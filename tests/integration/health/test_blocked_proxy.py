@@ -110,6 +110,17 @@ def test_playbooks_work_through_port_forwards(
     write_key(cluster, "key", "value")
     assert not find_warning(poll_until_healthy(cluster), "proxy_blocked")
 
+    for fault, code in (
+        (faults.isolate_members(cluster, 2), "no_answer"),
+        (faults.reject_node_connections(cluster, 2, 1227, 1228), "port_closed"),
+    ):
+        with fault:  # both paths fail, so the member is at fault and the policy is not blamed
+            reported = wait_until(
+                lambda: reason_codes_with_members(probe_health(cluster.namespace)),
+                lambda reported, code=code: (code, 2) in reported,
+            )
+        assert ("proxy_blocked", None) not in reported
+
     with faults.block_pod_proxy(cluster, 0, 1, 2, verdict="reject"), contextlib.ExitStack() as stack:
         for method, options in list_connection_options(account, tmp_path, stack).items():
             health = poll_until_healthy(cluster, 30, **options)

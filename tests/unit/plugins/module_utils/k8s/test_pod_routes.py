@@ -10,6 +10,7 @@ import struct
 import threading
 import time
 import typing as t
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -164,6 +165,14 @@ def test_a_blocked_proxy_is_tried_only_for_the_first_request(
         assert [read(kube), write(kube), stream(kube)] == [b"forwarded"] * 3
         assert scene.proxied == proxied and scene.handshakes == 1
         assert sum(request.startswith(b"POST /write") for request in scene.forwarded) == 1
+
+
+def test_many_concurrent_requests_share_a_few_port_forwards() -> None:
+    with serve(scene := Scene()) as kube, ThreadPoolExecutor(32) as pool:
+        kube.pod_router.routes.needs_port_forward[POD] = True
+        replies = [pool.submit(kube.proxy, *POD, 1, "/read", timeout_seconds=120) for _request in range(32)]
+        assert {reply.result().body for reply in replies} == {b"forwarded"}
+    assert scene.handshakes <= port_forward.MAX_BUSY_PER_PORT
 
 
 def test_a_port_that_opens_between_the_two_attempts_keeps_the_proxy() -> None:
