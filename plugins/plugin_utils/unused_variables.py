@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 ROOT = pathlib.Path(__file__).parents[2]
 WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a module or a key
 COMMENT = re.compile(r"(?:^|\s)# .*")
-INCLUDED_ROLE = re.compile(rf"name: {re.escape(COLLECTION)}\.(\w+)(?:,?\s+tasks_from: (\w+))?")
+INCLUDED_ROLE = re.compile(rf"name:\s{re.escape(COLLECTION)}\.(\w+)(?:,?\s+tasks_from:\s(\w+))?")
 PLAY_ROLE = re.compile(r"- role: (.*)")
 # A switch in names.yml -> the variable that sets it, and the variables that have no effect if it is false.
 DEPLOY_SWITCHES = {

@@ -40,6 +40,7 @@ KUBECTL = {
     ("cordon", "{}"): False,
     ("create", "secret"): True,
     ("delete", "secret"): True,
+    ("delete", "storageclass"): False,
     ("delete", "validatingadmissionpolicybinding"): False,
     ("describe", "pvc"): True,
     ("exec", "-it"): True,
