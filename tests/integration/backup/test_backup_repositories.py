@@ -7,9 +7,22 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import restic
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobRunner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverConfig
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import (
+    DEFAULT_RESTIC_IMAGE,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
+    build_pod_security_context,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.integration.support.access.operator_account import Operator
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.raw_grpc import get_key
 from tests.integration.support.playbooks.backup_runs import (
     PASSWORD,
@@ -42,17 +55,14 @@ def replace_secret(cluster: Cluster, gateway: Gateway, **values: str) -> None:
     )
 
 
-def assert_backup_can_be_listed_tested_and_restored(
-    cluster: Cluster, backup_id: str, variables: Object, **options: str
-) -> None:
-    write_key(cluster, "key", "after the backup")
-    kubectl("delete", "configmap", f"{NAME}-b-{backup_id}", "-n", cluster.namespace)
-    info = cluster.run_module("pc_backup_info", repository=variables["pc_backup_repository"], **options)
-    assert [(row["id"], row["where"]) for row in info["backups"]] == [(backup_id, "repository")], info
-    for run in (cluster.play("drill", **variables), run_restore(cluster, backup_id, **variables)):
-        assert run.exit_code == 0 and SECRET_KEY not in run.output, run.output
-    wait_healthy(cluster)
-    assert [get_key(ip, "key") for ip in read_member_ips(cluster)] == ["before the backup"] * 3
+def list_backup_ids(cluster: Cluster, **options: str) -> list[str]:
+    info = cluster.run_module("pc_backup_info", **options)
+    assert "backups" in info, info
+    return [row["id"] for row in info["backups"]]
+
+
+def read_retention_warning(result: Object) -> str:
+    return " ".join(item["message"] for item in result["concerns"] if item["code"] == "retention_failed")
 
 
 def test_restic_reads_its_password_and_keys_from_files_in_the_secret(cluster: Cluster) -> None:
@@ -69,7 +79,12 @@ def test_restic_reads_its_password_and_keys_from_files_in_the_secret(cluster: Cl
         write_key(cluster, "key", "before the backup")
         backup = create_backup(cluster, **s3.backup_variables)
         assert backup["level"] == 2
-        assert_backup_can_be_listed_tested_and_restored(cluster, backup["id"], s3.backup_variables)
+
+        write_key(cluster, "key", "after the backup")
+        kubectl("delete", "configmap", f"{NAME}-b-{backup['id']}", "-n", cluster.namespace)
+        run = run_restore(cluster, backup["id"], **s3.backup_variables)
+        assert run.exit_code == 0 and SECRET_KEY not in run.output, run.output
+        assert [get_key(ip, "key") for ip in read_member_ips(cluster)] == ["before the backup"] * 3
         assert gateway.identified_users == []
 
 
@@ -83,7 +98,6 @@ def test_only_the_named_service_account_reaches_the_repository(
     with s3.route_through_gateway() as gateway:
         gateway.trusted_user = f"system:serviceaccount:{cluster.namespace}:movers"
         replace_secret(cluster, gateway, RESTIC_PASSWORD=PASSWORD)
-        write_key(cluster, "key", "before the backup")
 
         cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
         before = cluster.read_resource_versions()
@@ -95,56 +109,79 @@ def test_only_the_named_service_account_reaches_the_repository(
         assert expect_backup_failure(cluster, **s3.backup_variables)["reason"] == "repository_forbidden"
         kubectl("create", "serviceaccount", "movers", "-n", cluster.namespace)
         backup = create_backup(cluster, **variables)
+        options = {"repository": variables["pc_backup_repository"], "service_account": "movers"}
+        assert list_backup_ids(cluster, **options) == [backup["id"]]
         del cluster.env["K8S_AUTH_KUBECONFIG"]
-        assert_backup_can_be_listed_tested_and_restored(
-            cluster, backup["id"], variables, service_account="movers"
-        )
+        drill = cluster.play("drill", **variables)
+        assert drill.exit_code == 0, drill.output
         assert set(gateway.identified_users) == {gateway.trusted_user}
     assert cluster.get("pod", f"{NAME}-0")["spec"]["serviceAccountName"] == "default"
 
 
-def test_retention_removes_and_reports_only_what_the_storage_lets_it_delete(cluster: Cluster) -> None:
+def test_retention_changes_nothing_in_an_append_only_repository(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     s3 = S3(cluster)
+    with s3.route_through_gateway() as gateway:
+        gateway.undeletable = ("/snapshots/", "/index/", "/data/")
+        first = create_backup(cluster, **s3.backup_variables, pc_backup_verify=False)["id"]
+        second = create_backup(cluster, **s3.backup_variables, pc_keep_last=1)
+        assert second["removed"] == [] and "Access Denied" in read_retention_warning(second), second
+        assert list_backup_ids(cluster) == [second["id"], first]
+        # Each backup has two snapshots and two index files. A prune would have added index files.
+        assert [len(s3.list_repository_files(name)) for name in ("snapshots", "index", "locks")] == [4, 4, 0]
 
-    def back_up(**variables: t.Any) -> Object:
-        return create_backup(cluster, **s3.backup_variables, **variables)
 
-    def read_retention_warning(result: Object) -> str:
-        return " ".join(item["message"] for item in result["concerns"] if item["code"] == "retention_failed")
+def test_a_protected_backup_keeps_its_data_while_another_is_pruned(cluster: Cluster, space: str) -> None:
+    assert not cluster.run_module("pc_apply", storage={}).get("failed")
+    s3 = S3(cluster)
+
+    def store_snapshot(backup_id: str, kind: str) -> None:
+        tags = f"pc-{kind},pc-id={backup_id},pc-set={space}/{NAME}"
+        assert s3.run_restic("backup", "--tag", tags, "/etc/hostname") == 0  # differs from pod to pod
 
     with s3.route_through_gateway() as gateway:
-        first = back_up(pc_backup_verify=False)["id"]
-        first_snapshots = s3.list_repository_files("snapshots")
-        second = back_up(pc_backup_verify=False)["id"]
-
-        # Append-only: only lock files can be deleted. A backup adds two index files, a prune more.
-        gateway.undeletable = ("/snapshots/", "/index/", "/data/")
-        index_count = len(s3.list_repository_files("index"))
-        third = back_up(pc_keep_last=1)
-        assert third["removed"] == [] and "Access Denied" in read_retention_warning(third), third
-        assert len(s3.list_repository_files("index")) == index_count + 2
-        assert (len(s3.list_repository_files("snapshots")), s3.list_repository_files("locks")) == (6, set())
-
-        # Only the first backup is protected, as by a legal hold. Its data must survive the prune.
-        gateway.undeletable = tuple(first_snapshots)
+        assert s3.run_restic("init") == 0
+        store_snapshot("protected", "manifest")
+        gateway.undeletable = tuple(s3.list_repository_files("snapshots"))  # as by a legal hold
+        store_snapshot("protected", "data")
+        protected_snapshots = s3.list_repository_files("snapshots")
+        for backup_id, kind in (("expired", "manifest"), ("expired", "data"), ("new", "manifest")):
+            store_snapshot(backup_id, kind)
         packs = s3.list_repository_files("data")
-        fourth = back_up(pc_keep_last=1)
-        assert fourth["removed"] == [second, third["id"]] and first in read_retention_warning(fourth), fourth
+
+        repository = s3.backup_variables["pc_backup_repository"]
+        images = {"restic": DEFAULT_RESTIC_IMAGE}
+        mover = DataMoverConfig(
+            space, {}, build_pod_security_context(1000), images, {}, repository, f"{NAME}-backup"
+        )
+        removal = restic.delete_backups(
+            JobRunner(Kube({}), mover, print, Waiter(120)),
+            BackupRef(space, NAME, "new"),
+            "2000-01-01T00:00:00Z",
+            [{"id": "protected"}, {"id": "expired"}],
+        )
+        assert next(removal) == {"id": "expired"}
+        with pytest.raises(Refused, match=r"backup protected: .*Access Denied") as caught:
+            next(removal)
+        assert "could not free" not in str(caught.value)
+        snapshots = s3.list_repository_files("snapshots")
+        assert protected_snapshots < snapshots and len(snapshots) == 3
         assert packs - s3.list_repository_files("data")
-        listed = cluster.run_module("pc_backup_info", repository=s3.backup_variables["pc_backup_repository"])
-        assert [row["id"] for row in listed["backups"]] == [fourth["id"], first], listed
         assert s3.run_restic("check", "--read-data") == 0
 
-        # Not even lock files can be deleted.
+
+def test_retention_waits_until_restic_may_delete_its_lock_files(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    s3 = S3(cluster)
+    unverified = {**s3.backup_variables, "pc_backup_verify": False}
+    with s3.route_through_gateway() as gateway:
+        first = create_backup(cluster, **unverified)["id"]
         gateway.undeletable = ("/",)
-        fifth = back_up(pc_keep_last=1)
-        assert fifth["removed"] == [] and "locks/" in read_retention_warning(fifth), fifth
+        second = create_backup(cluster, **s3.backup_variables, pc_keep_last=1)
+        assert second["removed"] == [] and "locks/" in read_retention_warning(second), second
 
         gateway.undeletable = ()
         assert s3.run_restic("unlock", "--remove-all") == 0
-        last = back_up(pc_keep_last=1)
-        assert last["removed"] == [first, fourth["id"], fifth["id"]] and not read_retention_warning(last), (
-            last
-        )
-        assert len(s3.list_repository_files("snapshots")) == 2
+        third = create_backup(cluster, **unverified, pc_keep_last=1)
+        assert third["removed"] == [first] and not read_retention_warning(third), third
+        assert len(s3.list_repository_files("snapshots")) == 4

@@ -10,7 +10,7 @@ import pytest
 
 from tests.integration.support.access.openshift import assign_uid_ranges
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.members import faults
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.members.raw_grpc import get_key
 from tests.integration.support.playbooks.backup_runs import create_backup
@@ -76,10 +76,10 @@ def test_deploy_drill_and_restore_follow_the_range_of_each_new_namespace(
         assert ranges.read_first_uid(drill.last_result("pc_drill")["scratch"]) not in (first_uid, second_uid)
 
 
-def test_a_restic_backup_from_plain_kubernetes_is_restored_into_a_project_and_recovered_there(
+def test_a_restic_backup_from_plain_kubernetes_is_restored_into_a_project(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    storage, scratch = Cluster(f"{cluster.namespace}-s3"), f"{cluster.namespace}-drill"
+    storage = Cluster(f"{cluster.namespace}-s3")
     deploy_cluster(cluster)
     kubectl("create", "namespace", storage.namespace)
     try:
@@ -92,7 +92,6 @@ def test_a_restic_backup_from_plain_kubernetes_is_restored_into_a_project_and_re
 
         with assign_uid_ranges(cluster) as ranges:
             kubectl("create", "namespace", cluster.namespace)
-            kubectl("create", "namespace", scratch)
             s3.apply_credentials(cluster=cluster)
             run = run_restore(cluster, backup_id, pc_restore_clone=True, **variables)
             assert run.exit_code == 0, run.output
@@ -100,15 +99,30 @@ def test_a_restic_backup_from_plain_kubernetes_is_restored_into_a_project_and_re
             assert any(str(uid) in line for line in run.last_result("pc_restore")["plan"])
             assert_members_run_as(cluster, uid)
             assert_members_have_value(cluster, "before the backup")
-
-            write_key(cluster, "key", "after the restore")
-            for ordinal in (1, 2):
-                faults.corrupt_member(cluster, ordinal)
-            key = create_signing_key(tmp_path)
-            run = cluster.play("recover", pc_confirm=NAME, pc_lost="1,2", pc_drill_namespace=scratch, **key)
-            assert run.exit_code == 0 and run.last_result("pc_drill")["scratch"] == scratch, run.output
-            assert_members_run_as(cluster, uid)
-            assert_members_have_value(cluster, "after the restore")
     finally:
         storage.remove()
-        Cluster(scratch).remove()
+
+
+def test_recover_tests_its_copy_in_a_prepared_namespace_with_another_range(cluster: Cluster) -> None:
+    scratch = Cluster(f"{cluster.namespace}-drill")
+    with assign_uid_ranges(cluster) as ranges:
+        kubectl("create", "namespace", scratch.namespace)
+        try:
+            deploy_cluster(cluster)
+            write_key(cluster, "key", "before the loss")
+            wait_until(lambda: get_key(read_member_ips(cluster)[0], "key") == "before the loss")
+            cluster.scale(0)
+            for ordinal in (1, 2):
+                volume = cluster.get("pvc", f"data-{NAME}-{ordinal}")["spec"]["volumeName"]
+                kubectl("patch", "pv", volume, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
+                kubectl("delete", "pvc", f"data-{NAME}-{ordinal}", "-n", cluster.namespace)
+                kubectl("wait", "--for=delete", f"pv/{volume}", "--timeout=100s", check=False)
+            wait_until(lambda: not cluster.get("pods")["items"])
+
+            run = cluster.play("recover", pc_confirm=NAME, pc_drill_namespace=scratch.namespace)
+            assert run.exit_code == 0, run.output
+            assert run.last_result("pc_drill")["scratch"] == scratch.namespace
+            assert_members_run_as(cluster, ranges.read_first_uid(cluster.namespace))
+            assert_members_have_value(cluster, "before the loss")
+        finally:
+            scratch.remove()
