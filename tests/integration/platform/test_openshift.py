@@ -112,12 +112,13 @@ def test_recover_tests_its_copy_in_a_prepared_namespace_with_another_range(clust
             write_key(cluster, "key", "before the loss")
             wait_until(lambda: get_key(read_member_ips(cluster)[0], "key") == "before the loss")
             cluster.scale(0)
+            wait_until(lambda: cluster.get("statefulset", NAME)["status"]["observedGeneration"] > 1)
+            kubectl("delete", "pods", "-l", f"component={NAME}", "-n", cluster.namespace, check=False)
+            wait_until(lambda: not cluster.get("pods")["items"], seconds=90)
             for ordinal in (1, 2):
                 volume = cluster.get("pvc", f"data-{NAME}-{ordinal}")["spec"]["volumeName"]
                 kubectl("patch", "pv", volume, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
                 kubectl("delete", "pvc", f"data-{NAME}-{ordinal}", "-n", cluster.namespace)
-                kubectl("wait", "--for=delete", f"pv/{volume}", "--timeout=100s", check=False)
-            wait_until(lambda: not cluster.get("pods")["items"])
 
             run = cluster.play("recover", pc_confirm=NAME, pc_drill_namespace=scratch.namespace)
             assert run.exit_code == 0, run.output
