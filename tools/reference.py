@@ -78,6 +78,11 @@ STATIC_VARIABLE_ROWS = {
         POD_CREATING_PLAYBOOKS,
         "Names of image pull Secrets for helper pods, in addition to the members' Secrets." + MEMBERS_NOTE,
     ),
+    "pc_request_timeout": (
+        "5",
+        "all",
+        "Timeout for each API request, in seconds, including its retries; see :doc:`connection`.",
+    ),
     "pc_serial": (
         "100%",
         "deploy, upgrade, expand",

@@ -306,8 +306,8 @@ class Observer:
             return {}
 
         reasons = {}
-        for ordinal, (pod, volume, peer_nodes) in requests.items():
-            if not scheduling.list_schedulable_nodes(pod, volume, nodes.values(), peer_nodes):
+        for ordinal, (pod, volume, peers) in requests.items():
+            if not scheduling.list_schedulable_nodes(pod, volume, nodes.values(), peers):
                 obstacle, location = obstacles[ordinal], scheduling.describe_volume_location(volume)
                 reasons[ordinal] = (
                     f"{obstacle}, and no other node can run pod {self.name}-{ordinal} with its volume."

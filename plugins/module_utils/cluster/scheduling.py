@@ -83,7 +83,7 @@ def build_node_label_selector(pod: Object, volume: Object | None) -> str:
     volume_affinity = (volume or {}).get("spec", {}).get("nodeAffinity") or {}
     requirements = [f"{key}={value}" for key, value in (pod["spec"].get("nodeSelector") or {}).items()]
     for required in (node_affinity.get(REQUIRED_AFFINITY_FIELD), volume_affinity.get("required")):
-        terms = (required or {}).get("nodeSelectorTerms") or ()
+        terms = (required or {}).get("nodeSelectorTerms") or []
         if len(terms) == 1:  # a label selector cannot say "or"
             requirements += [
                 f"{expression['key']} in ({','.join(expression['values'])})"

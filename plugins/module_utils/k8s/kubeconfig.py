@@ -176,7 +176,7 @@ def _parse_first_yaml_document(text: str, label: str) -> object:
         raise compat.build_missing_library_error(f"Cannot read kubeconfig {label}", exc) from exc
 
     try:
-        loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)(text)
+        loader: t.Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)(text)
         # kubectl keeps a date as a string. It may be the name of a context.
         loader.yaml_constructors = {
             **loader.yaml_constructors,

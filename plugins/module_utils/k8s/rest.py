@@ -301,7 +301,7 @@ def build_api_error(response: HttpResponse, action: str, host: str) -> PcError:
     )
 
 
-def _build_conflict_error(status: Object, message: str) -> Conflict:
+def _build_conflict_error(status: Object, message: str) -> PcError:
     causes = status.get("details", {}).get("causes", [])
     conflicts = [
         str(cause.get("message")) for cause in causes if cause.get("reason") == "FieldManagerConflict"
