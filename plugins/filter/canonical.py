@@ -55,6 +55,8 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_va
 
 def convert_to_canonical(value: t.Any, option: str) -> t.Any:
     """Return the value in its canonical spelling, or unchanged if it is unset."""
+    if not isinstance(value, (str, int, float, t.Sequence, t.Mapping)):  # null, or Ansible's omit
+        return value
     try:
         return value if is_unset(value) else normalize_option(option, value)
     except BadInput as exc:
