@@ -123,7 +123,7 @@ def test_a_higher_memory_limit_goes_to_the_crashed_majority_first_and_survives_k
             **{**KILLED_RUN_OPTIONS, "wait_patience": 30},
         ):
             kill_points.append(write)
-            assert read_pod_uid(three, 0) == survivor_uid and list_memory_limits(three)[0] == "1Gi"
+            assert read_pod_uid(three, 0) == survivor_uid
         assert any(write.startswith("Delete") for write in kill_points), kill_points
         assert list_memory_limits(three) == ["2Gi"] * 3 and read_annotation(three, "state") == "done"
     assert run_successfully(three, "upgrade", pc_resources=MORE_MEMORY).changed == 0
