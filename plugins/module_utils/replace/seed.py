@@ -138,7 +138,7 @@ def needs_storage_measurement(state: ReplaceState, options: ReplaceOptions) -> b
     sts = state.observation.sts
     record = names.read_unfinished_replacement(sts.annotations) if sts else None
     is_copy_next = (
-        (record.by_copy and record.phase == PHASE_HELD and record.source is None)
+        (record.by_copy and record.phase == PHASE_HELD and not _is_source_still_stopped(state, record))
         if record
         else options.use_seed
     )
@@ -149,6 +149,14 @@ def needs_storage_measurement(state: ReplaceState, options: ReplaceOptions) -> b
     return bool(write_pause.explain_why_writes_will_pause(state, options)) or can_seed_become_outdated(
         state.observation, state.history.stability.write_rate
     )
+
+
+def _is_source_still_stopped(state: ReplaceState, record: ReplacementRecord) -> bool:
+    """Return whether an earlier run has stopped a member for the copy, and that member is not back yet."""
+    if record.source is None:
+        return False
+    source = members.find_member(state.observation, record.source)
+    return state.blocker_pod is not None or source is None or not source.raft
 
 
 def check_requested_clone_source(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:

@@ -88,7 +88,7 @@ MEASUREMENT_CASES = {
     "files are copied": (0, FILES, None, True),
     "an allowed pause will be taken": (0, replace(MAY, server_syncs_writes=False), None, True),
     "a resumed run has no copy yet": (10, ASKS, HELD, True),
-    "a resumed run must start the source first": (10, ASKS, HELD._replace(source=2), False),
+    "the source is back after a pause that was too short": (0, FILES, HELD._replace(source=2), True),
     "a resumed run must keep its copy": (10, ASKS, HELD._replace(phase=names.PHASE_SEEDED), False),
 }
 
@@ -105,6 +105,13 @@ def test_a_trial_copy_is_made_only_if_a_decision_depends_on_it(
     assert (
         seed.needs_storage_measurement(writing(rate, hollow(annotations=annotations)), options) is is_needed
     )
+
+
+def test_no_trial_copy_delays_the_end_of_a_write_pause() -> None:
+    patch = names.build_replacement_annotation_patch("1", HELD._replace(source=2))
+    state = writing(0, hollow(annotations=patch["metadata"]["annotations"]))
+    paused = replace(state, blocker_pod=state.observation.members[0].pod)
+    assert not seed.needs_storage_measurement(paused, FILES)
 
 
 @pytest.mark.parametrize("length", [1, 45, 46, 52])
