@@ -21,6 +21,9 @@ description:
   - With O(nodes), the module only moves the members on those nodes to other nodes. If one of them cannot be
     scheduled elsewhere, the task fails before anything is changed. A node without a member is not an error
     (V(node_without_member)).
+  - Before a member moves, the module pulls the image on the possible destinations. Unless a measurement is
+    stored, it also measures a volume move with a temporary PVC. If the write rate is too high for such a
+    move, the task fails with V(log_window) before any node is cordoned.
   - During the run, the cluster's PodDisruptionBudget blocks all other evictions of members. If the run is
     interrupted, the next operation allows evictions again.
   - The StatefulSet's update strategy stays unchanged, unless O(rest_partition) sets a different partition.
@@ -51,6 +54,10 @@ options:
     description: Whether to cordon the nodes in O(nodes) first. They stay cordoned afterwards.
     type: bool
     default: false
+  final_stable_seconds:
+    description: How long the cluster must stay healthy after the last member has caught up, in seconds. If
+      unset, O(stable_seconds) applies.
+    type: int
 """
 
 EXAMPLES = r"""
@@ -139,6 +146,7 @@ SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int"},
     "nodes": {"type": "list", "elements": "str"},
     "cordon": {"type": "bool", "default": False},
+    "final_stable_seconds": {"type": "int"},
     **ROLLOUT_SPEC,
     **LABELS_SPEC,
 }

@@ -28,6 +28,8 @@ MAX_PLAUSIBLE_STARTUP_SECONDS = 600
 # Synchronous clients write faster while a member is down, or once a majority of members runs a release that
 # does not sync to disk.
 INITIAL_ESTIMATE_SAFETY_FACTOR = 3.0
+# Those effects do not grow with the time that a pod waits for its volume, so the factor adds at most this.
+MAX_INITIAL_MARGIN_MS = 10_000
 # If two members restart together, writes continue for this fraction of the expected downtime: until the
 # second member has stopped, and again from the return of one member until the return of the other.
 WRITABLE_DOWNTIME_FRACTION = 0.75
@@ -41,6 +43,7 @@ class DowntimeLimits(t.NamedTuple):
 
     max_seconds: float = 0.0
     writable_seconds: float = 0.0  # how long writes continue if a second member restarts at the same time
+    pause_seconds: int = 0  # how long writes then stop, if that is longer than ``max_seconds``
 
 
 NO_DOWNTIME_LIMIT = DowntimeLimits()
@@ -125,16 +128,20 @@ def compute_downtime_limits(
                 downtimes_ms.append(step["away_ms"])
 
     expected_ms = max(initial_estimate_ms, statistics.median_high(downtimes_ms or [0]))
-    max_ms = max(INITIAL_ESTIMATE_SAFETY_FACTOR * initial_estimate_ms, DOWNTIME_SAFETY_FACTOR * expected_ms)
+    cautious_initial_ms = min(
+        INITIAL_ESTIMATE_SAFETY_FACTOR * initial_estimate_ms, initial_estimate_ms + MAX_INITIAL_MARGIN_MS
+    )
+    max_ms = max(cautious_initial_ms, DOWNTIME_SAFETY_FACTOR * expected_ms)
     return DowntimeLimits(max_ms / 1000, WRITABLE_DOWNTIME_FRACTION * expected_ms / 1000)
 
 
 def _list_receipt_steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t.Any]]:
     """Return the steps (member restarts) in a stored receipt (operation record).
 
-    Malformed steps are skipped, because users can edit a receipt.
+    Malformed steps are skipped, because users can edit a receipt. So are the steps of a drain, because a
+    move to another node takes longer than a restart.
     """
-    steps = receipt.get("steps")
+    steps = None if str(receipt.get("operation")).startswith("drain") else receipt.get("steps")
     return [step for step in steps if isinstance(step, dict)] if isinstance(steps, list) else []
 
 

@@ -26,6 +26,7 @@ from ..untrusted import parse_non_negative_int
 from .write_probe_log import WriteLog, count_seconds_covered_by_time_spans, merge_overlapping_time_spans
 
 PROBE_KEY_PREFIX = "placement-center-canary"
+INTERVAL_SECONDS = 0.05
 FAILOVER_AFTER_SECONDS = 0.25  # then try another member, although the first may still answer
 MAX_REQUESTS_IN_FLIGHT = 8  # limits the concurrent requests when members hang
 PROCESS_PAUSE_THRESHOLD_SECONDS = 0.2  # if a thread wakes up this late, the whole process was paused
@@ -63,12 +64,15 @@ class WriteProbe:
         profile: Profile,
         pod_names: t.Sequence[str],
         operation_id: str,
-        interval_seconds: float = 0.05,
+        interval_seconds: float = INTERVAL_SECONDS,
+        idle_seconds: float = 0.0,
     ) -> None:
         """Prepare the probe. Nothing is written until ``start``.
 
         :param kube: a dedicated API client, so that probe writes never wait behind other requests.
         :param pod_names: the pods of all members, ordered by ordinal.
+        :param idle_seconds: an additional wait after each acknowledged write, so that the probe adds fewer
+            entries to the raft log. This time does not count towards a write gap.
         """
         self._kube = kube
         self._namespace = namespace
@@ -77,6 +81,7 @@ class WriteProbe:
         self._leader_pod = self._pod_names[0]
         self._operation_id = operation_id
         self._interval_seconds = interval_seconds
+        self._idle_seconds = idle_seconds
 
         self._write_log = WriteLog()
         self._lock = threading.Lock()
@@ -257,7 +262,9 @@ class WriteProbe:
                 self._exclude_interval_from_gaps(
                     self._last_round_ended_at + self._interval_seconds, started_at
                 )
-            self._write_through_any_member()
+            if self._write_through_any_member() and self._idle_seconds:
+                self._exclude_interval_from_gaps(monotonic_now(), monotonic_now() + self._idle_seconds)
+                self._stop_event.wait(self._idle_seconds)
             self._last_round_ended_at = monotonic_now()
             self._stop_event.wait(self._interval_seconds)
 

@@ -35,6 +35,7 @@ from .decide import (
     decide_next_upgrade_action,
     update_stability_and_progress,
 )
+from .move_control import MoveControl
 from .progress import LoggedProgress, build_progress_lines
 from .write_pause import SecondPodToRestart
 
@@ -73,6 +74,9 @@ class RollingUpdate(Operation[UpgradeState]):
     state_annotation: str = "rolling"  # the value of the StatefulSet's state annotation during the update
     restart_annotation: str = ""  # the value of the restarting annotation until a restart is done
     first_observation: Observation | None = None  # the observation from which the options were derived
+    move_control: MoveControl | None = None  # only needed if members can change their node
+    initial_stability: Stability = field(default_factory=Stability)  # from observations before the loop
+    has_restarted_member: bool = False
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     final_action_types = (Done, ReachedTarget)
     poll_interval_seconds = 1.0
@@ -83,13 +87,14 @@ class RollingUpdate(Operation[UpgradeState]):
         self.first_observation = None
         health = evaluation.evaluate_health(observation, self.limits)
 
-        stability = Stability()
+        stability = self.initial_stability
         did_write = False
         if previous:
             stability = previous.state.stability
             did_write = previous.did_write
         stability = update_stability_and_progress(stability, observation, health, self.options, did_write)
-        return UpgradeState(observation, health, stability, self.recorder.list_stop_reasons())
+        stop_reasons = self.recorder.list_stop_reasons()
+        return UpgradeState(observation, health, stability, stop_reasons, self.has_restarted_member)
 
     def handle_failed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
         """Reset the counters of healthy time to zero after the cluster could not be observed.
@@ -208,6 +213,13 @@ class RollingUpdate(Operation[UpgradeState]):
         sts = state.observation.sts
         if sts is None:
             return False
+        if isinstance(action, ReplacePod):
+            self.has_restarted_member = True
+            if self.move_control and action.companion and action.companion.max_stopped_seconds:
+                self._move_member_with_paused_writes(
+                    self.move_control, action, action.companion, state.observation, sts
+                )
+                return True
         if isinstance(action, ReplacePod) and action.companion:
             self._restart_two_members_to_pause_writes(action, action.companion, state.observation, sts)
             return True
@@ -234,6 +246,22 @@ class RollingUpdate(Operation[UpgradeState]):
     def _delete_pod(self, ordinal: int, uid: str) -> None:
         meta = {"name": f"{self.observer.name}-{ordinal}", "namespace": self.observer.namespace, "uid": uid}
         self.kube.delete({"kind": "Pod", "metadata": meta})
+
+    def _move_member_with_paused_writes(
+        self,
+        control: MoveControl,
+        action: ReplacePod,
+        companion: SecondPodToRestart,
+        observation: Observation,
+        sts: StatefulSetView,
+    ) -> None:
+        """Delete the pod of a member that moves, and keep the companion stopped during the move."""
+        pause = (observation, action.ordinal, companion.ordinal, companion.max_stopped_seconds)
+        control.prepare_pause(*pause)
+        # The preparation took seconds. If a member has become unready meanwhile, this patch conflicts.
+        self._set_partition_for_member_update(action, sts, companion.needs_partition, attempts=1)
+        self._delete_pod(action.ordinal, action.uid)
+        control.pause_writes_during_move(*pause)
 
     def _restart_two_members_to_pause_writes(
         self,
@@ -264,7 +292,11 @@ class RollingUpdate(Operation[UpgradeState]):
             self._delete_pod(action.ordinal, action.uid)
 
     def _set_partition_for_member_update(
-        self, action: ReplacePod, sts: StatefulSetView, force_partition: bool = False
+        self,
+        action: ReplacePod,
+        sts: StatefulSetView,
+        force_partition: bool = False,
+        attempts: int = MAX_PATCH_ATTEMPTS,
     ) -> None:
         """Patch the StatefulSet so that the member's next pod gets the update revision.
 
@@ -279,7 +311,7 @@ class RollingUpdate(Operation[UpgradeState]):
             if force_partition or must_lower
             else {}
         )
-        for _attempt in range(MAX_PATCH_ATTEMPTS):
+        for attempts_left in reversed(range(attempts)):
             try:
                 self._patch_statefulset(
                     {
@@ -289,6 +321,8 @@ class RollingUpdate(Operation[UpgradeState]):
                 )
                 return
             except Conflict:
+                if not attempts_left:
+                    raise
                 statefulset = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
                 latest = parse_statefulset(statefulset, self.observer.profile) if statefulset else None
                 if latest is None or candidates.get_editable_statefulset_fields(

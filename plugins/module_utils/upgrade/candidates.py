@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ..cluster.members import (
     can_controller_update_member,
@@ -70,6 +71,20 @@ def list_members_controller_may_replace(observation: Observation, sts: StatefulS
         if can_controller_update_member(member, sts)
     ]
     return [member for member in released if member.pod and not member.pod.terminating]
+
+
+def count_ready_time_as_stable(stability: Stability, observation: Observation, health: Health) -> Stability:
+    """Return the Stability of a first observation, with each member healthy for as long as its pod is Ready.
+
+    A drain then need not watch a cluster that has been running for days. Any later election, restart or
+    health problem resets the count as usual. An unhealthy cluster gets no such credit.
+    """
+    ready_seconds = {
+        member.ordinal: max(0.0, observation.timestamp - member.pod.ready_since)
+        for member in observation.members
+        if member.pod and member.pod.ready_since is not None
+    }
+    return replace(stability, healthy_seconds_by_ordinal=ready_seconds) if health.healthy else stability
 
 
 def list_restarting_members(

@@ -12,7 +12,7 @@ A pod is replaced in one of two ways:
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..cluster import members
 from ..cluster.evaluation import compute_max_lag
@@ -25,11 +25,18 @@ from ..operation.model import Hold, Stability, Wait
 from ..reasons import get_rule
 from ..timing import Timing
 from . import candidates
+from .node_changes import NO_NODE_CHANGES, NodeChanges
 from .write_pause import (
+    CatchUpPolicy,
     SecondPodToRestart,
-    check_member_can_catch_up_after_restart,
+    check_members_can_catch_up,
     choose_next_rollback_member,
 )
+
+# The write probe's own entries fill the raft log too. Up to this downtime it writes at full speed.
+FULL_SPEED_PROBE_SECONDS = 10.0
+FULL_SPEED_PROBE_RATE = 20.0
+SLOW_PROBE_ENTRIES = 50  # how many entries the probe adds during a longer downtime
 
 
 @dataclass(frozen=True)
@@ -44,6 +51,21 @@ class UpgradeOptions(Timing):
     max_write_pause_seconds: float = 0.0  # how long writes may be paused for each member's restart
     staged_digest: str = ""  # the pod template digest in the staged annotation when the run started
     required_template_digest: str = ""  # the only pod template allowed; overrides the staged annotation
+    node_changes: NodeChanges = NO_NODE_CHANGES
+    final_stable_seconds: float | None = None  # replaces ``stable_seconds`` after the last member
+    has_write_probe: bool = False
+
+    @property
+    def probe_writes_per_second(self) -> float:
+        """The highest rate at which the write probe may write; 0 if there is no probe."""
+        if not self.has_write_probe:
+            return 0.0
+        downtime_seconds = self.member_downtime.max_seconds
+        if downtime_seconds and self.node_changes.moving_ordinals:
+            downtime_seconds = max(downtime_seconds, self.node_changes.costs.limits.max_seconds)
+        if downtime_seconds <= FULL_SPEED_PROBE_SECONDS:
+            return FULL_SPEED_PROBE_RATE
+        return SLOW_PROBE_ENTRIES / downtime_seconds
 
 
 @dataclass(frozen=True)
@@ -54,6 +76,7 @@ class UpgradeState:
     health: Health
     stability: Stability
     write_gap_reasons: tuple[Reason, ...] = ()  # the write probe's reasons to stop before the next member
+    is_probe_running: bool = False  # the write probe starts with the first restart
 
     @property
     def at(self) -> float | None:
@@ -264,6 +287,8 @@ def _choose_action_between_restarts(
         lag_reasons = map(_build_not_caught_up_reason, sorted(stability.lagging_ordinals))
         return _wait_or_time_out(state, options, *(health.reasons or lag_reasons))
 
+    if not outdated and options.final_stable_seconds is not None:
+        options = replace(options, stable_seconds=options.final_stable_seconds)
     if stability.healthy_seconds < options.stable_seconds:
         return _wait_until_stable(state, options, stability.healthy_seconds)
 
@@ -377,13 +402,8 @@ def _replace_pod_if_safe(
     partition = members.get_zero_based_ordinal(member, sts)
     explanation = "all safety checks passed"
     if options.member_downtime.max_seconds and members.is_serving(member):
-        precaution = check_member_can_catch_up_after_restart(
-            state.observation,
-            state.stability,
-            member,
-            options.member_downtime,
-            options.max_write_pause_seconds,
-            options.is_rollback,
+        precaution = check_write_rate_allows_restarts(
+            state, options, _list_pending_members(state, options, sts, member)
         )
         if isinstance(precaution, SecondPodToRestart) and member.pod:
             explanation = (
@@ -404,6 +424,38 @@ def _replace_pod_if_safe(
         explanation = "the pod is broken, and the StatefulSet controller does not replace broken pods"
     uid = member.pod.uid if member.pod else ""
     return ReplacePod(member.ordinal, partition, explanation, uid)
+
+
+def check_write_rate_allows_restarts(
+    state: UpgradeState, options: UpgradeOptions, pending: t.Sequence[Member]
+) -> Wait | Hold | SecondPodToRestart | None:
+    """Check the write rate for the pending members; see ``check_members_can_catch_up`` for the result.
+
+    Before the write probe has started, its writes are added to the measured rate. Otherwise the probe could
+    push the rate over the limit after the first member.
+    """
+    write_rate = state.stability.write_rate
+    if not state.is_probe_running:
+        samples = tuple(rate + options.probe_writes_per_second for rate in write_rate.entries_per_second)
+        write_rate = write_rate._replace(entries_per_second=samples)
+    policy = CatchUpPolicy(
+        options.member_downtime, options.max_write_pause_seconds, options.is_rollback, options.node_changes
+    )
+    return check_members_can_catch_up(state.observation, write_rate, pending, policy)
+
+
+def _list_pending_members(
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, next_member: Member
+) -> list[Member]:
+    """Return the serving members that this run will still restart, starting with ``next_member``."""
+    outdated = members.list_outdated_members(state.observation, sts)
+    later = [
+        member for member in reversed(outdated) if member is not next_member and members.is_serving(member)
+    ]
+    if options.max_updated_members is not None:
+        updated_count = len(state.observation.members) - len(outdated)
+        later = later[: max(0, options.max_updated_members - updated_count - 1)]
+    return [next_member, *later]
 
 
 def _build_not_caught_up_reason(ordinal: int) -> Reason:

@@ -92,6 +92,13 @@ def build_image_puller_pod(
     }
 
 
+def has_image_error(pod: Object) -> bool:
+    """Return whether a container of the pod is waiting because its image cannot be pulled."""
+    statuses = pod.get("status", {}).get("containerStatuses") or ()
+    reasons = {status.get("state", {}).get("waiting", {}).get("reason") for status in statuses}
+    return bool(reasons & IMAGE_UNAVAILABLE_REASONS)
+
+
 def read_image_pull_status(pod: Object | None) -> ImagePullStatus:
     """Return the state of the image pull, based on the status of the pod that pulls the image.
 

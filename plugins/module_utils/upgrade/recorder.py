@@ -15,11 +15,11 @@ from ..operation.receipt import Receipt
 from ..operation.reconcile import LoopResult
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import RunContext
-from ..operation.write_probe import WriteProbe
+from ..operation.write_probe import INTERVAL_SECONDS, WriteProbe
 from ..volumes.data_annotations import build_pvc_annotations_from_members
 from ..volumes.pvc_writes import write_data_annotations
 from .decide import Action, ReplacePod, UpgradeOptions, UpgradeState
-from .forecast import estimate_remaining_restart_disruption
+from .forecast import estimate_paused_moves_gap_ms, estimate_remaining_restart_disruption
 from .progress import update_member_restart_records
 
 
@@ -91,7 +91,7 @@ class UpgradeRecorder:
         """Emit a Kubernetes Event for a member's restart, and start measuring how long it blocks writes."""
         steps = self._receipt.steps
         if not steps:
-            self._record_forecast_and_start_test_writes(state.observation, state.health)
+            self._record_forecast_and_start_test_writes(state.observation, state.health, action)
 
         is_same_member = bool(steps) and steps[-1].ordinal == action.ordinal
         if self._write_probe and not (is_same_member and action.uid):
@@ -147,20 +147,32 @@ class UpgradeRecorder:
             if concern.code not in {warning.code for warning in self._warnings}:
                 self._warnings.append(concern)
 
-    def _record_forecast_and_start_test_writes(self, observation: Observation, health: Health) -> None:
+    def _record_forecast_and_start_test_writes(
+        self, observation: Observation, health: Health, action: ReplacePod
+    ) -> None:
         ctx = self._ctx
         options = self._options
         config_map = observation.sts.config_map if observation.sts else ""
         costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
+        changes = options.node_changes
+        if changes.will_move(action.ordinal, observation):
+            costs = replace(costs, downtime_ms=round(1000 * changes.costs.expected_seconds))
         forecast = estimate_remaining_restart_disruption(
             observation, health, ctx.profile.kv_raft_group, options.leader_last, options.is_rollback, costs
         )
+        if action.companion and action.companion.max_stopped_seconds:
+            forecast["write_gap_ms"] = estimate_paused_moves_gap_ms(changes)
         self._receipt = replace(self._receipt, forecast=forecast)
 
         if ctx.params["write_probe"]:
             pod_names = [f"{ctx.name}-{ordinal}" for ordinal in self._receipt.members]
             probe = WriteProbe(
-                ctx.create_api_client(), ctx.namespace, ctx.profile, pod_names, self._receipt.operation
+                ctx.create_api_client(),
+                ctx.namespace,
+                ctx.profile,
+                pod_names,
+                self._receipt.operation,
+                idle_seconds=max(0.0, 1 / options.probe_writes_per_second - INTERVAL_SECONDS),
             )
             self._write_probe = probe.start()
             self._run.callback(probe.stop)

@@ -15,11 +15,18 @@ from ..errors import BadInput, Refused, raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..nodes import drain
 from ..nodes.observe import read_node_layout
+from ..operation.downtime_estimates import RestartCosts
+from ..operation.model import MAX_COUNTED_GAP_SECONDS, Stability
 from ..operation.restart_costs import read_restart_costs
-from ..operation.run_context import run_with_lease
+from ..operation.run_context import RunContext
 from ..progress import Progress
 from . import checks, forecast, restart, stage
-from .run import build_upgrade_options, run_rollout, validate_timing_options
+from .decide import UpgradeOptions
+from .drain_gate import wait_until_write_rate_allows_drain
+from .move_control import MoveControl
+from .move_preparation import MovePreparation
+from .node_changes import NodeChanges
+from .run import adapt_options_to_cluster, build_upgrade_options, run_rollout, validate_timing_options
 
 # The value of the StatefulSet's state annotation while each operation runs.
 STATE_BY_OPERATION = {"restart": "restarting", "drain": "draining"}
@@ -45,16 +52,18 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
     validate_timing_options(ctx)
 
     operation = "drain" if params["nodes"] else "restart"
-    # Try the Lease first. If another operation is running, the error then names it instead of its symptoms.
-    if not ctx.check_mode:
-        with run_with_lease(ctx, operation):
-            pass
-    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    observation, health = stage.observe_health_after_transient_problems(
-        ctx, records_installs=not ctx.check_mode
-    )
-    return (_run_drain if params["nodes"] else _run_restart)(
-        ctx, ClusterStateBeforeRestart(statefulset, observation, health), progress
+    with RunContext(ctx, operation) as run:
+        # Take the Lease first. If another operation is running, the error names it instead of its symptoms.
+        if not ctx.check_mode:
+            run.take_lease()
+        statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+        observation, health = stage.observe_health_after_transient_problems(
+            ctx, records_installs=not ctx.check_mode
+        )
+        initial = ClusterStateBeforeRestart(statefulset, observation, health)
+        prepared_drain = _prepare_drain(run, initial) if params["nodes"] else None
+    return (
+        _run_drain(ctx, initial, prepared_drain) if prepared_drain else _run_restart(ctx, initial, progress)
     )
 
 
@@ -87,15 +96,27 @@ def _run_restart(
         progress.log(
             f"resuming an unfinished restart; members already restarted within the last hour: {skipped}"
         )
-    return _plan_and_restart_pods(ctx, initial, restart_plan, "restart", progress)
+    plan = _build_plan(ctx, initial, restart_plan, _read_costs(ctx, observation))
+    return _restart_pods(ctx, restart_plan, "restart", plan, _build_options(ctx, initial))
 
 
-def _run_drain(
-    ctx: ModuleContext, initial: ClusterStateBeforeRestart, progress: Progress
-) -> dict[str, t.Any]:
-    """Restart the members on the given nodes. The nodes are cordoned, so the new pods start elsewhere."""
-    observation, cordon = initial.observation, ctx.params["cordon"]
-    node_names = sorted(set(ctx.params["nodes"]))
+class PreparedDrain(t.NamedTuple):
+    """A drain that has passed its checks. No node has been cordoned and no member has stopped."""
+
+    layout: drain.NodeLayout
+    moves: list[drain.MemberMove]
+    restart_plan: restart.RestartPlan
+    options: UpgradeOptions
+    stability: Stability | None = None
+    pauses_writes: bool = False
+    notes: t.Sequence[str] = ()  # for the plan
+    warnings: t.Sequence[str] = ()
+
+
+def _prepare_drain(run: RunContext, initial: ClusterStateBeforeRestart) -> PreparedDrain:
+    """Check the drain's preconditions, pull the image on the destinations, and check the write rate."""
+    ctx, observation, health = run.ctx, initial.observation, initial.health
+    cordon, node_names = ctx.params["cordon"], sorted(set(ctx.params["nodes"]))
     layout = read_node_layout(ctx.kube, initial.statefulset, observation, node_names)
     moves = drain.plan_member_moves(layout, node_names)
     restart_plan = restart.plan_restart(
@@ -108,19 +129,65 @@ def _run_drain(
     )
     raise_first([*refusals, *(_check_preconditions(ctx, initial, restart_plan) if moves else ())])
 
-    did_cordon = cordon and _cordon_nodes(ctx, layout, existing_nodes)
+    options = _build_options(ctx, initial)
+    if not moves:
+        return PreparedDrain(layout, moves, restart_plan, options)
+    if cordon:
+        _cordon_nodes(ctx, layout, node_names, dry_run=True)
+    if not ctx.check_mode and MoveControl(run).finish_interrupted_pause(observation):
+        observation, health = stage.observe_health_after_transient_problems(ctx, records_installs=True)
+
+    preparation = MovePreparation(run, observation)
+    costs = preparation.prepare_moves(initial.statefulset, layout, moves)
+    changes = NodeChanges(frozenset(move.ordinal for move in moves), costs=costs)
+    options = adapt_options_to_cluster(ctx, observation, replace(options, node_changes=changes))
+    if preparation.is_measurement_pending:
+        notes = [f"{costs.basis} A real run first measures a move, and then checks the write rate."]
+        return PreparedDrain(layout, moves, restart_plan, options, notes=notes)
+
+    if ctx.kube.now() - observation.timestamp > MAX_COUNTED_GAP_SECONDS:
+        observation, health = stage.observe_health_after_transient_problems(
+            ctx, records_installs=not ctx.check_mode
+        )
+    stability, pauses_writes = wait_until_write_rate_allows_drain(run, options, observation, health)
+    notes = [costs.basis]
+    if pauses_writes:
+        notes.append(
+            f"Writes are paused while a member moves, for at most {ctx.params['pause_writes']} s each time."
+        )
+    return PreparedDrain(
+        layout, moves, restart_plan, options, stability, pauses_writes, notes, preparation.warnings
+    )
+
+
+def _run_drain(
+    ctx: ModuleContext, initial: ClusterStateBeforeRestart, prepared: PreparedDrain
+) -> dict[str, t.Any]:
+    """Restart the members on the given nodes. The nodes are cordoned, so the new pods start elsewhere."""
+    progress, node_names = ctx.progress, sorted(set(ctx.params["nodes"]))
+    moves, restart_plan, changes = prepared.moves, prepared.restart_plan, prepared.options.node_changes
+    did_cordon = ctx.params["cordon"] and _cordon_nodes(ctx, prepared.layout, node_names, ctx.check_mode)
     if not moves and not restart_plan.is_resumed:
         return _build_nothing_to_drain_result(initial, node_names, did_cordon)
     if restart_plan.is_resumed:
         progress.log("resuming an unfinished drain")
     for line in drain.format_move_plan(ctx.name, moves):
         progress.log(line)
+
     with report_changed_on_error(changed=did_cordon):
-        result = _plan_and_restart_pods(ctx, initial, restart_plan, "drain", progress)
+        costs = _read_costs(ctx, initial.observation)
+        if moves:
+            costs = replace(costs, downtime_ms=round(1000 * changes.costs.expected_seconds))
+        plan = _build_plan(ctx, initial, restart_plan, costs)
+        plan["notes"] += prepared.notes
+        for order in plan["forecast"].values() if prepared.pauses_writes else ():
+            order["write_gap_ms"] = forecast.estimate_paused_moves_gap_ms(changes)
+        result = _restart_pods(ctx, restart_plan, "drain", plan, prepared.options, prepared.stability)
     result = {
         **result,
         "changed": did_cordon or result["changed"],
         "moves": [move._asdict() for move in moves],
+        "warnings": [*prepared.warnings, *result.get("warnings", ())],
     }
     return (
         result
@@ -156,49 +223,63 @@ def _check_preconditions(
     ]
 
 
-def _plan_and_restart_pods(
+def _read_costs(ctx: ModuleContext, observation: Observation) -> RestartCosts:
+    config_map = observation.sts.config_map if observation.sts else ""
+    return read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
+
+
+def _build_plan(
     ctx: ModuleContext,
     initial: ClusterStateBeforeRestart,
     restart_plan: restart.RestartPlan,
-    operation: str,
-    progress: Progress,
+    costs: RestartCosts,
 ) -> dict[str, t.Any]:
-    """Log the restart order and the expected disruption, restart the pods, and return the result."""
-    observation, sts = initial.observation, initial.observation.sts
-    image, config_map, digest = (sts.image, sts.config_map, sts.template_hash) if sts else ("", "", "")
-    costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
+    """Return the restart order and the expected disruption."""
+    observation = initial.observation
+    image = observation.sts.image if observation.sts else ""
     ordinals = restart_plan.list_pending_ordinals(observation)
-    plan = forecast.build_rollout_plan(
+    return forecast.build_rollout_plan(
         observation, initial.health, image, "leader_last", costs, ctx.profile.client_impact_warning, ordinals
     )
-    for line in forecast.format_rollout_plan(plan):
-        progress.log(line)
 
+
+def _build_options(ctx: ModuleContext, initial: ClusterStateBeforeRestart) -> UpgradeOptions:
     # A restart changes the update strategy only if the user set a partition, or to finish an earlier update.
-    partition = ctx.params["rest_partition"]
-    options = replace(
+    partition, sts = ctx.params["rest_partition"], initial.observation.sts
+    return replace(
         build_upgrade_options(ctx, leader_last=True, max_updated_members=None),
         rest_partition=partition
         if partition or history.has_unfinished_rollout(initial.statefulset)
         else None,
-        required_template_digest=digest,
+        required_template_digest=sts.template_hash if sts else "",
     )
-    return {
-        **run_rollout(
-            ctx, lambda _observation: options, STATE_BY_OPERATION[operation], operation, restart_plan
-        ),
-        "plan": plan,
-    }
 
 
-def _cordon_nodes(ctx: ModuleContext, layout: drain.NodeLayout, node_names: t.Iterable[str]) -> bool:
+def _restart_pods(
+    ctx: ModuleContext,
+    restart_plan: restart.RestartPlan,
+    operation: str,
+    plan: dict[str, t.Any],
+    options: UpgradeOptions,
+    stability: Stability | None = None,
+) -> dict[str, t.Any]:
+    """Log the plan, restart the pods, and return the result."""
+    for line in forecast.format_rollout_plan(plan):
+        ctx.progress.log(line)
+    state = STATE_BY_OPERATION[operation]
+    result = run_rollout(
+        ctx, lambda _observation: options, state, operation, restart_plan, stability=stability
+    )
+    return {**result, "plan": plan}
+
+
+def _cordon_nodes(
+    ctx: ModuleContext, layout: drain.NodeLayout, node_names: t.Iterable[str], dry_run: bool
+) -> bool:
     """Cordon the nodes, and return whether any of them was still schedulable."""
     schedulable = [name for name in node_names if drain.is_node_schedulable(layout, name)]
-    patch = {"spec": {"unschedulable": True}}
     for name in schedulable:
-        ctx.kube.merge_patch("Node", "", name, patch, dry_run=True)
-    for name in schedulable if not ctx.check_mode else ():
-        ctx.kube.merge_patch("Node", "", name, patch)
+        ctx.kube.merge_patch("Node", "", name, {"spec": {"unschedulable": True}}, dry_run=dry_run)
     return bool(schedulable)
 
 

@@ -34,6 +34,8 @@ from .decide import (
     decide_next_upgrade_action,
     update_stability_and_progress,
 )
+from .move_control import MoveControl
+from .move_preparation import MovePreparation
 from .recorder import UpgradeRecorder
 from .restart import RestartPlan, plan_restart
 
@@ -61,6 +63,8 @@ def build_upgrade_options(
         rest_partition=params["rest_partition"],
         is_rollback=is_rollback,
         max_write_pause_seconds=params["pause_writes"],
+        final_stable_seconds=params.get("final_stable_seconds"),
+        has_write_probe=params["write_probe"],
         **read_timing_options(params),
     )
 
@@ -81,7 +85,7 @@ def validate_timing_options(ctx: ModuleContext) -> None:
         )
 
 
-def _adapt_options_to_cluster(
+def adapt_options_to_cluster(
     ctx: ModuleContext, observation: Observation, options: UpgradeOptions
 ) -> UpgradeOptions:
     """Return the options, completed with the values that depend on the cluster.
@@ -135,6 +139,7 @@ def run_rollout(
     operation: str,
     restart_plan: RestartPlan = NO_RESTART,
     changed: bool = False,
+    stability: Stability | None = None,
 ) -> dict[str, t.Any]:
     """Replace pods one at a time, and return the module's result. In check mode, report the next action.
 
@@ -142,6 +147,7 @@ def run_rollout(
     :param state: the value of the StatefulSet's state annotation while the operation runs.
     :param restart_plan: the pods to restart even though they already run the newest revision.
     :param changed: whether the caller has already changed something as part of this operation.
+    :param stability: what the caller's own observations have shown, so that the loop need not wait again.
     :raises Refused: the operation stopped for any reason other than a pause by the user.
     """
     if ctx.check_mode:
@@ -150,6 +156,7 @@ def run_rollout(
     validate_timing_options(ctx)
     rollout = _RolloutProcedure(ctx, build_options, state, operation, restart_plan)
     rollout.changed = changed
+    rollout.initial_stability = stability or Stability()
     result = run_procedure(rollout)
     did_close_ports = close_unused_engine_ports(ctx.kube, ctx.profile, ctx.namespace, ctx.name)
     return {**result, "changed": result["changed"] or did_close_ports}
@@ -179,6 +186,8 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._observer = replace(self.run.observer, measure=measure, restart_pod_uids=restart_plan.pod_uids)
         self._recorder = UpgradeRecorder(self.run)
         self.watchers = [self._recorder]
+        self.initial_stability = Stability()
+        self._move_control = MoveControl(self.run)
         self._final_state = ""
         self._lost_writes: tuple[Reason, ...] = ()
 
@@ -190,7 +199,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             return Plan(False, {}, observation.evictions_blocked)
 
         health = evaluation.evaluate_health(observation, ctx.build_health_limits())
-        options = _adapt_options_to_cluster(ctx, observation, self._build_options(observation))
+        options = adapt_options_to_cluster(ctx, observation, self._build_options(observation))
         action = decide_next_upgrade_action(
             UpgradeState(
                 observation, health, update_stability_and_progress(Stability(), observation, health, options)
@@ -216,7 +225,15 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         observation = (
             self._observer.observe() if self._first_observation.evictions_blocked else self._first_observation
         )
-        options = _adapt_options_to_cluster(ctx, observation, self._build_options(observation))
+        if self._move_control.finish_interrupted_pause(observation):
+            observation = self._observer.observe()
+        options = adapt_options_to_cluster(ctx, observation, self._build_options(observation))
+        self._move_preparation = MovePreparation(self.run, observation)
+        if not options.node_changes.moving_ordinals:  # a drain has already prepared its moves
+            changes = self._move_preparation.predict_node_changes(may_prepare=not options.is_rollback)
+            options = replace(options, node_changes=changes)
+            if changes.moving_ordinals:  # the preparation can take minutes
+                observation = self._observer.observe()
         options = replace(
             options,
             step_timeout=model.compute_effective_step_timeout(
@@ -236,8 +253,15 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             self._running_state,
             self._restart_plan.annotation,
             observation,
+            self._move_control,
+            self.initial_stability,
         )
         return self._rolling_update
+
+    def clean_up(self) -> None:
+        """Delete the helper pods. Only servers with incomplete raft snapshots need any."""
+        if self.run.has_lease and has_incomplete_snapshots(self._ctx.profile.raft_snapshots):
+            self._move_control.delete_helper_pods()
 
     def update_result(self, ended: LoopResult[UpgradeState]) -> None:
         """Add the cluster's health to the module's result after the update has ended.
@@ -249,6 +273,11 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._lost_writes = self._recorder.check_for_lost_test_writes()
 
         observation = ended.state.observation
+        changes = self._rolling_update.options.node_changes
+        if changes.moving_ordinals and self.run.has_lease:
+            self._move_preparation.record_completed_moves(changes.costs, observation)
+        if self._move_preparation.warnings:
+            self.result["warnings"] = self._move_preparation.warnings
         # This run blocked evictions itself, and allows them again before it returns.
         health = evaluation.remove_health_warning(ended.state.health, "budget_closed")
         self.result |= {

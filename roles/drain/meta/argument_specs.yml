@@ -29,7 +29,7 @@ argument_specs:
         type: bool
         default: false
       drain_stable_seconds:
-        description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
+        description: Seconds that the cluster must stay healthy before the next member restarts. If you set it, the role also waits that long at its end.
         type: raw
       drain_step_timeout:
         description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.

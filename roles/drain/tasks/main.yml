@@ -11,6 +11,7 @@
         nodes: "{{ drain_nodes }}"
         cordon: "{{ drain_cordon }}"
         stable_seconds: "{{ drain_stable_seconds | default(omit) }}"
+        final_stable_seconds: "{{ drain_stable_seconds | default(0) }}"
         step_timeout: "{{ drain_step_timeout | default(omit) }}"
         wait_patience: "{{ drain_wait_patience | default(omit) }}"
         max_lag: "{{ drain_max_lag | default(omit) }}"

@@ -23,6 +23,6 @@ def test_a_partition_that_guards_guards_every_member(asked: int, left: int) -> N
     seen = look("aaa", 0)
     five = dataclasses.replace(seen, sts=dataclasses.replace(t.cast(t.Any, seen.sts), replicas=5))
     assert (
-        run._adapt_options_to_cluster(CONTRACT, five, UpgradeOptions(rest_partition=asked)).rest_partition
+        run.adapt_options_to_cluster(CONTRACT, five, UpgradeOptions(rest_partition=asked)).rest_partition
         == left
     )

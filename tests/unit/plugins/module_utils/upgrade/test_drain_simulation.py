@@ -1,0 +1,179 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Simulated drains of a server whose raft snapshots are empty, at any write rate and volume move time."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Stability
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import node_changes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.candidates import (
+    count_ready_time_as_stable,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
+    Action,
+    Done,
+    ReplacePod,
+    UpgradeOptions,
+    UpgradeState,
+    decide_next_upgrade_action,
+    update_stability_and_progress,
+)
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
+from tests.unit.examples import count_examples
+
+from ..cluster.test_evaluation import LIMITS
+from ..simulation import World
+
+PROFILE = PROFILES["v0_4"]
+LOG_ENTRIES = PROFILE.raft_snapshots.lag_threshold_entries
+START_SECONDS = 2
+RESTART_COSTS = downtime_estimates.RestartCosts(
+    PROFILE.restart_downtime_ms, PROFILE.election_timeout_range_ms
+)
+
+
+class DrainedWorld(World):
+    """A cluster in which some members must move. Member 0 is the leader."""
+
+    def __init__(self, write_rate: int, move_seconds: int, moving: set[int]) -> None:
+        super().__init__(write_rate=write_rate)
+        self.move_seconds, self.moving = move_seconds, frozenset(moving)
+        self.drained_uids = frozenset(f"uid-{ordinal}" for ordinal in moving)
+        self.damaged_ordinals: set[int] = set()
+        self.restarts: list[tuple[int, int]] = []  # the second and the ordinal of each move
+
+    def tick(self) -> None:
+        (group,) = self.groups
+        for ordinal, member_id in self.id_by_ordinal.items():
+            if group.commit_index - group.applied[member_id] > LOG_ENTRIES:
+                self.damaged_ordinals.add(ordinal)
+        super().tick()
+
+    def observe(self) -> Observation:
+        observation = super().observe()
+        assert observation.sts
+        members = tuple(
+            replace(member, pod=replace(member.pod, ready_since=pod.ready_since))
+            if member.pod and pod
+            else member
+            for member, pod in zip(observation.members, self.pods.values(), strict=True)
+        )
+        sts = replace(observation.sts, restart_pod_uids=self.drained_uids)
+        return replace(observation, sts=sts, members=members, snapshot_behavior=PROFILE.raft_snapshots)
+
+    def carry_out(self, action: ReplacePod) -> None:
+        """Replace the member's pod. A companion stops a second later, until the volume has arrived."""
+        self.restarts.append((self.now, action.ordinal))
+        self.startup_seconds = self.move_seconds + START_SECONDS
+        self._create_pod(action.ordinal)
+        if action.companion:
+            self.tick()
+            stopped_seconds = min(self.move_seconds + START_SECONDS, action.companion.max_stopped_seconds)
+            self.startup_seconds = stopped_seconds + START_SECONDS - 1
+            self._create_pod(action.companion.ordinal)
+
+
+def drain(world: DrainedWorld, is_measured: bool = True, **overrides: float) -> Action:
+    """Run the drain's decisions against the world, and return the last action."""
+    costs = node_changes.estimate_move_costs(world.move_seconds if is_measured else None, RESTART_COSTS, "")
+    options = UpgradeOptions(
+        leader_last=True,
+        rest_partition=None,
+        member_downtime=downtime_estimates.compute_downtime_limits(PROFILE.restart_downtime_ms),
+        node_changes=node_changes.NodeChanges(world.moving, costs=costs),
+        has_write_probe=True,
+        **{"stable_seconds": 10, **overrides},
+    )
+    world.tick()
+    observation = world.observe()
+    health = evaluate_health(observation, LIMITS)
+    stability = update_stability_and_progress(Stability(), observation, health, options)
+    stability = count_ready_time_as_stable(stability, observation, health)
+    client_rate = world.write_rate
+    while world.now < 3000:
+        world.tick()
+        observation = world.observe()
+        health = evaluate_health(observation, LIMITS)
+        stability = update_stability_and_progress(stability, observation, health, options)
+        state = UpgradeState(observation, health, stability, is_probe_running=bool(world.restarts))
+        action = decide_next_upgrade_action(state, options)
+        if isinstance(action, (Done, Hold)):
+            return action
+        if isinstance(action, ReplacePod):
+            world.write_rate = client_rate + int(options.probe_writes_per_second)
+            world.carry_out(action)
+    raise AssertionError("The drain did not end.")
+
+
+def test_a_follower_and_the_leader_move_at_34_writes_per_second_with_moves_of_12_seconds() -> None:
+    world = DrainedWorld(34, 12, {0, 1})
+    assert drain(world) == Done()
+    assert [ordinal for _second, ordinal in world.restarts] == [1, 0] and not world.damaged_ordinals
+
+
+def test_pods_that_waited_12_seconds_for_their_volumes_can_restart_at_34_writes_per_second() -> None:
+    receipts = [{"operation": "drain-1a2b3c", "steps": [{"away_ms": 60_000}]}]
+    assert 34 * downtime_estimates.compute_downtime_limits(12_000, receipts).max_seconds < LOG_ENTRIES
+
+
+@pytest.mark.parametrize("is_measured", [True, False])
+def test_a_move_that_outlasts_the_log_is_refused_first_and_works_with_the_suggested_pause(
+    is_measured: bool,
+) -> None:
+    world = DrainedWorld(34, 55, {0, 1})
+    refusal = drain(world, is_measured)
+    assert isinstance(refusal, Hold) and refusal.reasons[0].code == "log_window" and not world.restarts
+
+    pause_seconds = parse_suggested_pause({"msg": refusal.reasons[0].message})
+    assert isinstance(
+        drain(DrainedWorld(34, 55, {0, 1}), is_measured, max_write_pause_seconds=pause_seconds - 1), Hold
+    )
+    assert drain(world, is_measured, max_write_pause_seconds=pause_seconds) == Done()
+    assert len(world.restarts) == 2 and not world.damaged_ordinals
+
+
+def test_no_pause_is_offered_if_every_member_must_move() -> None:
+    refusal = drain(DrainedWorld(34, 55, {0, 1, 2}), max_write_pause_seconds=600)
+    assert isinstance(refusal, Hold) and "pc_pause_writes" not in refusal.reasons[0].message
+
+
+def test_a_drain_waits_for_stability_only_between_members() -> None:
+    world = DrainedWorld(5, 12, {1, 2})
+    assert drain(world, final_stable_seconds=0) == Done()
+    (first_at, _first), (second_at, _second) = world.restarts
+    downtime_seconds = world.move_seconds + START_SECONDS
+    assert first_at <= 3 and second_at - first_at >= downtime_seconds + 10
+    assert world.now - second_at <= downtime_seconds + 2
+
+
+def test_a_pod_that_has_just_become_ready_gets_its_stable_window() -> None:
+    world = DrainedWorld(5, 12, {1})
+    pod = world.pods[2]
+    assert pod
+    pod.ready_since = 0
+    assert drain(world) == Done() and world.restarts[0][0] >= 10
+
+
+@settings(max_examples=count_examples(gate=25, thorough=200), deadline=None)
+@given(
+    st.integers(0, 280), st.integers(0, 90), st.sets(st.integers(0, 2), min_size=1), st.sampled_from([0, 300])
+)
+def test_a_drain_either_finishes_without_damage_or_moves_no_member(
+    write_rate: int, move_seconds: int, moving: set[int], pause_seconds: int
+) -> None:
+    world = DrainedWorld(write_rate, move_seconds, moving)
+    end = drain(world, max_write_pause_seconds=pause_seconds)
+    assert not world.damaged_ordinals
+    assert len(world.restarts) == (len(moving) if end == Done() else 0), end

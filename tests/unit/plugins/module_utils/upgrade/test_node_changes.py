@@ -1,0 +1,102 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which members change their node when they restart, and what a rolling update does about that."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import (
+    MemberMove,
+    NodeLayout,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.downtime_estimates import (
+    RestartCosts,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import node_changes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import ReplacePod
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.node_changes import (
+    NodeChanges,
+)
+
+from ..cluster.test_scheduling import Object, node, pod, volume
+from ..nodes.test_drain import around
+from .test_decide import look
+from .test_write_pause import GOES, decided
+
+HOSTNAME = "kubernetes.io/hostname"
+LOCAL_VOLUMES = {ordinal: volume(HOSTNAME, name) for ordinal, name in enumerate("abc")}
+MOVE_COSTS = node_changes.estimate_move_costs(10, RestartCosts(2000, (10_000, 20_000)), "It was measured.")
+
+
+def place_members(node_names: str, member_nodes: str) -> NodeLayout:
+    pods = {ordinal: pod(nodeName=name) for ordinal, name in enumerate(member_nodes)}
+    return NodeLayout({name: node(name) for name in node_names}, pods, {})
+
+
+@pytest.mark.parametrize(
+    "layout, template_spec, moving",
+    [
+        pytest.param(around(), {}, [], id="any node can mount the volumes"),
+        pytest.param(around(volumes=LOCAL_VOLUMES), {}, [], id="local volumes"),
+        pytest.param(place_members("a", "aaa"), {}, [], id="one node"),
+        pytest.param(around("b"), {}, [1], id="a cordoned node"),
+        pytest.param(around(), {"nodeSelector": {HOSTNAME: "a"}}, [1, 2], id="a new nodeSelector"),
+        pytest.param(place_members("abc", "aab"), {}, [0, 1], id="a shared node and a free one"),
+        pytest.param(place_members("ab", "aab"), {}, [], id="a shared node and no free one"),
+    ],
+)
+def test_which_members_change_their_node(
+    layout: NodeLayout, template_spec: Object, moving: list[int]
+) -> None:
+    moves = node_changes.predict_node_changes(layout, {"spec": template_spec})
+    assert [move.ordinal for move in moves] == moving
+
+
+@pytest.mark.parametrize(
+    "spec, needs_detach",
+    [
+        ({"csi": {"driver": "ebs", "volumeHandle": "attached"}}, True),
+        ({"csi": {"driver": "efs", "volumeHandle": "shared"}}, False),
+        ({"nfs": {}}, False),
+        ({"awsElasticBlockStore": {}}, True),
+    ],
+)
+def test_only_an_attached_volume_must_be_detached(spec: Object, needs_detach: bool) -> None:
+    layout = around(volumes={0: {"spec": spec}})
+    layout.nodes["a"]["status"] = {"volumesAttached": [{"name": "kubernetes.io/csi/ebs^attached"}]}
+    assert node_changes.needs_detach(layout, MemberMove(0, "a", ("d",))) == needs_detach
+
+
+def test_an_upgrade_stops_before_its_first_member_if_a_later_member_could_not_move() -> None:
+    options = replace(GOES, node_changes=NodeChanges(frozenset({0}), costs=MOVE_COSTS))
+    action = decided(look("aaa"), 100.0, options)
+    assert isinstance(action, Hold) and (action.reasons[0].code, action.reasons[0].member) == (
+        "log_window",
+        0,
+    )
+    assert isinstance(decided(look("aaa"), 100.0, replace(options, max_updated_members=1)), ReplacePod)
+    assert isinstance(decided(look("aaa"), 100.0, replace(options, max_write_pause_seconds=20)), ReplacePod)
+
+
+def test_a_member_whose_node_is_cordoned_during_an_upgrade_is_assumed_to_move_for_a_minute() -> None:
+    observation = replace(look("aaa"), displaced_ordinals=frozenset({2}))
+    assert isinstance(decided(observation, 16.0, GOES), ReplacePod)
+    assert isinstance(decided(observation, 17.0, GOES), Hold)
+
+
+def test_the_write_probe_counts_before_it_starts() -> None:
+    assert isinstance(decided(look("aaa"), 320.0, GOES), ReplacePod)
+    assert isinstance(decided(look("aaa"), 320.0, replace(GOES, has_write_probe=True)), Hold)
+
+
+def test_a_completed_move_is_the_wait_of_a_pod_on_a_new_node() -> None:
+    before = look("aaa")
+    first, *others = before.members
+    assert first.pod
+    for node_name, seconds in ((first.pod.node, None), ("another", 14)):
+        restarted = replace(first, pod=replace(first.pod, node=node_name, sandbox_setup_seconds=14))
+        after = replace(before, members=(restarted, *others))
+        assert node_changes.find_slowest_completed_move(before, after) == seconds
