@@ -268,7 +268,10 @@ class _RolloutProcedure(Procedure[UpgradeState]):
 
         Also annotate the StatefulSet and the PVCs, and check that no test write was lost.
         """
+        had_lease = self.run.has_lease
         self._final_state = self._rolling_update.record_final_state(ended.action)
+        if not had_lease:  # a resumed run with no member left to restart has only now taken the Lease
+            self.clean_up()
         self._recorder.annotate_pvcs(ended)
         self._lost_writes = self._recorder.check_for_lost_test_writes()
 
