@@ -48,13 +48,13 @@ def convert_duration(option: str, value: object, unit: Unit, reason: str = "bad_
     amount = _parse_amount(str(value).strip().lower(), unit)
     symbol = unit.abbreviations[0]
     if amount is None:
-        hint = f"Write a number of {unit.name}, or a number with a unit, such as ``2{symbol}``."
+        hint = f"Write a number of {unit.name}, or a number with a unit, such as 2{symbol}."
         raise BadInput(
             option, value, "it is not a duration.", f"{hint} The units are ms, s, m, h, d and w.", reason
         )
     if amount.denominator != 1:
-        nearest = [f"``{count}{symbol}``" for count in (math.floor(amount), math.ceil(amount)) if count > 0]
-        hint = f"Write {' or '.join(nearest or [f'``1{symbol}``'])}."
+        nearest = [f"{count}{symbol}" for count in (math.floor(amount), math.ceil(amount)) if count > 0]
+        hint = f"Write {' or '.join(nearest) or f'1{symbol}'}."
         raise BadInput(option, value, f"it must be a whole number of {unit.name}.", hint, reason)
     return int(amount)
 

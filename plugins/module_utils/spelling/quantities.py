@@ -36,7 +36,7 @@ def convert_size(option: str, value: t.Any) -> t.Any:
         option,
         value,
         f"it can mean {number}{binary} or {number}{decimal}.",
-        f"Write ``{number}{binary}`` for units of 1024, or ``{number}{decimal}`` for units of 1000.",
+        f"Write {number}{binary} for units of 1024, or {number}{decimal} for units of 1000.",
         "size_invalid",
     )
 
@@ -56,7 +56,7 @@ def convert_percentage(option: str, value: t.Any) -> int:
         return value
     match = _PERCENTAGE.fullmatch(" ".join(str(value).split()))
     if match is None:
-        raise BadInput(option, value, "it is not a whole percentage.", "Write a number such as ``10``.")
+        raise BadInput(option, value, "it is not a whole percentage.", "Write a number such as 10.")
     return int(match[1])
 
 
@@ -66,6 +66,6 @@ def _convert_number(option: str, value: str, digits: str, suffix: str, reason: s
     whole, comma, fraction = digits.partition(",")
     if comma and len(fraction) == 3 and not whole.startswith("0"):
         thousands = f"{whole}{fraction}{suffix}"
-        hint = f"Write ``{quantity}`` or ``{thousands}``."
+        hint = f"Write {quantity} or {thousands}."
         raise BadInput(option, value, f"it can mean {quantity} or {thousands}.", hint, reason)
     return quantity
