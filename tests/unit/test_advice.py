@@ -56,9 +56,10 @@ KUBECTL = {
 # Names that belong to other programs or files, and values that no option specification lists.
 EXTERNAL_NAMES = {
     "ansible_python_interpreter": "Ansible's own variable",
-    "api_key ca_cert client_cert client_key": "options of kubernetes.core",
+    "api_key ca_cert client_cert client_key impersonate_user": "options of kubernetes.core",
     "default_user default_password broker_id cluster_name meta_addrs": "keys of the server's configuration",
     "K8S_AUTH_CA_CERT": "an environment variable of kubernetes.core",
+    "KUBECONFIG ANSIBLE_DISPLAY_TRACEBACK": "environment variables of kubectl and Ansible",
     "jwt_secret": "a key of the administrator's Secret",
     "exec tokenFile": "kinds of credentials in a kubeconfig",
     "FileSystemResizePending": "a condition of a PVC",

@@ -169,6 +169,7 @@ OF_PLAYS = {
     "pc_own_variables": "list of str",
     "pc_kubeconfig": "path",
     "pc_context": "name",
+    "pc_request_timeout": "str",  # the module converts it
     "pc_labels": "dict",
     "pc_annotations": "dict",
 }

@@ -291,8 +291,8 @@ def _select_context_in_pod(documents: t.Sequence[Document], origin: str, env: Re
     raise Refused(
         "bad_input",
         f"Cannot choose a cluster: kubeconfig {paths} (from {origin}) leads to {server}, but this process"
-        f" runs in a pod whose service account leads to {pod_server}. kubectl would use the kubeconfig, and"
-        " Ansible's Kubernetes modules would use the service account.",
+        f" runs in a pod whose service account leads to {pod_server}. ``kubectl`` would use the kubeconfig,"
+        " and Ansible's Kubernetes modules would use the service account.",
         f"To use the kubeconfig, pass ``-e pc_kubeconfig={paths}`` or set K8S_AUTH_KUBECONFIG. To use the"
         " pod's service account, set the environment variable ``KUBECONFIG=/dev/null``.",
     )
