@@ -148,8 +148,6 @@ def test_without_port_forwards_every_playbook_names_the_policy(
     uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     playbooks: dict[str, Object] = {
-        "status": {"pc_must_pass": True},
-        "deploy": {"quick": True, **PROBES},
         "upgrade": {"pc_image": "robustmq/placement-center:0.4.0"},
         "restart": {},
         "backup": {},
@@ -158,12 +156,14 @@ def test_without_port_forwards_every_playbook_names_the_policy(
         "scale": {"pc_replicas": 5},
         "hibernate": {"pc_confirm": NAME},
         "recover": {"pc_confirm": NAME},
+        "status": {"pc_must_pass": True},
+        "deploy": {"quick": True, **PROBES},
     }
     with faults.block_pod_proxy(cluster, 0, 1, 2):
         messages = {}
         for playbook, variables in playbooks.items():
             failure = cluster.play(playbook, **{"quick": False, **variables}).failure()
-            print(f"{playbook}: {failure['reason']}: {failure['msg']}", flush=True)
+            print(f"{playbook}: {failure.get('reason') or failure}: {failure['msg']}", flush=True)
             messages[playbook] = failure["msg"]
         assert not [
             playbook
