@@ -35,6 +35,9 @@ LOG_TAIL_LINES = 5
 REPORT_STUCK_AFTER_SECONDS = 10.0  # after this long, the reason why a pod is not running is logged
 # Reason codes for rejected access keys and for a wrong repository password.
 CREDENTIAL_ERROR_CODES = ("repository_forbidden", "repository_password")
+# The kubelet sends this text, with status 200, in place of the log of a container that it has removed.
+KUBELET_LOG_ERROR = "unable to retrieve container logs"
+LOG_LOST_REASON = "the pod was deleted before its output was read"
 
 
 class JobResult(t.NamedTuple):
@@ -98,6 +101,8 @@ class JobRunner:
             if final_status.kill_reason.startswith(START_FAILURE_REASONS):
                 raise _build_stuck_pod_error(task, final_status.kill_reason)
             log = self.waiter.retry(lambda: self._read_pod_log(final_status.pod_name, task.program))
+            if final_status.exit_code == 0 and self._is_log_lost(task, final_status.pod_name, log):
+                final_status = final_status._replace(exit_code=None, kill_reason=LOG_LOST_REASON)
         finally:
             with contextlib.suppress(PcError):
                 self.kube.delete({**job, "kind": "Job"})
@@ -401,6 +406,18 @@ class JobRunner:
                 events = list_object_events(self.kube, self.mover.namespace, uid)
                 return f"PVC {pvc_name} is not bound: {format_relevant_event(events, uid)}"
         return ""
+
+    def _is_log_lost(self, task: DataMoverTask, pod_name: str, log: str) -> bool:
+        """Return whether a pod was deleted before its log was read.
+
+        The log is the program's result, so a lost log must not be mistaken for empty output.
+        """
+        if log.startswith(KUBELET_LOG_ERROR):
+            return True
+        if log:
+            return False
+        pods = self.waiter.retry(lambda: self._list_job_pods(task.name))
+        return all(names.is_terminating(pod) for pod in pods.items if pod["metadata"]["name"] == pod_name)
 
     def _read_pod_log(self, pod_name: str, program: str, tail_lines: int = 0) -> str:
         if not pod_name:

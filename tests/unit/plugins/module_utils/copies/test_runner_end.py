@@ -85,6 +85,26 @@ def test_a_mover_ends_with_its_program(code: int, sidecar: bool) -> None:
     assert api.deleted == ["Job"] and api.asked == {"rclone"}
 
 
+@pytest.mark.parametrize(
+    ("log", "is_pod_deleted", "exit_code"),
+    [
+        ("", False, 0),
+        ("[]", True, 0),
+        ("", True, None),
+        ("unable to retrieve container logs for containerd://1f", False, None),
+    ],
+)
+def test_a_log_that_was_deleted_with_its_pod_is_not_empty_output(log, is_pod_deleted, exit_code) -> None:
+    class DeletingApi(Api):
+        def read_pod_log(self, *_given: t.Any) -> str:
+            if is_pod_deleted:
+                self.list_objects = lambda *_given: ObjectList([], "2")
+            return log
+
+    result = run(DeletingApi(0, sidecar=False))
+    assert (result.exit_code, bool(result.kill_reason)) == (exit_code, exit_code is None)
+
+
 def test_a_program_that_was_killed_is_repeated_although_a_sidecar_keeps_its_pod() -> None:
     api = Api(None, 137, None, 0, sidecar=True)
     assert run(api).exit_code == 0
