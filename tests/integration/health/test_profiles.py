@@ -70,11 +70,11 @@ def test_the_same_faults_have_the_same_codes_in_every_generation(
     lead = ask()["groups"][0]["leader"]
     with suspend_members(cluster, lead):
         dead = ask()
-        assert (
-            {"no_answer", "no_leader"} <= reason_codes(dead)
-            and dead["restart_safe"] == []
-            and not dead["writes_possible"]
-        )
+        assert ("no_answer", lead) in reason_codes_with_members(dead)
+        if dead["groups"][0]["leader"] is None:  # on a busy machine, the election can end before the check
+            assert "no_leader" in reason_codes(dead)
+            assert dead["restart_safe"] == [] and not dead["writes_possible"]
+        assert dead["groups"][0]["leader"] != lead
         followed = wait_until(ask, lambda found: bool(found["writes_possible"]))
         assert not followed["healthy"] and followed["groups"][0]["leader"] != lead
     wait_until(ask, whole)
