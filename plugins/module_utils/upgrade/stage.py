@@ -23,6 +23,7 @@ from ..errors import Refused
 from ..k8s.client import Kube, check_configmaps_and_secrets_exist
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.pod_references import find_configmap_and_secret_references
+from ..k8s.statefulset_patch import patch_unless_edited
 from ..server import versions
 from ..server.profiles import Profile
 from ..volumes.pvc_record import can_problems_clear_by_themselves
@@ -88,8 +89,7 @@ def dry_run_pod_template_patch(
             options.rollback_revision,
         )
 
-    meta = statefulset["metadata"]
-    patched = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], build_patch(""), dry_run=True)
+    patched = patch_unless_edited(kube, statefulset, build_patch(""), dry_run=True)
     digest = views.hash_pod_template(patched["spec"]["template"])
     return StagedTemplate(statefulset, patched, build_patch(digest))
 
@@ -312,5 +312,4 @@ def apply_config_maps(
 
 def write_pod_template(kube: Kube, staged: StagedTemplate) -> Object:
     """Patch the StatefulSet with the staged pod template, and return the updated StatefulSet."""
-    meta = staged.statefulset["metadata"]
-    return kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], staged.patch)
+    return patch_unless_edited(kube, staged.statefulset, staged.patch)
