@@ -25,6 +25,7 @@ from . import jobs, mover_output
 from .jobs import BACKOFF_LIMIT, DataMoverConfig, DataMoverTask
 from .pending_pods import (
     FAILED_CREATE_REASON,
+    RUNTIME_TIMEOUT_TEXTS,
     choose_pending_timeout,
     explain_pending_pod,
     find_hint_for_error,
@@ -325,9 +326,10 @@ class JobRunner:
         has_failed_permanently = (
             exit_code in jobs.FATAL_EXIT_CODES or mover_output.is_permanent_failure(failure)
         ) and not is_evicted
-        is_final = has_exited and (
-            has_failed_permanently or kill_reason.startswith((OOM_KILLED, *START_FAILURE_REASONS))
+        cannot_run = kill_reason.startswith((OOM_KILLED, *START_FAILURE_REASONS)) and not any(
+            text in kill_reason for text in RUNTIME_TIMEOUT_TEXTS
         )
+        is_final = has_exited and (has_failed_permanently or cannot_run)
         if "Failed" in job_conditions or is_final:
             return JobStatus(pod_name, pods.resource_version, True, exit_code, kill_reason=kill_reason)
 

@@ -22,12 +22,15 @@ BACKOFF_TIMEOUT_SECONDS = 60.0
 FAILED_CREATE_REASON = "FailedCreate"
 POD_REJECTED_PATTERN = re.compile(r"forbidden: |denied|is invalid")
 TRANSIENT_REJECTION_PATTERN = re.compile(r"exceeded quota|error looking up service account")
+# With these errors, a busy node's container runtime has given up on a start. A new pod may start.
+RUNTIME_TIMEOUT_TEXTS = ("task: context canceled", "task: context deadline exceeded")
 # Maps a fragment of an error message to a hint. The first match wins.
 HINT_BY_ERROR_TEXT = {
     "must specify": "Set requests and limits for the restic and rclone pods in ``pc_mover_resources``.",
     "usage per Container": "Set ``pc_mover_resources`` to values that the namespace's LimitRange allows.",
     "is suspended": "Set kueue.x-k8s.io/queue-name in ``pc_labels`` to the namespace's Kueue queue.",
     "pod_image": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that the nodes can pull.",
+    **dict.fromkeys(RUNTIME_TIMEOUT_TEXTS, "Check the load and the container runtime of the pod's node."),
     "StartError": "Set ``pc_restic_image`` and ``pc_rclone_image`` to images that contain restic and rclone.",
     "OOMKilled": "Raise the memory limit of the restic and rclone pods in ``pc_mover_resources``.",
     "certificate is valid for": (

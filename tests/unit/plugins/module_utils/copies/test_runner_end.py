@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.j
     JobResult,
     JobRunner,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
@@ -103,6 +103,30 @@ def test_a_log_that_was_deleted_with_its_pod_is_not_empty_output(log, is_pod_del
 
     result = run(DeletingApi(0, sidecar=False))
     assert (result.exit_code, bool(result.kill_reason)) == (exit_code, exit_code is None)
+
+
+class FirstPodDoesNotStart(Api):
+    def __init__(self, message: str) -> None:
+        super().__init__(128, 0, sidecar=False)
+        self.message = message
+
+    def list_objects(self, *given: t.Any) -> ObjectList:
+        pods = super().list_objects(*given)
+        if self.ends[0]:
+            terminated = pods.items[0]["status"]["containerStatuses"][0]["state"]["terminated"]
+            terminated |= {"reason": "StartError", "message": self.message}
+        return pods
+
+    def wait_for_change(self, *_given: t.Any) -> None:
+        del self.ends[0]
+
+
+def test_only_a_start_that_the_container_runtime_abandoned_is_retried() -> None:
+    prefix = "failed to create containerd task: failed to create shim task: "
+    assert run(FirstPodDoesNotStart(f"{prefix}context canceled: unknown")).exit_code == 0
+    with pytest.raises(Refused) as refusal:
+        run(FirstPodDoesNotStart(f'{prefix}exec: "rclone": executable file not found in $PATH'))
+    assert refusal.value.reason == "mover_stuck" and "pc_rclone_image" in refusal.value.hint
 
 
 def test_a_program_that_was_killed_is_repeated_although_a_sidecar_keeps_its_pod() -> None:
