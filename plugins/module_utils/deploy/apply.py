@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
+from functools import partial
 
 from ..aliases import Object, Options
 from ..cluster import members as cluster_members
@@ -18,6 +19,7 @@ from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import list_api_server_cidrs, read_cluster_domain
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
+from ..k8s.preconditions import write_unless_edited
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
 from ..volumes.model import EBS_PROVISIONERS
@@ -317,18 +319,17 @@ def keep_pod_template_if_options_unchanged(
 
 
 def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
-    """Write the objects that differ. Each update carries the resourceVersion that the plan was based on."""
+    """Write the objects that differ. An update fails if its object was edited after the plan was made."""
     for change in changes:
         if change.action == "unchanged":
             continue
         obj = change.desired
         if obj["kind"] == "Secret":
             kube.create(obj)
-            continue
-        if change.current is not None:
-            version = change.current["metadata"]["resourceVersion"]
-            obj = {**obj, "metadata": {**obj["metadata"], "resourceVersion": version}}
-        kube.apply(obj, force=force)
+        elif change.current is None:
+            kube.apply(obj, force=force)
+        else:
+            write_unless_edited(kube, change.current, obj, partial(kube.apply, force=force))
 
 
 def plan_pvc_finalizer_changes(

@@ -20,7 +20,7 @@ from ..cluster.names import (
 from ..errors import Refused, end_sentence
 from ..k8s import rest
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
-from ..k8s.objects import get_desired_ordinals
+from ..k8s.objects import get_desired_ordinals, strip_server_fields
 from ..k8s.quantities import parse_quantity
 from ..nodes import spread
 from ..server import versions
@@ -34,14 +34,6 @@ from .leftover_volumes import LeftoverVolume
 from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
 
-_SERVER_MANAGED_METADATA = (
-    "managedFields",
-    "resourceVersion",
-    "generation",
-    "uid",
-    "creationTimestamp",
-    "selfLink",
-)
 NO_ACTIVE_CONFIGS = ActiveConfigs()
 
 
@@ -109,17 +101,6 @@ class ObjectChange:
             if strip_server_fields(self.current) == strip_server_fields(self.dry_run_result)
             else "change"
         )
-
-
-def strip_server_fields(obj: Object | None) -> Object:
-    """Return the object without its status and server-managed metadata; empty for None."""
-    if obj is None:
-        return {}
-    meta = {
-        key: value for key, value in obj.get("metadata", {}).items() if key not in _SERVER_MANAGED_METADATA
-    }
-    other_fields = {key: value for key, value in obj.items() if key not in ("status", "metadata")}
-    return {**other_fields, "metadata": meta}
 
 
 def choose_provisioner(requested: str, facts: DeployFacts) -> str:

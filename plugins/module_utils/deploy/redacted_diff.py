@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..k8s.objects import strip_server_fields
 from ..redact import REDACTED, Redactor
-from .plan import strip_server_fields
 
 REDACTED_CHANGED_VALUE = f"{REDACTED} (changed)"
 HIDDEN_VALUE = "..."

@@ -6,6 +6,26 @@ from __future__ import annotations
 
 from ..aliases import Object
 
+_SERVER_MANAGED_METADATA = (
+    "managedFields",
+    "resourceVersion",
+    "generation",
+    "uid",
+    "creationTimestamp",
+    "selfLink",
+)
+
+
+def strip_server_fields(obj: Object | None) -> Object:
+    """Return the object without its status and server-managed metadata; empty for None."""
+    if obj is None:
+        return {}
+    meta = {
+        key: value for key, value in obj.get("metadata", {}).items() if key not in _SERVER_MANAGED_METADATA
+    }
+    other_fields = {key: value for key, value in obj.items() if key not in ("status", "metadata")}
+    return {**other_fields, "metadata": meta}
+
 
 def get_desired_ordinals(statefulset: Object) -> range:
     """Return the pod ordinals that a StatefulSet's spec requests."""

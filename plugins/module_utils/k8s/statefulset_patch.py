@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from ..aliases import Object
-from ..errors import Conflict, Refused, retry_on_conflict
+from ..errors import Refused
 from .client import Kube
+from .preconditions import write_unless_edited
 
 
 def patch_without_restart(kube: Kube, statefulset: Object, patch: Object) -> Object:
@@ -36,27 +39,8 @@ def patch_without_restart(kube: Kube, statefulset: Object, patch: Object) -> Obj
 def patch_unless_edited(kube: Kube, statefulset: Object, patch: Object, dry_run: bool = False) -> Object:
     """Patch a StatefulSet that may have been read a while ago, and return the result.
 
-    The resourceVersion in the patch also expires whenever a pod's readiness changes, which happens all the
-    time while members start or crash. Such a change does not stop the patch.
-
-    :raises Conflict: the StatefulSet's spec, labels, annotations or current revision have changed.
+    :raises Conflict: the StatefulSet's spec, metadata or current revision has changed.
     """
     name, namespace = statefulset["metadata"]["name"], statefulset["metadata"]["namespace"]
-
-    def patch_current_version() -> Object:
-        current = kube.get("StatefulSet", name, namespace)
-        metadata = dict(patch["metadata"])
-        if current and _get_edited_state(current) == _get_edited_state(statefulset):
-            metadata["resourceVersion"] = current["metadata"]["resourceVersion"]
-        return kube.merge_patch("StatefulSet", namespace, name, {**patch, "metadata": metadata}, dry_run)
-
-    try:
-        return kube.merge_patch("StatefulSet", namespace, name, patch, dry_run)
-    except Conflict:
-        return retry_on_conflict(patch_current_version)
-
-
-def _get_edited_state(statefulset: Object) -> list[object]:
-    """Return what a decision about the StatefulSet can depend on. The generation stands for the spec."""
-    fields = ("uid", "generation", "labels", "annotations", "deletionTimestamp")
-    return [*map(statefulset["metadata"].get, fields), statefulset.get("status", {}).get("currentRevision")]
+    write = partial(kube.merge_patch, "StatefulSet", namespace, name, dry_run=dry_run)
+    return write_unless_edited(kube, statefulset, patch, write)
