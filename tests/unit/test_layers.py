@@ -86,6 +86,7 @@ IO_FILES = {
     "k8s.connections",
     "k8s.credentials",
     "k8s.lookups",
+    "k8s.preconditions",
     "k8s.statefulset_patch",
     "k8s.snapshots",
     "k8s.transport",
