@@ -81,7 +81,7 @@ def test_a_module_documents_exactly_its_options(module: str) -> None:
     said = yaml.safe_load(found.DOCUMENTATION)
     fragments = []
     for reference in said["extends_documentation_fragment"]:
-        name, _, section = reference.removeprefix("robustmq.placement_center.").partition(".")
+        name, _dot, section = reference.removeprefix("robustmq.placement_center.").partition(".")
         if name in FRAGMENTS:
             text = getattr(FRAGMENTS[name].ModuleDocFragment, section.upper() or "DOCUMENTATION")
             fragments.append(yaml.safe_load(text))

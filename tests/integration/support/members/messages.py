@@ -97,7 +97,7 @@ class _BincodeReader:
         return value.decode()
 
     def read_list(self, read: t.Callable[[], T]) -> list[T]:
-        return [read() for _ in range(self.read_int())]
+        return [read() for _item in range(self.read_int())]
 
 
 @dataclass(frozen=True)
@@ -152,7 +152,7 @@ class Messages:
         names = [f"topic-{replicas}-{number}" for number in range(topics)]
         _retry(lambda: self._create_shards(names, replicas))
         for topic in [RETAINED_TOPIC, *names]:
-            batch = [uuid.uuid4().hex for _ in range(per_topic)]
+            batch = [uuid.uuid4().hex for _message in range(per_topic)]
             shard = _retry(partial(self._write, topic, batch))
             self.acknowledged.setdefault((topic, shard), []).extend(batch)
         _retry(self._check_replicated)
@@ -219,10 +219,10 @@ class Messages:
             fields = _BincodeReader(record)
             _roles, _listeners = (
                 fields.read_list(fields.read_string),
-                [fields.read_string() for _ in range(11)],
+                [fields.read_string() for _field in range(11)],
             )
             node = fields.read_int()
-            _ip, _grpc, _http, addresses[node] = (fields.read_string() for _ in range(4))
+            _ip, _grpc, _http, addresses[node] = (fields.read_string() for _field in range(4))
         return addresses
 
     def _call_engine(self, node: int, method: str, message: bytes) -> Fields:

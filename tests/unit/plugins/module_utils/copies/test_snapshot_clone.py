@@ -26,13 +26,13 @@ class Copier(VolumeCopier):
 
     ends: t.ClassVar[list[t.Any]] = []
 
-    def prepare_source_member(self, source: t.Any, look: t.Any, note: t.Any) -> None:
+    def prepare_source_member(self, source: t.Any, state: t.Any, record: t.Any) -> None:
         """The member has stopped, and the source has everything."""
 
-    def delete_temporary_objects(self, keep: str = "") -> None:
+    def delete_temporary_objects(self, kept_pvc_name: str = "") -> None:
         """Nothing is left."""
 
-    def _clone_and_verify(self, name: str, source: t.Any, look: t.Any, node: str) -> ClonedVolume:
+    def _clone_and_verify(self, name: str, source: t.Any, state: t.Any, node: str) -> ClonedVolume:
         ended = self.ends.pop(0)
         if isinstance(ended, str):
             raise Refused(ended, "it is none")

@@ -88,12 +88,12 @@ class Script(Operation[Seen]):
     poll_interval_seconds = 0.0
     options = Patient()
 
-    def observe(self, before: Iteration[Seen] | None) -> Seen:
-        if before is not None and self.silent > 0:
+    def observe(self, previous: Iteration[Seen] | None) -> Seen:
+        if previous is not None and self.silent > 0:
             self.silent -= 1
             raise Unreachable("away")
-        last = before.state if before else Seen(0, 0)
-        wrote = before.did_write if before else False
+        last = previous.state if previous else Seen(0, 0)
+        wrote = previous.did_write if previous else False
         self.seen.append(Seen(last.passes + 1, last.writes + wrote, last.back))
         return self.seen[-1]
 
@@ -109,9 +109,9 @@ class Script(Operation[Seen]):
             raise action.failure
         return True
 
-    def wait_for_next_iteration(self, done: Iteration[Seen]) -> Iteration[Seen]:
-        self.idled.append(done.did_write)
-        return done
+    def wait_for_next_iteration(self, iteration: Iteration[Seen]) -> Iteration[Seen]:
+        self.idled.append(iteration.did_write)
+        return iteration
 
     def start_rollback(self, state: Seen, failure: PcError) -> Seen | None:
         if not self.undo:

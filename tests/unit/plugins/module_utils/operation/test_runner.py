@@ -81,7 +81,7 @@ class ScriptedOperation(Operation):
     def __init__(self, actions):
         self.actions = iter(actions)
 
-    def observe(self, before):
+    def observe(self, previous):
         return SimpleNamespace(at=2.0)
 
     def decide(self, state):
@@ -95,8 +95,8 @@ class ScriptedOperation(Operation):
             raise action
         return True
 
-    def wait_for_next_iteration(self, done):
-        return done
+    def wait_for_next_iteration(self, iteration):
+        return iteration
 
 
 class Scripted(Procedure):
@@ -124,7 +124,7 @@ class Scripted(Procedure):
     def clean_up(self):
         self.cleaned_up = True
 
-    def describe_end(self, ended):
+    def describe_end(self, loop_result):
         return Ending("done", "finished")
 
 
