@@ -215,7 +215,7 @@ def test_what_has_taken_hours_is_not_lost_for_a_silence_after_it(monkeypatch: py
 
 def test_a_first_observation_that_fails_is_a_failure() -> None:
     class Away(Script):
-        def observe(self, before: Iteration[Seen] | None) -> Seen:
+        def observe(self, previous: Iteration[Seen] | None) -> Seen:
             raise Unreachable("away")
 
     with pytest.raises(Unreachable):
