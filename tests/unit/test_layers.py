@@ -100,6 +100,7 @@ IO_FILES = {
     "k8s.openshift",
     "k8s.pod_routes",
     "k8s.port_forward",
+    "k8s.preconditions",
     "k8s.statefulset_patch",
     "k8s.snapshots",
     "k8s.pvc_deletion",
