@@ -157,7 +157,7 @@ OVERRULED: list[tuple[Map, dict[str, str], str]] = [
 ]
 
 
-@pytest.mark.parametrize("options, env, server", OVERRULED)
+@pytest.mark.parametrize("options, env, server", OVERRULED, ids=range(len(OVERRULED)))
 def test_another_cluster_is_never_taken_for_the_one_that_was_named(
     options: Map, env: dict[str, str], server: str
 ) -> None:
@@ -263,7 +263,7 @@ CALLS: list[tuple[Map, dict[str, str], str]] = [
 ]
 
 
-@pytest.mark.parametrize("options, env, words", CALLS)
+@pytest.mark.parametrize("options, env, words", CALLS, ids=range(len(CALLS)))
 def test_how_a_person_calls_kubectl_for_the_same_cluster(
     options: Map, env: dict[str, str], words: str
 ) -> None:
