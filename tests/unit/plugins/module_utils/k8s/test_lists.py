@@ -79,7 +79,9 @@ def sends(status: int, body: bytes, headers: dict[str, str]) -> Answer:
     return answer
 
 
-@pytest.mark.parametrize("body", [b"not gzip", gzip.compress(b'{"items": [1, 2, 3]}')[:20]])
+@pytest.mark.parametrize(
+    "body", [b"not gzip", gzip.compress(b'{"items": [1, 2, 3]}')[:20]], ids=["not gzip", "cut short"]
+)
 def test_a_damaged_compressed_response_is_an_error(body: bytes) -> None:
     with answering(sends(200, body, {"Content-Encoding": "gzip"})) as kube, pytest.raises(Unreachable):
         kube.list_objects("Pod", "n")
