@@ -204,7 +204,7 @@ job_templates:
           - {<<: *number, variable: pc_replicas, question_name: Members, question_description: "Empty is as it is, or 3.", min: 1, max: 7, default: ""}
           - {<<: *text, variable: pc_storage_class, question_name: StorageClass, question_description: "", default: ssd}
           - {<<: *yes, variable: pc_storage_class_managed, question_name: Make the StorageClass, question_description: Not where one is used that exists.}
-          - {<<: *text, variable: pc_storage_size, question_name: Size of each volume, question_description: "", default: 20Gi}
+          - {<<: *text, variable: pc_storage_size, question_name: Size of each volume, question_description: "Empty keeps the size; a new cluster gets 20Gi."}
           - {<<: *choice, variable: pc_probes, question_name: Probes, question_description: "", default: tuned, choices: [tcp, basic, tuned, update]}
           - <<: *no
             variable: pc_guard_claims

@@ -36,7 +36,9 @@ def stats(found: list[Task]) -> list[Task]:
 @pytest.mark.parametrize("role", ROLES)
 def test_a_role_leaves_one_artifact_also_when_it_fails(role: str) -> None:
     files = {path.stem: tasks(path) for path in (ROOT / f"roles/{role}/tasks").glob("*.yml")}
-    (whole,) = files["main"]
+    *before, whole = files["main"]
+    # This check completes Ansible's validation of the role's arguments, which also leaves no artifact.
+    assert all(task.get("robustmq.placement_center.pc_variables") == {"role": role} for task in before)
     (left,) = [task for found in files.values() for task in stats(found)]
     assert left in whole["always"], "only what is below always runs whatever happened"
     said = left["ansible.builtin.set_stats"]
@@ -93,7 +95,7 @@ REGISTERS = {
 def test_an_artifact_is_made_of_what_the_role_itself_has_run(role: str) -> None:
     whole = tasks(ROOT / f"roles/{role}/tasks/main.yml")
     (left,) = stats(whole)
-    used = [left["ansible.builtin.set_stats"], left.get("vars"), whole[0].get("vars")]
+    used = [left["ansible.builtin.set_stats"], left.get("vars"), whole[-1].get("vars")]
     words = set(re.findall(r"\b[a-z]+(?:_[a-z]+)+\b", str(used)))
     others = {f"{other}_" for other in ROLES if other != role} - {f"{role}_"}
     foreign = {word for word in words if word.startswith(tuple(others)) and not word.startswith(f"{role}_")}

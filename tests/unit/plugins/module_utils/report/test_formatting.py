@@ -108,10 +108,9 @@ def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
 
 
 def test_advice_is_plain_text() -> None:
-    assert (
-        formatting.get_hint_for_reason_code("pod_crashing") == RULES["pod_crashing"].hint
-        and formatting.get_hint_for_reason_code("unheard_of") == ""
-    )
+    hint = RULES["pod_crashing"].hint
+    assert "``" in hint and formatting.get_hint_for_reason_code("pod_crashing") == hint.replace("`", "")
+    assert formatting.get_hint_for_reason_code("unheard_of") == ""
     assert "`" not in formatting.get_hint_for_reason_code("claim_lost")
 
 
