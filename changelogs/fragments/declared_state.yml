@@ -17,7 +17,7 @@ bugfixes:
   - >-
     deploy - a label, annotation, environment variable, scheduling setting or other optional field that a later ``deploy`` or an ``upgrade`` added is
     removed by a ``deploy`` without it. Fields that earlier releases left behind are reported, and go with the next change to the pod template.
-  - deploy - ``pc_network_policy=false`` deletes the NetworkPolicy of an earlier deployment, and ``statefulset_disruption_budget=false`` its PodDisruptionBudget.
+  - deploy - ``pc_network_policy=false`` deletes the NetworkPolicy of an earlier run, and ``statefulset_disruption_budget=false`` its PodDisruptionBudget.
   - deploy - ``pc_labels`` and ``pc_annotations`` no longer go onto the StorageClass, which clusters share. The next ``deploy`` removes those that did.
   - >-
     deploy - ``pc_allow_downgrade``, ``pc_allow_unknown_version``, ``pc_bring_image``, ``pc_image_timeout`` and ``pc_max_lag`` apply when it stages a

@@ -80,7 +80,7 @@ class StorageSpeed:
         """Return the StorageClass and, for a snapshot, the VolumeSnapshotClass that a copy uses."""
         pvc = t.cast(Pvc, self.source.pvc)
         if self.copies_files:
-            return pvc.storage_class
+            return pvc.storage_class or ""
         return f"{pvc.storage_class}/{self.copier.find_snapshot_class(pvc)}"
 
     def _adjust_for_target(self, timings: CopyTimings) -> CopyTimings:

@@ -146,7 +146,7 @@ class _Server(ThreadingHTTPServer):
         kubernetes.config.load_kube_config(client_configuration=config)
         self.upstream = urllib.parse.urlsplit(config.host)
         self.tls = ssl.create_default_context(cafile=config.ssl_ca_cert)
-        self.tls.load_cert_chain(config.cert_file, config.key_file)
+        self.tls.load_cert_chain(str(config.cert_file), config.key_file)
 
     def connect(self) -> http.client.HTTPSConnection:
         """Return a connection to the real API server, with the administrator's client certificate."""
