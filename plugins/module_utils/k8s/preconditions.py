@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write an object on the condition that nobody has edited it since it was read."""
+"""Update a Kubernetes object only if its spec, data and metadata are unchanged since it was read."""
 
 from __future__ import annotations
 
