@@ -1,0 +1,75 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An enforced NetworkPolicy, while the API server's traffic is translated or its address changes."""
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+
+from testbed.settings import PAUSE_IMAGE
+from testbed.switches import api_server
+from tests.integration.support.access.operator_account import Operator
+from tests.integration.support.cluster import NAME, Cluster, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.call_health import probe_health
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, read_pod_uid
+
+from .support import can_connect, run_successfully
+
+ROLES_WITHOUT_PORT_FORWARD = ("observe", "deploy", "api-server", "backup")
+NETWORK_CODES = {"proxy_blocked", "policy_stale"}
+
+
+@pytest.fixture(autouse=True)
+def original_address(nodes: None) -> t.Iterator[None]:
+    with api_server.reset_afterwards():
+        yield
+
+
+def read_network_codes(cluster: Cluster, **options: t.Any) -> tuple[set[str], set[str]]:
+    """Return the codes about the NetworkPolicy in a health check's problems and in its warnings."""
+    health = probe_health(cluster.namespace, min_free_percent=0, **options)
+    problems, warnings = ({entry["code"] for entry in health[key]} for key in ("reasons", "concerns"))
+    return problems & NETWORK_CODES, warnings & NETWORK_CODES
+
+
+def test_on_an_overlay_network_the_policy_admits_the_api_server_and_no_other_pod(
+    cluster: Cluster, operator: t.Callable[..., Operator]
+) -> None:
+    kubeconfig = cluster.env["K8S_AUTH_KUBECONFIG"] = operator(*ROLES_WITHOUT_PORT_FORWARD).kubeconfig
+    api_server.translate(is_announced=False)
+    failure = cluster.play("deploy").failure()
+    print(failure["msg"])
+    assert failure["reason"] == "proxy_blocked" and f"NetworkPolicy {NAME}" in failure["msg"]
+
+    api_server.translate()
+    deploy_cluster(cluster)
+    assert read_network_codes(cluster, kubeconfig=kubeconfig) == (set(), set())
+    assert create_backup(cluster)["level"] == 2, "the policy of the copy blocks the API server"
+
+    kubectl("run", "stranger", f"--image={PAUSE_IMAGE}", "-n", cluster.namespace)
+    kubectl("wait", "pod", "stranger", "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
+    assert not can_connect(cluster, "stranger", cluster.get("pod", f"{NAME}-0")["status"]["podIP"], 1228)
+
+
+def test_after_the_api_server_has_moved_port_forwards_work_and_deploy_renews_the_policy(
+    cluster: Cluster, operator: t.Callable[..., Operator]
+) -> None:
+    kubeconfig = operator(*ROLES_WITHOUT_PORT_FORWARD).kubeconfig
+    deploy_cluster(cluster)
+    api_server.move()
+    wait_until(lambda: read_network_codes(cluster, kubeconfig=kubeconfig), ({"policy_stale"}, set()).__eq__)
+
+    assert read_network_codes(cluster) == (set(), {"policy_stale"})
+    first_uid = read_pod_uid(cluster, 1)
+    run_successfully(cluster, "restart", pc_ordinal=1)
+    uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
+    assert first_uid not in uids
+
+    cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
+    deploy_cluster(cluster)
+    assert read_network_codes(cluster, kubeconfig=kubeconfig) == (set(), set())
+    assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == uids
