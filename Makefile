@@ -11,7 +11,7 @@ TESTBED := $(PYTHON) -m testbed
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all lint unit sanity package docs reference matrix testbed-checks up down integration molecule nodes kubernetes bench chaos real env pins clean
+.PHONY: help demo test test-all lint unit sanity package docs reference matrix testbed-checks up down integration molecule nodes kubernetes bench bench-drain chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -70,6 +70,10 @@ kubernetes:  ## Test the main operations on older Kubernetes versions; needs mic
 
 bench: up  ## Measure the time and memory that the collection's operations need
 	@$(INSIDE) python -m tools.bench
+
+bench-drain:  ## Compare the drain playbook with kubectl drain on four nodes; MOVE_SECONDS=N sets the storage's speed
+	@$(TESTBED) up --nodes 4
+	@$(INSIDE) python -m tools.bench.drain
 
 chaos: up  ## Test with damaged input, then inject random faults and check that the cluster recovers and loses no write
 	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k damaged_documents tests/unit/plugins/module_utils/test_untrusted.py

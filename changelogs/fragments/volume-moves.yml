@@ -8,6 +8,7 @@ minor_changes:
     ``pc_stable_seconds`` is set. ``pc_restart`` has the new option ``final_stable_seconds``.
 bugfixes:
   - drain, upgrade, restart - the write rate check allowed for a restart in place although the volume had to move, so a member could lose records.
+    A member that need not move is now kept on its node.
   - drain, upgrade, restart - the write rate is checked for all members before the first one stops, and includes the write probe's own writes.
     A slow volume move no longer counts three times.
   - drain - ``pc_pause_writes`` now pauses writes for the whole move.

@@ -220,6 +220,8 @@ class RollingUpdate(Operation[UpgradeState]):
                     self.move_control, action, action.companion, state.observation, sts
                 )
                 return True
+            if self.move_control and action.anchored_ordinals:
+                self.move_control.keep_on_nodes(state.observation, action.anchored_ordinals)
         if isinstance(action, ReplacePod) and action.companion:
             self._restart_two_members_to_pause_writes(action, action.companion, state.observation, sts)
             return True

@@ -97,6 +97,7 @@ class ReplacePod:
     reason: str
     uid: str = ""
     companion: SecondPodToRestart | None = None
+    anchored_ordinals: tuple[int, ...] = ()  # restarted members that the scheduler should not move
 
 
 @dataclass(frozen=True)
@@ -401,16 +402,21 @@ def _replace_pod_if_safe(
 
     partition = members.get_zero_based_ordinal(member, sts)
     explanation = "all safety checks passed"
+    anchored_ordinals: tuple[int, ...] = ()
     if options.member_downtime.max_seconds and members.is_serving(member):
         precaution = check_write_rate_allows_restarts(
             state, options, _list_pending_members(state, options, sts, member)
         )
+        anchored_ordinals = _select_members_to_anchor(state, options, member.ordinal)
         if isinstance(precaution, SecondPodToRestart) and member.pod:
             explanation = (
                 f"{explanation}; member {precaution.ordinal} is restarted too, to pause writes so that"
                 " neither member falls behind"
             )
-            return ReplacePod(member.ordinal, partition, explanation, member.pod.uid, precaution)
+            anchored_ordinals += _select_members_to_anchor(state, options, precaution.ordinal)
+            return ReplacePod(
+                member.ordinal, partition, explanation, member.pod.uid, precaution, anchored_ordinals
+            )
         # This wait needs a timeout: with bursts of writes, the rate is never low and never persistently high.
         if isinstance(precaution, Wait):
             return _wait_or_time_out(state, options, *precaution.reasons)
@@ -418,12 +424,12 @@ def _replace_pod_if_safe(
             return precaution
 
     if not members.can_update_in_any_order(sts) and not members.is_at_or_above_partition(member.ordinal, sts):
-        return ReplacePod(member.ordinal, partition, explanation)
+        return ReplacePod(member.ordinal, partition, explanation, anchored_ordinals=anchored_ordinals)
 
     if not members.is_serving(member):
         explanation = "the pod is broken, and the StatefulSet controller does not replace broken pods"
     uid = member.pod.uid if member.pod else ""
-    return ReplacePod(member.ordinal, partition, explanation, uid)
+    return ReplacePod(member.ordinal, partition, explanation, uid, anchored_ordinals=anchored_ordinals)
 
 
 def check_write_rate_allows_restarts(
@@ -456,6 +462,13 @@ def _list_pending_members(
         updated_count = len(state.observation.members) - len(outdated)
         later = later[: max(0, options.max_updated_members - updated_count - 1)]
     return [next_member, *later]
+
+
+def _select_members_to_anchor(state: UpgradeState, options: UpgradeOptions, ordinal: int) -> tuple[int, ...]:
+    """Return the ordinal if the member is expected to keep its node, but the scheduler could move it."""
+    changes = options.node_changes
+    can_stay = ordinal in changes.movable_ordinals and not changes.will_move(ordinal, state.observation)
+    return (ordinal,) if can_stay else ()
 
 
 def _build_not_caught_up_reason(ordinal: int) -> Reason:

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pauses writes while a member moves to another node.
+"""Controls where and when restarted members start: keeps them on their nodes, or pauses writes for a move.
 
-A second member stops until the moved member's volume has arrived. An anchor pod keeps the second member's
-volume mounted meanwhile, so that this member is back within seconds.
+To pause writes while a member moves, a second member stops until the moved member's volume has arrived. An
+anchor pod keeps the second member's volume mounted meanwhile, so that this member is back within seconds.
 """
 
 from __future__ import annotations
@@ -37,6 +37,30 @@ class MoveControl:
         self._run = run
         self._ctx = run.ctx
         self._kube = run.kube
+
+    def keep_on_nodes(self, observation: Observation, ordinals: t.Iterable[int]) -> None:
+        """Make the scheduler prefer these members' current nodes for their next pods.
+
+        :raises Refused: the API server rejects the anchor pod.
+        """
+        self.delete_helper_pods()
+        statefulset = self._read_statefulset()
+        for ordinal in ordinals:
+            pod = _require_pod(observation, ordinal)
+            settings = HelperPod(pod.node, pod.image, ANCHOR_SECONDS)
+            try:
+                self._kube.create(
+                    move_pods.build_anchor_pod(statefulset, self._ctx.profile, settings, ordinal)
+                )
+            except Forbidden as error:
+                self._run.log(f"warning: Member {ordinal} may restart on another node: {error}")
+            except InvalidObject as error:
+                raise Refused(
+                    "pod_cannot_be_created",
+                    f"Cannot create the helper pod that keeps member {ordinal} on node {pod.node}: {error}",
+                    "Allow one more small pod in the namespace. On another node, the member might be down for"
+                    " too long to catch up from the raft log.",
+                ) from error
 
     def prepare_pause(self, observation: Observation, moving: int, stopped: int, seconds: int) -> None:
         """Anchor the member that is stopped to pause writes, and test the other pods with a dry run.

@@ -55,7 +55,7 @@ class MovePreparation:
         except (Forbidden, Unreachable):  # a member on a cordoned node still counts as moving
             return NO_NODE_CHANGES
 
-        moves = node_changes.predict_node_changes(layout, statefulset["spec"]["template"])
+        moves, movable_ordinals = node_changes.predict_node_changes(layout, statefulset["spec"]["template"])
         serving_ordinals = {member.ordinal for member in outdated if members.is_serving(member)}
         pending_moves = [move for move in moves if move.ordinal in serving_ordinals]
         if pending_moves and may_prepare:
@@ -63,7 +63,7 @@ class MovePreparation:
             costs = self.prepare_moves(statefulset, layout, pending_moves)
         else:
             costs = self._estimate_costs(self._read_stored_move_seconds())
-        return NodeChanges(frozenset(move.ordinal for move in moves), costs)
+        return NodeChanges(frozenset(move.ordinal for move in moves), movable_ordinals, costs)
 
     def prepare_moves(
         self, statefulset: Object, layout: NodeLayout, moves: t.Sequence[MemberMove]

@@ -69,9 +69,10 @@ UNMEASURED_MOVE_COSTS = MoveCosts(
 
 
 class NodeChanges(t.NamedTuple):
-    """The members that get another node when they restart, and what a move costs."""
+    """The members that get another node when they restart, and those that the scheduler is free to move."""
 
     moving_ordinals: frozenset[int] = frozenset()
+    movable_ordinals: frozenset[int] = frozenset()
     costs: MoveCosts = UNMEASURED_MOVE_COSTS
 
     def will_move(self, ordinal: int, observation: Observation) -> bool:
@@ -82,14 +83,14 @@ class NodeChanges(t.NamedTuple):
 NO_NODE_CHANGES = NodeChanges()
 
 
-def predict_node_changes(layout: NodeLayout, template: Object) -> list[MemberMove]:
-    """Return the moves that restarts with this pod template cause.
+def predict_node_changes(layout: NodeLayout, template: Object) -> tuple[list[MemberMove], frozenset[int]]:
+    """Return the moves that restarts with this pod template cause, and the other members that could move.
 
     A member moves if its node would reject its new pod. It also moves if it shares its node with another
     member while a node without a member could take it, because the scheduler spreads the members.
     """
     node_by_ordinal = {ordinal: str(pod["spec"].get("nodeName", "")) for ordinal, pod in layout.pods.items()}
-    moves = []
+    moves, movable_ordinals = [], set()
     for ordinal, node in sorted(node_by_ordinal.items()):
         peer_nodes = [name for other, name in node_by_ordinal.items() if other != ordinal]
         schedulable = scheduling.list_schedulable_nodes(
@@ -103,7 +104,9 @@ def predict_node_changes(layout: NodeLayout, template: Object) -> list[MemberMov
             continue
         if node not in schedulable or (node in peer_nodes and set(destinations) - set(peer_nodes)):
             moves.append(MemberMove(ordinal, node, destinations))
-    return moves
+        else:
+            movable_ordinals.add(ordinal)
+    return moves, frozenset(movable_ordinals)
 
 
 def _predict_new_pod(pod: Object, template: Object) -> Object:

@@ -37,22 +37,22 @@ def place_members(node_names: str, member_nodes: str) -> NodeLayout:
 
 
 @pytest.mark.parametrize(
-    "layout, template_spec, moving",
+    "layout, template_spec, moving, movable",
     [
-        pytest.param(around(), {}, [], id="any node can mount the volumes"),
-        pytest.param(around(volumes=LOCAL_VOLUMES), {}, [], id="local volumes"),
-        pytest.param(place_members("a", "aaa"), {}, [], id="one node"),
-        pytest.param(around("b"), {}, [1], id="a cordoned node"),
-        pytest.param(around(), {"nodeSelector": {HOSTNAME: "a"}}, [1, 2], id="a new nodeSelector"),
-        pytest.param(place_members("abc", "aab"), {}, [0, 1], id="a shared node and a free one"),
-        pytest.param(place_members("ab", "aab"), {}, [], id="a shared node and no free one"),
+        pytest.param(around(), {}, [], {0, 1, 2}, id="any node can mount the volumes"),
+        pytest.param(around(volumes=LOCAL_VOLUMES), {}, [], set(), id="local volumes"),
+        pytest.param(place_members("a", "aaa"), {}, [], set(), id="one node"),
+        pytest.param(around("b"), {}, [1], {0, 2}, id="a cordoned node"),
+        pytest.param(around(), {"nodeSelector": {HOSTNAME: "a"}}, [1, 2], set(), id="a new nodeSelector"),
+        pytest.param(place_members("abc", "aab"), {}, [0, 1], {2}, id="a shared node and a free one"),
+        pytest.param(place_members("ab", "aab"), {}, [], {0, 1, 2}, id="a shared node and no free one"),
     ],
 )
 def test_which_members_change_their_node(
-    layout: NodeLayout, template_spec: Object, moving: list[int]
+    layout: NodeLayout, template_spec: Object, moving: list[int], movable: set[int]
 ) -> None:
-    moves = node_changes.predict_node_changes(layout, {"spec": template_spec})
-    assert [move.ordinal for move in moves] == moving
+    moves, movable_ordinals = node_changes.predict_node_changes(layout, {"spec": template_spec})
+    assert ([move.ordinal for move in moves], movable_ordinals) == (moving, movable)
 
 
 @pytest.mark.parametrize(
@@ -68,6 +68,13 @@ def test_only_an_attached_volume_must_be_detached(spec: Object, needs_detach: bo
     layout = around(volumes={0: {"spec": spec}})
     layout.nodes["a"]["status"] = {"volumesAttached": [{"name": "kubernetes.io/csi/ebs^attached"}]}
     assert node_changes.needs_detach(layout, MemberMove(0, "a", ("d",))) == needs_detach
+
+
+def test_a_member_that_the_scheduler_could_move_is_anchored() -> None:
+    options = replace(GOES, node_changes=NodeChanges(movable_ordinals=frozenset({2})))
+    anchored, free = decided(look("aaa"), 100.0, options), decided(look("aab", 2), 100.0, options)
+    assert isinstance(anchored, ReplacePod) and anchored.anchored_ordinals == (2,)
+    assert isinstance(free, ReplacePod) and free.anchored_ordinals == ()
 
 
 def test_an_upgrade_stops_before_its_first_member_if_a_later_member_could_not_move() -> None:

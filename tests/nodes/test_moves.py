@@ -1,0 +1,103 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Members that change their node while clients write, on a server whose raft snapshots are empty."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from tests.integration.support.access.operator_account import Operator
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl
+from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
+from tests.integration.support.playbooks.upgrade_runs import (
+    STEP_TIMEOUTS,
+    deploy_cluster,
+    read_annotation,
+    start_upgrade,
+)
+
+from .support import (
+    MOVABLE_STORAGE,
+    SPARE_NODE,
+    expect_no_lost_writes,
+    read_member_nodes,
+    read_taint_names,
+    run_successfully,
+)
+
+CLIENT_PAUSE_SECONDS = 0.025  # about 34 writes per second
+
+
+def deploy_v0_4(cluster: Cluster, **variables: t.Any) -> dict[int, str]:
+    """Deploy three members on three nodes, uncordon the fourth, and return the members' nodes."""
+    cluster.profile, image, _groups = GENERATIONS[-1]
+    cluster.ordinals = (1, 2, 3)
+    deploy_cluster(cluster, pc_image=image, **variables)
+    kubectl("uncordon", SPARE_NODE)
+    return read_member_nodes(cluster)
+
+
+def test_a_drain_measures_a_move_once_and_moves_a_follower_and_the_leader_under_load(
+    cluster: Cluster,
+) -> None:
+    nodes = deploy_v0_4(cluster, **MOVABLE_STORAGE)
+    drained = {"pc_node": f"{nodes[1]},{nodes[3]}", "pc_cordon": True}
+    versions = cluster.read_resource_versions()
+    run_successfully(cluster, "drain", "--check", **drained)
+    assert cluster.read_resource_versions() == versions
+
+    with expect_no_lost_writes(cluster, pause=CLIENT_PAUSE_SECONDS):
+        run = run_successfully(cluster, "drain", **drained)
+    print(run.output)
+    result = run.last_result("pc_restart")
+    assert result["free"] == sorted([nodes[1], nodes[3]])
+    assert [step["ordinal"] for step in result["receipt"]["steps"]] == [3, 1]
+    assert json.loads(read_annotation(cluster, "measured-move"))["move_seconds"] > 1
+    assert len(cluster.get("pvc")["items"]) == len(cluster.get("pods")["items"]) == 3
+
+
+def test_the_released_roles_assume_a_slow_move_and_a_killed_write_pause_ends_by_itself(
+    cluster: Cluster, operator: t.Callable[..., Operator]
+) -> None:
+    account = operator("observe", "upgrade", "drain")
+    nodes = deploy_v0_4(cluster, **MOVABLE_STORAGE)
+    drained = {"pc_node": nodes[3], "pc_cordon": True}
+    with expect_no_lost_writes(cluster, max_unready=2, pause=0.01):
+        cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)
+        restart = run_successfully(cluster, "restart", pc_ordinal=2)
+        assert read_member_nodes(cluster) == nodes, restart.output
+
+        refusal = cluster.play("drain", quick=False, **STEP_TIMEOUTS | drained).failure()
+        assert refusal["reason"] == "log_window" and "create persistentvolumeclaims" in refusal["msg"]
+        assert read_member_nodes(cluster) == nodes and not read_taint_names(nodes[3])
+
+        pause = {"pc_pause_writes": parse_suggested_pause(refusal)}
+        killed = start_upgrade(cluster, playbook="drain", **drained, **pause)
+        killed.wait_until(lambda: not read_member_nodes(cluster)[1], "the leader is kept stopped")
+        killed.kill()
+        assert (
+            run_successfully(cluster, "drain", **drained, **pause).last_result("pc_restart")["state"]
+            == "done"
+        )
+        assert read_member_nodes(cluster)[3] != nodes[3]
+
+        second = run_successfully(cluster, "drain", pc_node=nodes[1], pc_cordon=True, **pause)
+        print(killed.output, second.output)
+        cluster.env.clear()
+    assert read_member_nodes(cluster)[2] == nodes[2] and read_annotation(cluster, "measured-move")
+    assert {pod["metadata"]["name"] for pod in cluster.get("pods")["items"]} == {
+        f"{NAME}-{ordinal}" for ordinal in cluster.ordinals
+    }
+
+
+def test_a_member_with_a_zonal_volume_moves_only_within_its_zone(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    drained = {"pc_node": "node-1", "pc_cordon": True}
+    refusal = cluster.play("drain", quick=False, **STEP_TIMEOUTS | drained).failure()
+    assert refusal["reason"] == "nowhere_to_go" and "Add a node in zone zone-a" in refusal["hint"]
+    assert "pc_discard" not in refusal["msg"]
+
+    kubectl("uncordon", SPARE_NODE)
+    run_successfully(cluster, "drain", **drained)
+    assert SPARE_NODE in read_member_nodes(cluster).values() and read_annotation(cluster, "measured-move")
