@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.faults import suspend_members
+from tests.integration.support.members.faults import suspend_until_log_is_purged
 from tests.integration.support.members.raw_grpc import MemberConnection, get_key, list_values
 from tests.integration.support.playbooks.backup_runs import (
     compute_signature,
@@ -50,7 +50,7 @@ def hollow(cluster: Cluster) -> tuple[int, int]:
     """A follower that lacks values, though raft calls it whole; and one that has them."""
     found = find_roles(wait_healthy(cluster))
     missed, other = found[1], found[2]
-    with suspend_members(cluster, missed):
+    with suspend_until_log_is_purged(cluster, missed, found[0]):
         write(read_member_ip(cluster, found[0]), "missed")
     address = read_member_ip(cluster, missed)
     leader = find_roles(wait_healthy(cluster))[0]

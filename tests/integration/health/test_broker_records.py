@@ -14,7 +14,7 @@ from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records
-from tests.integration.support.members.faults import suspend_members
+from tests.integration.support.members.faults import suspend_until_log_is_purged
 from tests.integration.support.playbooks.backup_runs import (
     LABEL_PREFIX,
     UNFROZEN_SNAPSHOTS,
@@ -70,7 +70,7 @@ def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
     wait_until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
     group = broker_records.subscribe(leader, "idle", "alarms")
 
-    with suspend_members(cluster, FOLLOWER):
+    with suspend_until_log_is_purged(cluster, FOLLOWER, LEADER, ["data_0", "offset_0"]):
         for _attempt in range(20):  # these may wait in the member's socket and still arrive
             broker_records.create_session(leader, "existing")
             broker_records.commit_offset(leader, "kafka-group", 0)

@@ -16,7 +16,7 @@ from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.elections import make_leader
-from tests.integration.support.members.faults import suspend_members
+from tests.integration.support.members.faults import suspend_until_log_is_purged
 from tests.integration.support.members.raw_grpc import MemberConnection, get_key
 from tests.integration.support.playbooks.backup_runs import UNFROZEN_SNAPSHOTS, expect_backup_failure
 from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
@@ -54,7 +54,7 @@ def frozen(cluster: Cluster, first: Object) -> tuple[int, int]:
     """A follower that stood still while all that was written, and who leads."""
     leader = t.cast(int, led_by(first))
     follower = max(o for o in first["restart_safe"] if o != leader)
-    with suspend_members(cluster, follower):
+    with suspend_until_log_is_purged(cluster, follower, leader, ["metadata_0"]):
         flood(read_member_ip(cluster, leader))
     return follower, leader
 

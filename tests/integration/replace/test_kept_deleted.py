@@ -14,7 +14,7 @@ import pytest
 from tests.integration.support.cluster import GENERATIONS, Cluster, Object
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.elections import make_leader
-from tests.integration.support.members.faults import suspend_members
+from tests.integration.support.members.faults import suspend_until_log_is_purged
 from tests.integration.support.members.raw_grpc import V0_1_KV_SERVICE, MemberConnection, delete_key, get_key
 from tests.integration.support.playbooks.backup_runs import UNFROZEN_SNAPSHOTS
 from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
@@ -55,7 +55,7 @@ def test_what_a_leader_alone_holds_was_deleted_and_a_copy_of_another_heals_it(cl
     odd, address = first.follower, read_member_ip(cluster, first.leader)
     write(address, "gone")
     wait_until(lambda: held(cluster, "gone"), lambda found: "" not in found)
-    with suspend_members(cluster, odd):
+    with suspend_until_log_is_purged(cluster, odd, first.leader):
         for number in range(MANY):
             delete_key(address, f"gone/{number}", service=V0_1_KV_SERVICE)
         write(address, "new")

@@ -14,13 +14,14 @@ import subprocess
 import typing as t
 
 from tests.integration.support import eventually
-from tests.integration.support.cluster import NAME, Cluster, kubectl
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.member_processes import (
     find_data_dir,
     list_pod_pids,
     read_node_ip,
     wait_for_server_pid,
 )
+from tests.integration.support.members.raw_grpc import read_metrics, read_v0_1_metrics
 
 MEMBER_BINARY = "/robustmq/libs/placement-center"
 NFT_TABLE = "inet pc_fault"
@@ -84,6 +85,31 @@ def suspend_members(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
         for pid in pids:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGCONT)
+
+
+@contextlib.contextmanager
+def suspend_until_log_is_purged(
+    cluster: Cluster, follower: int, leader: int, groups: t.Sequence[str] = ()
+) -> t.Iterator[None]:
+    """Suspend a follower during the block's writes, and until it can only catch up by a snapshot.
+
+    The writes alone are not enough. A leader purges no entry while a request to a follower contains it, and
+    fast writers finish before that request times out.
+
+    :param groups: the raft groups that the block writes to; empty for a server that has only one.
+    """
+
+    def needs_snapshot(metrics: Object) -> bool:
+        replicated = metrics["replication"][str(follower)]["index"]
+        return metrics["purged"] is not None and metrics["purged"]["index"] > replicated
+
+    read = read_v0_1_metrics if cluster.profile == "v0_1" else read_metrics
+    address = cluster.get("pod", f"{NAME}-{leader}")["status"]["podIP"]
+    with suspend_members(cluster, follower):
+        yield
+        eventually.wait_until(
+            lambda: read(address), lambda metrics: all(needs_snapshot(metrics[g]) for g in groups or metrics)
+        )
 
 
 @contextlib.contextmanager
