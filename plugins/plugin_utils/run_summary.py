@@ -89,7 +89,7 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
 def format_row(row: SummaryRow) -> str:
     """Return the row as an indented line, with its text in the second column."""
     label = f"{row.label}:" if row.label else ""
-    return f"  {label:<11}{row.text}"
+    return f"  {label:<10} {row.text}"
 
 
 def _describe_success(run: PlaybookRun, results: t.Sequence[Result]) -> list[SummaryRow]:
@@ -188,7 +188,8 @@ def _describe_duration_and_data_impact(result: Result, is_plan: bool) -> list[Su
         )
 
     volumes = [kept.get("volume") or kept.get("claim") for kept in result.get("kept") or ()]
-    if volumes:
+    has_own_list = not result.get("failed") and "Kept: " in str(result.get("summary"))
+    if volumes and not has_own_list:
         rows.append(
             SummaryRow("Would keep" if is_plan else "Kept", f"volumes {', '.join(map(str, volumes))}")
         )
@@ -226,11 +227,12 @@ def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple
 
 def _is_stopped_by_updated_member(run: PlaybookRun, failure: Result) -> bool:
     """Return whether an upgrade stopped at a problem that a rollback may fix, and was not rolled back."""
+    rollback_results = run.results[run.results.index(failure) + 1 :] if failure in run.results else []
     return (
         run.operation == "upgrade"
         and failure.get("state") == "held"
         and get_rule(failure.get("reason") or "").fixable_by_new_pod
-        and not any(run.results[run.results.index(failure) + 1 :])  # the result of an automatic rollback
+        and not any(result and not result.get("skipped") for result in rollback_results)
     )
 
 

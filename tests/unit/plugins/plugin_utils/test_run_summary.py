@@ -38,6 +38,7 @@ def test_a_backup_has_a_warning_unless_it_is_fully_verified(level, warnings, pla
     "reason, after, playbook",
     [
         ("pod_crashing", {}, "rollback"),
+        ("pod_crashing", {"changed": False, "skipped": True}, "rollback"),
         ("pod_crashing", {"changed": True}, "status"),
         ("would_break_quorum", {}, "status"),
     ],
@@ -45,6 +46,15 @@ def test_a_backup_has_a_warning_unless_it_is_fully_verified(level, warnings, pla
 def test_an_upgrade_that_stopped_at_a_broken_member_offers_the_rollback(reason, after, playbook):
     failure = {"failed": True, "state": "held", "reason": reason, "msg": "Stopped.", "hint": "Read the log."}
     assert list_playbooks(summarize("upgrade", failure, after)) == [playbook]
+
+
+def test_volumes_that_the_module_lists_itself_are_named_once():
+    rows = summarize("destroy", {"summary": "Kept: data-0 pv-1.", "kept": [{"volume": "pv-1"}]})
+    assert sum("pv-1" in row.text for row in rows) == 1
+
+
+def test_the_longest_label_is_followed_by_a_space():
+    assert run_summary.format_row(run_summary.SummaryRow("Would keep", "volumes")).endswith(": volumes")
 
 
 def test_the_cost_is_shown():
