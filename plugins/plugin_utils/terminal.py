@@ -64,7 +64,8 @@ def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> 
     an ``[ERROR]`` line and as a dump of the result, and has no setting to turn off either.
 
     Ansible takes the ``[ERROR]`` line from ``exception``, so this function puts the notice there. Ansible
-    omits the dump for a loop that has ``results``, so this function marks the task as a loop.
+    omits the dump for a loop that has ``results``, so this function marks the task as a loop. The dump stays
+    if the environment asks for results as JSON, because a script probably reads it.
 
     No other key changes, so ``register``, ``rescue`` and other callbacks get the full result. With ``-v``, a
     JSON or JUnit callback, ``ignore_errors`` or ``any_errors_fatal``, the result is returned unchanged.
@@ -79,9 +80,12 @@ def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> 
     if Display().verbosity or get_stdout_callback() in JSON_CALLBACKS or writes_junit:
         return result
 
-    task.loop = [host]
     notice = sanitize_line(f"{host} failed with reason code {result['reason']}. The summary has the details.")
-    return {**result, "results": [], "exception": ErrorSummary(event=Event(msg=notice))}
+    result = {**result, "exception": ErrorSummary(event=Event(msg=notice))}
+    if os.environ.get("ANSIBLE_CALLBACK_RESULT_FORMAT") == "json":
+        return result
+    task.loop = [host]
+    return {**result, "results": []}
 
 
 def _flush_each_line() -> None:

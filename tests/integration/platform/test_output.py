@@ -56,6 +56,13 @@ def test_ordinary_runs_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp
     assert "Duration:" in summaries["upgrade"] and "Kept:" in summaries["destroy"]
 
 
+def test_a_script_that_asks_for_json_results_gets_the_failure_on_one_line(cluster: Cluster) -> None:
+    command = ["ansible-playbook", f"{COLLECTION}.restart", "-e", f"pc_namespace={cluster.namespace}"]
+    run = playbook_runs.run(command, {"ANSIBLE_CALLBACK_RESULT_FORMAT": "json"})
+    dump = next(line for line in run.stdout.splitlines() if "FAILED! => " in line)
+    assert json.loads(dump.partition("FAILED! => ")[2])["reason"] == "set_missing"
+
+
 def test_a_rescue_around_a_role_gets_the_full_result(cluster: Cluster) -> None:
     variables = {"status_namespace": cluster.namespace, "status_must_pass": True}
     checks = [
