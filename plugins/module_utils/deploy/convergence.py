@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 from dataclasses import replace
+from functools import partial
 
 from ..aliases import Object, Options
 from ..cluster import object_defaults
@@ -15,6 +16,7 @@ from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.objects import build_merge_patch
+from ..k8s.preconditions import write_unless_edited
 from ..k8s.rest import FIELD_MANAGER
 from . import field_ownership, template_fields
 from .plan import ObjectChange
@@ -193,10 +195,10 @@ def patch_object(kube: Kube, current: Object, planned: Object, dry_run: bool = F
     patch = object_defaults.build_metadata_patch(current, planned) or {}
     old_spec, new_spec = ({**obj.get("spec", {}), "template": None} for obj in (current, planned))
     if current["kind"] == "StatefulSet" and old_spec != new_spec:
-        patch.setdefault("metadata", {"resourceVersion": meta["resourceVersion"]})
         patch["spec"] = build_merge_patch(old_spec, new_spec)
     if patch:
-        kube.merge_patch(current["kind"], meta["namespace"], meta["name"], patch, dry_run=dry_run)
+        write = partial(kube.merge_patch, current["kind"], meta["namespace"], meta["name"], dry_run=dry_run)
+        write_unless_edited(kube, current, patch, write)
 
 
 def _patch_metadata(change: ObjectChange, metadata: Object) -> ObjectChange:

@@ -29,8 +29,13 @@ def deploy(before, labels):
     apply_changes(Kube({}), [ObjectChange(desired, before, desired)], force=False)
 
 
+def deploy_by_patch(before, labels):
+    planned = {**before, "metadata": {**before["metadata"], "labels": labels}}
+    apply_changes(Kube({}), [ObjectChange(planned, before, planned, needs_apply=False)], force=False)
+
+
 @pytest.mark.usefixtures("stateful_set")
-@pytest.mark.parametrize("write", [stage, deploy])
+@pytest.mark.parametrize("write", [stage, deploy, deploy_by_patch])
 def test_only_an_edit_stops_the_write(cluster, write):
     def write_after(change, labels, *flags):
         before = wait_until(
