@@ -207,7 +207,7 @@ _EXPORTED_ANNOTATIONS = (
 )
 
 
-def strip_server_fields(obj: Object, kind: str, api_version: str) -> Object:
+def export_object(obj: Object, kind: str, api_version: str) -> Object:
     """Return a copy of a Kubernetes object from which a restore can recreate the object.
 
     The copy omits the fields that the API server sets, and the annotations that contain operation state.

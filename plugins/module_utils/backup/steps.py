@@ -407,9 +407,9 @@ def _export_cluster_objects(backup_run: BackupRun, statefulset: Object) -> list[
     candidates.append(("PodDisruptionBudget", "policy/v1", cluster_name))
     candidates.append(("NetworkPolicy", "networking.k8s.io/v1", cluster_name))
 
-    exported = [plan.strip_server_fields(statefulset, "StatefulSet", "apps/v1")]
+    exported = [plan.export_object(statefulset, "StatefulSet", "apps/v1")]
     for kind, api_version, name in candidates:
         obj = backup_run.kube.get(kind, name, backup_run.store.namespace)
         if obj is not None:
-            exported.append(plan.strip_server_fields(obj, kind, api_version))
+            exported.append(plan.export_object(obj, kind, api_version))
     return exported

@@ -336,7 +336,7 @@ KINDS: list[tuple[str, str, Object]] = [
 
 @pytest.mark.parametrize("kind, version, parts", KINDS, ids=[k[0] for k in KINDS])
 def test_an_object_is_kept_as_it_could_be_made_again(kind: str, version: str, parts: Object) -> None:
-    found = plan.strip_server_fields(live(kind, **copy.deepcopy(parts)), kind, version)
+    found = plan.export_object(live(kind, **copy.deepcopy(parts)), kind, version)
     assert (found["apiVersion"], found["kind"]) == (version, kind) and "status" not in found
     assert found["metadata"] == {
         "name": "pc",
@@ -359,12 +359,12 @@ def test_a_set_that_is_made_again_says_its_profile() -> None:
         "metadata": {"name": "pc", "annotations": {PROFILE_ANNOTATION: "v0_4", STAGED_ANNOTATION: "d"}},
         "spec": {},
     }
-    found = plan.strip_server_fields(one, "StatefulSet", "apps/v1")
+    found = plan.export_object(one, "StatefulSet", "apps/v1")
     assert found["metadata"]["annotations"] == {PROFILE_ANNOTATION: "v0_4"}
 
 
 def test_a_headless_service_stays_one() -> None:
-    found = plan.strip_server_fields(
+    found = plan.export_object(
         live("Service", spec={"clusterIP": "None", "clusterIPs": ["None"]}), "Service", "v1"
     )
     assert found["spec"]["clusterIP"] == "None"
@@ -373,7 +373,7 @@ def test_a_headless_service_stays_one() -> None:
 def test_what_is_kept_is_a_copy() -> None:
     one = live("Service", spec={"clusterIP": "10.0.0.7", "ports": [{"port": 1}]})
     before = copy.deepcopy(one)
-    found = plan.strip_server_fields(one, "Service", "v1")
+    found = plan.export_object(one, "Service", "v1")
     found["spec"]["ports"].append({"port": 2})
     found["metadata"]["labels"]["x"] = "y"
     assert one == before
@@ -381,10 +381,10 @@ def test_what_is_kept_is_a_copy() -> None:
 
 @given(st.dictionaries(st.sampled_from(["name", "namespace", "labels", *GIVEN]), st.just({"a": "b"})))
 def test_cleaning_again_changes_nothing(meta: Object) -> None:
-    once = plan.strip_server_fields(
+    once = plan.export_object(
         {"metadata": {**meta, "annotations": {"team": "a"}}, "data": {}}, "ConfigMap", "v1"
     )
-    assert plan.strip_server_fields(once, "ConfigMap", "v1") == once
+    assert plan.export_object(once, "ConfigMap", "v1") == once
 
 
 # The source, as the paper tells it

@@ -10,7 +10,7 @@ import copy
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.plan import strip_server_fields
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.plan import export_object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config as deploy_config
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     network,
@@ -315,4 +315,4 @@ def test_a_backup_keeps_what_a_deployment_makes_as_it_is() -> None:
         render.build_pdb(where),
         network.build_network_policy(where, [], [], ["10.0.0.1/32"]),
     ]
-    assert [strip_server_fields(each, each["kind"], each["apiVersion"]) for each in made] == made
+    assert [export_object(each, each["kind"], each["apiVersion"]) for each in made] == made
