@@ -111,7 +111,7 @@ def _build_hint_to_start_members(
 def _build_hint_to_remove_pods(
     added: t.Iterable[Member], health: Health, member_count: int, command: str
 ) -> str:
-    """Return the hint for extra pods. On some server versions such a pod makes itself a raft voter."""
+    """Return the hint for extra pods. One that the configuration lists may have made itself a voter."""
     if not any(group.writes_possible for group in health.groups):
         return f"The cluster has no quorum, so stop the extra pods with ``{command}``."
 

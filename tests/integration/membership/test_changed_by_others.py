@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
@@ -99,8 +100,25 @@ def test_a_statefulset_that_was_scaled_by_hand_has_a_way_back(cluster: Cluster) 
         assert_member_count(three, 3)
 
 
+def add_fourth_member_to_mounted_config(cluster: Cluster) -> None:
+    """Edit the configuration by hand, because a server does not start unless its own id is listed."""
+    (volume,) = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+    config = cluster.get("configmap", volume["configMap"]["name"])
+    config["data"]["server.toml"], count = re.subn(
+        rf'"?3"? = "{NAME}-3(\.[^"]+)"', rf'\g<0>, 4 = "{NAME}-4\1"', config["data"]["server.toml"]
+    )
+    assert count == 1, config["data"]["server.toml"]
+    config["metadata"] = {"name": "four-members", "namespace": cluster.namespace}
+    kubectl("create", "-f", "-", text=json.dumps(config))
+    volumes = [{**volume, "configMap": {"name": "four-members"}}]
+    target = ("statefulset", NAME, "-n", cluster.namespace)
+    kubectl("patch", *target, "-p", json.dumps({"spec": {"template": {"spec": {"volumes": volumes}}}}))
+    kubectl("rollout", "status", *target)
+
+
 def test_pods_that_joined_raft_after_a_manual_scale_up_are_removed_from_raft(cluster: Cluster) -> None:
     three = deploy_generation(cluster, "v0_4")
+    add_fourth_member_to_mounted_config(three)
     three.scale(4)
     wait_until(lambda: all(4 in voters for voters in three.read_voters(1).values()), seconds=120)
     failure = three.play("deploy").failure()
@@ -150,7 +168,7 @@ def test_volumes_that_another_tool_restored_are_not_called_lost(cluster: Cluster
     volumes = [read_pv_name(three, ordinal) for ordinal in three.ordinals]
 
     failure = three.play("deploy", pc_wait_patience=2).failure()
-    assert "kubectl annotate" in failure["hint"], failure
+    assert mentions(failure["hint"], "kubectl", "annotate"), failure
     failure = three.play("recover", quick=False, pc_confirm=NAME).failure()
     assert (
         failure["reason"] == "claim_unknown" and not failure["changed"] and "restore " not in failure["hint"]
