@@ -618,8 +618,9 @@ RULES: t.Mapping[str, Rule] = {
         " name, so no action is needed if you know that yours enforces them."
     ),
     "revisions_differ": Rule(
-        "Finish the rolling update with the ``robustmq.placement_center.upgrade`` playbook, or undo it with"
-        " the ``robustmq.placement_center.rollback`` playbook."
+        "If the rolling update is still running, wait for it. Otherwise finish it with the"
+        " ``robustmq.placement_center.upgrade`` playbook, or undo it with the"
+        " ``robustmq.placement_center.rollback`` playbook."
     ),
     "restarted": Rule("Read the previous container's log to find out why it exited."),
     "live_copy_refused": Rule(

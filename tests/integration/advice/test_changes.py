@@ -81,7 +81,7 @@ def test_operation_running_and_budget_closed(user):
     try:
         wait_for_pod_deletion(user.cluster, other, 2)
         user.assert_no_problem()
-        assert "15 seconds" in user.fail("operation_running", "backup").hint
+        assert "15 seconds" in user.fail("operation_running", "upgrade").hint
     finally:
         other.kill()
     assert "run it again" in user.diagnose("budget_closed").hint
