@@ -125,7 +125,8 @@ def test_a_v0_4_cluster_of_the_first_release_is_deployed_again_without_access_to
     cluster, use_only, tmp_path
 ):
     v0_4 = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
-    v0_4["pc_config"] = {"log": {"log_path": "/robustmq/data/logs"}}  # the default folder is not writable
+    # That release provides neither a writable log folder nor a logging configuration.
+    v0_4["pc_config"] = {"log": {"log_path": "/robustmq/data/logs", "log_config": "/dev/null"}}
     use_only("deploy", "api-server")
     cluster.env |= releases.install_release("a44cf7e2", tmp_path)
     succeeded(cluster.play("deploy", **v0_4))

@@ -155,7 +155,7 @@ class Cluster:
                 log.write(f"{playbook}\n")
         return run
 
-    def run_module(self, name: str, *flags: str, **options: t.Any) -> Object:
+    def run_module(self, name: str, /, *flags: str, **options: t.Any) -> Object:
         """Run one module in a play of its own, and return its result."""
         play = {
             "hosts": "localhost",
