@@ -100,7 +100,7 @@ def suspend_until_log_is_purged(
     """
 
     def needs_snapshot(metrics: Object) -> bool:
-        replicated = metrics["replication"][str(follower)]["index"]
+        replicated = min(position["index"] for position in metrics["replication"].values())
         return metrics["purged"] is not None and metrics["purged"]["index"] > replicated
 
     read = read_v0_1_metrics if cluster.profile == "v0_1" else read_metrics
