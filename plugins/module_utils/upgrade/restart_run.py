@@ -55,6 +55,7 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
     with RunContext(ctx, operation) as run:
         # Take the Lease first. If another operation is running, the error names it instead of its symptoms.
         if not ctx.check_mode:
+            require_statefulset(ctx.kube, ctx.namespace, ctx.name)  # a mistyped name gets no Lease
             run.take_lease()
         statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         observation, health = stage.observe_health_after_transient_problems(

@@ -56,6 +56,22 @@ def test_ordinary_runs_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp
     assert "Duration:" in summaries["upgrade"] and "Kept:" in summaries["destroy"]
 
 
+@pytest.mark.parametrize(
+    "playbook, variables",
+    [
+        *((name, {}) for name in ("backup", "gather", "hibernate", "pause", "restart", "rollback", "wake")),
+        *((name, {"pc_ordinal": 1}) for name in ("fence", "replace_member")),
+        ("drain", {"pc_node": "a"}),
+        ("expand", {"pc_storage_size": "2Gi"}),
+        ("scale", {"pc_replicas": 5}),
+        ("upgrade", {"pc_image": "robustmq/placement-center:0.4.0"}),
+    ],
+)
+def test_a_mistyped_namespace_is_reported_as_a_missing_cluster(cluster, playbook, variables):
+    failure = cluster.play(playbook, quick=False, pc_confirm=NAME, **variables).failure()
+    assert failure["reason"] == "set_missing", failure
+
+
 def test_a_script_that_asks_for_json_results_gets_the_failure_on_one_line(cluster: Cluster) -> None:
     command = ["ansible-playbook", f"{COLLECTION}.restart", "-e", f"pc_namespace={cluster.namespace}"]
     run = playbook_runs.run(command, {"ANSIBLE_CALLBACK_RESULT_FORMAT": "json"})
