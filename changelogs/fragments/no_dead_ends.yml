@@ -1,3 +1,5 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
 ---
 minor_changes:
   - >-
@@ -19,3 +21,7 @@ bugfixes:
     ``status`` reports members that were started during hibernation, and gives the right advice for pods that are down because a member is fenced.
   - >-
     ``rollback`` no longer fails if another field manager owns the cluster's main ConfigMap.
+  - >-
+    ``restart`` and ``drain`` report a mistyped namespace as ``set_missing``.
+  - >-
+    A failed task keeps its full result when ``ANSIBLE_CALLBACK_RESULT_FORMAT=json`` is set.
