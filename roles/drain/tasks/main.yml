@@ -11,7 +11,7 @@
         nodes: "{{ drain_nodes }}"
         cordon: "{{ drain_cordon }}"
         stable_seconds: "{{ drain_stable_seconds | default(omit) }}"
-        final_stable_seconds: "{{ drain_stable_seconds | default(0) }}"
+        final_stable_seconds: "{{ 0 if drain_stable_seconds | default(omit) == omit else omit }}"
         step_timeout: "{{ drain_step_timeout | default(omit) }}"
         wait_patience: "{{ drain_wait_patience | default(omit) }}"
         max_lag: "{{ drain_max_lag | default(omit) }}"
