@@ -24,6 +24,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
 from tests.messages import mentions
 
 NODE_COUNT, SPARE_NODE = 4, "node-4"
+BUSY_CLIENT_PAUSE_SECONDS = 0.025  # about 34 writes per second
 # These exist in addition to the default StorageClass, whose volumes are tied to a zone.
 STORAGE_CLASSES = {
     "local": {"reach": "node"},

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The documented broker on several nodes with enforced NetworkPolicies. Needs a real server:
-``make nodes SERVER=PATH``.
-"""
+"""A real server and its broker on several nodes with enforced NetworkPolicies: ``make nodes SERVER=PATH``."""
 
 from __future__ import annotations
 
@@ -20,7 +18,14 @@ from tests.real.support.message_check import compare
 from tests.real.support.messages import Sample
 from tools import real
 
-from .support import MOVABLE_STORAGE, SPARE_NODE, can_connect, read_member_nodes
+from .support import (
+    BUSY_CLIENT_PAUSE_SECONDS,
+    MOVABLE_STORAGE,
+    SPARE_NODE,
+    can_connect,
+    expect_no_lost_writes,
+    read_member_nodes,
+)
 
 MQTT, GRPC, ENGINE, HTTP, KAFKA, NATS = PORTS = (1883, 1228, 1778, 58080, 9092, 4222)
 
@@ -61,3 +66,14 @@ def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
     print(f"drain: {result.seconds:.0f} s", *result.format(), sep="\n")
     assert node not in read_member_nodes(members).values()
     assert result.list_losses() == []
+
+
+def test_a_drain_moves_a_follower_and_the_leader_under_load(members: RealCluster) -> None:
+    kubectl("uncordon", SPARE_NODE)
+    nodes = read_member_nodes(members)
+    with expect_no_lost_writes(members, pause=BUSY_CLIENT_PAUSE_SECONDS):
+        run = members.play_successfully(
+            "drain", quick=False, pc_node=f"{nodes[1]},{nodes[3]}", pc_cordon=True, pc_step_timeout=300
+        )
+    print(run.output)
+    assert [step["ordinal"] for step in run.last_result("pc_restart")["receipt"]["steps"]] == [3, 1]

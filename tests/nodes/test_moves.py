@@ -18,6 +18,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 
 from .support import (
+    BUSY_CLIENT_PAUSE_SECONDS,
     MOVABLE_STORAGE,
     SPARE_NODE,
     expect_no_lost_writes,
@@ -25,8 +26,6 @@ from .support import (
     read_taint_names,
     run_successfully,
 )
-
-CLIENT_PAUSE_SECONDS = 0.025  # about 34 writes per second
 
 
 def deploy_v0_4(cluster: Cluster, **variables: t.Any) -> dict[int, str]:
@@ -47,7 +46,7 @@ def test_a_drain_measures_a_move_once_and_moves_a_follower_and_the_leader_under_
     run_successfully(cluster, "drain", "--check", **drained)
     assert cluster.read_resource_versions() == versions
 
-    with expect_no_lost_writes(cluster, pause=CLIENT_PAUSE_SECONDS):
+    with expect_no_lost_writes(cluster, pause=BUSY_CLIENT_PAUSE_SECONDS):
         run = run_successfully(cluster, "drain", **drained)
     print(run.output)
     result = run.last_result("pc_restart")
