@@ -315,7 +315,8 @@ RULES: t.Mapping[str, Rule] = {
         volume_intact=True,
     ),
     "port_closed": Rule(
-        "Wait if the member is still starting. If its port stays closed, read its log.",
+        "Wait if the member is still starting. If its port stays closed, read its log. If the pod is Ready,"
+        " check that the NetworkPolicy admits the API server.",
         fixable_by_new_pod=True,
     ),
     "no_answer": Rule(

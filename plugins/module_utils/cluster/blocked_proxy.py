@@ -14,6 +14,7 @@ from .model import Member, Node, Pod, Reason
 BLOCKED_PROXY_CODES = ("proxy_blocked", "policy_stale")
 # A policy that drops packets causes the first code, and one that rejects them causes the second.
 SILENT_CODES = ("no_answer", "port_closed")
+PORT_OPENING_SECONDS = 10.0  # a server may open its other ports after the one that the probe checks
 
 
 class PolicyFacts(t.NamedTuple):
@@ -69,6 +70,26 @@ def find_possibly_blocked_pods(
         if name not in nodes or not nodes[name].is_control_plane or any(pod.node == name for pod in silent):
             return []
     return [pod.name for pod in silent]
+
+
+def find_rejecting_pods(
+    members: t.Sequence[Member], unreachable_pods: t.Container[str], now: float
+) -> list[str]:
+    """Return the pods that stay Ready although they keep rejecting the pod proxy's connections.
+
+    This points to a policy even if other members answer. A policy is enforced a moment after a pod starts,
+    and the API server keeps using the connections that it has opened before.
+
+    :param unreachable_pods: the pods that have failed repeatedly, while no port-forward could be used.
+    """
+    return [
+        pod.name
+        for member in members
+        if (pod := member.pod) and pod.name in unreachable_pods
+        if pod.container_running and not pod.terminating
+        if pod.ready_since is not None and now - pod.ready_since >= PORT_OPENING_SECONDS
+        if any(result.reason == "port_closed" for result in (member.raft_error, member.ready, member.alive))
+    ]
 
 
 def _has_answered(member: Member) -> bool:

@@ -22,10 +22,12 @@ def diagnose_silent_members(
     kube: Kube, statefulset: Object, members: t.Sequence[Member], nodes: t.Mapping[str, Node]
 ) -> Reason | None:
     """Return a problem if a NetworkPolicy probably hides the members. Otherwise no request is sent."""
-    if not any(member.raft_error.reason in blocked_proxy.SILENT_CODES for member in members):
+    namespace, routes = statefulset["metadata"]["namespace"], kube.pod_router.routes
+    if not (problems := routes.list_unreachable_pods(namespace)):
         return None
-    problems = kube.pod_router.routes.list_unreachable_pods(statefulset["metadata"]["namespace"])
+    lasting_problems = routes.list_unreachable_pods(namespace, only_lasting=True)
     pods = blocked_proxy.find_possibly_blocked_pods(members, nodes, problems)
+    pods = pods or blocked_proxy.find_rejecting_pods(members, lasting_problems, kube.now())
     if not pods:
         return None
     return blocked_proxy.explain_silent_pods(pods, problems[pods[0]], _read_facts(kube, statefulset, True))

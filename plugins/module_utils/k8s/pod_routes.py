@@ -28,6 +28,7 @@ if t.TYPE_CHECKING:
 
 Send: t.TypeAlias = t.Callable[[PodRequest], HttpResponse]
 PodKey: t.TypeAlias = tuple[str, str]  # namespace and name
+PortKey: t.TypeAlias = tuple[PodKey, int]
 
 PROXY_HEAD_START_SECONDS = 1.0  # at most a third of the request's timeout
 # How long the proxy may answer after the port-forward. A member that starts or resumes answers on both paths.
@@ -47,38 +48,42 @@ class PodRoutes:
     def __init__(self) -> None:
         # False if the proxy has answered, True if only the port-forward has. Other pods have no entry.
         self.needs_port_forward: dict[PodKey, bool] = {}
-        # For a pod that answered on neither path: why the port-forward did not show that the pod is at fault.
-        self.inconclusive: dict[PodKey, str] = {}
-        self.failing_since: dict[PodKey, float] = {}
+        # For a port that answered on neither path: why the port-forward did not show the pod to be at fault.
+        # Ports are separate, because a connection that is older than a policy's enforcement keeps working.
+        self.inconclusive: dict[PortKey, str] = {}
+        self.failing_since: dict[PortKey, float] = {}
         self.unavailable_by_namespace: dict[str, str] = {}  # why no port-forward can be opened at all
         self.closed_until: dict[PodKey, float] = {}
 
-    def record_answer(self, key: PodKey, needs_port_forward: bool) -> None:
+    def record_answer(self, key: PodKey, port: int, needs_port_forward: bool) -> None:
         """Record the path on which a pod has answered."""
         self.needs_port_forward[key] = needs_port_forward
-        self.record_failure(key, "")
+        self.record_failure(key, port, "")
 
-    def record_failure(self, key: PodKey, port_forward_problem: str) -> None:
-        """Record why a port-forward could not reach a silent pod; empty if the port-forward did reach it."""
+    def record_failure(self, key: PodKey, port: int, port_forward_problem: str) -> None:
+        """Record why a port-forward could not reach a silent port; empty if the port-forward did reach it."""
         if port_forward_problem:
-            self.failing_since.setdefault(key, time.monotonic())
-            self.inconclusive[key] = port_forward_problem
+            self.failing_since.setdefault((key, port), time.monotonic())
+            self.inconclusive[key, port] = port_forward_problem
         else:
-            self.inconclusive.pop(key, None)
-            self.failing_since.pop(key, None)
+            self.inconclusive.pop((key, port), None)
+            self.failing_since.pop((key, port), None)
 
-    def list_unreachable_pods(self, namespace: str) -> dict[str, str]:
-        """Return the pods to which neither path leads, each with the port-forward's problem.
+    def list_unreachable_pods(self, namespace: str, only_lasting: bool = False) -> dict[str, str]:
+        """Return the pods with a port to which neither path leads, each with the port-forward's problem.
 
         A pod that has answered earlier in this run is listed only once it has failed repeatedly.
+
+        :param only_lasting: require repeated failures of every pod.
         """
         now = time.monotonic()
         return {
             key[1]: problem
-            for key, problem in self.inconclusive.copy().items()
+            for (key, port), problem in self.inconclusive.copy().items()
             if key[0] == namespace
             and (
-                key not in self.needs_port_forward or now - self.failing_since.get(key, now) >= HICCUP_SECONDS
+                now - self.failing_since.get((key, port), now) >= HICCUP_SECONDS
+                or not (only_lasting or key in self.needs_port_forward)
             )
         }
 
@@ -143,7 +148,7 @@ class PodRouter:
                     raise Unreachable(f"Cannot {request.action} through a port-forward: {exc}") from exc
                 request = _limit_to_deadline(request, deadline)
             finally:
-                self.routes.record_failure(key, problem)
+                self.routes.record_failure(key, request.port, problem)
         return self._send_read(request, deadline) if request.retry else self._send_write(request, deadline)
 
     def _send_write(self, request: PodRequest, deadline: float) -> HttpResponse:
@@ -197,9 +202,9 @@ class PodRouter:
             try:
                 response = self._send_through_proxy(request)
             except _OtherPathIsStreaming:
-                self.routes.record_answer(key, needs_port_forward=False)
+                self.routes.record_answer(key, request.port, needs_port_forward=False)
                 raise
-            self.routes.record_answer(key, needs_port_forward=False)
+            self.routes.record_answer(key, request.port, needs_port_forward=False)
             return response
 
         return _start_in_background(send_and_remember, request)
@@ -212,7 +217,7 @@ class PodRouter:
         if proxied.done() and _may_be_blocked(proxied):  # the member may have opened its port since then
             proxied = self._start_proxy_attempt(_limit_to_deadline(request._replace(sink=_discard), deadline))
         wait([proxied], PROXY_GRACE_SECONDS)
-        self.routes.record_answer(key, not proxied.done() or _may_be_blocked(proxied))
+        self.routes.record_answer(key, request.port, not proxied.done() or _may_be_blocked(proxied))
 
     def _record_failure(
         self, request: PodRequest, proxy_error: BaseException, forward_error: BaseException
@@ -222,11 +227,11 @@ class PodRouter:
         is_closed = isinstance(forward_error, PortClosed)
         was_rejected = bool(NOT_CONNECTED_PATTERN.search(str(proxy_error)))
         if isinstance(forward_error, PortForwardUnavailable):
-            self.routes.record_failure(key, str(forward_error))
+            self.routes.record_failure(key, request.port, str(forward_error))
         elif is_closed and not was_rejected:  # as in a sandboxed runtime, which has its own network stack
-            self.routes.record_failure(key, "nothing listens on the pod's loopback address")
+            self.routes.record_failure(key, request.port, "nothing listens on the pod's loopback address")
         else:
-            self.routes.record_failure(key, "")
+            self.routes.record_failure(key, request.port, "")
         if is_closed and was_rejected and self.routes.needs_port_forward.get(key) is False:
             self.routes.closed_until[key] = time.monotonic() + CLOSED_PORT_RECHECK_SECONDS
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 import pytest
@@ -40,6 +41,7 @@ MOVED = FACTS._replace(endpoint_cidrs=("192.0.2.2/32",))
 
 def build_member(ordinal: int, state: str, node: str) -> Member:
     pod = Pod(f"p{ordinal}", "uid", "Running", state != "unready", False, 0, "i", "r", node, "", "", True)
+    pod = dataclasses.replace(pod, ready_since=0.0 if pod.ready else None)
     if state == "answers":
         return Member(
             ordinal, ordinal + 1, pod, None, ProbeResult(True), ProbeResult(True), {}, ProbeResult(None)
@@ -69,6 +71,14 @@ def test_which_silent_members_point_to_a_policy(layout: str, blocked: str) -> No
     members = [build_member(ordinal, *entry) for ordinal, entry in enumerate(entries)]
     unverified = {f"p{ordinal}" for ordinal, entry in enumerate(entries) if entry[0] != "hung"}
     assert blocked_proxy.find_possibly_blocked_pods(members, NODES, unverified) == blocked.split()
+
+
+def test_a_ready_pod_that_keeps_rejecting_points_to_a_policy_although_others_answer() -> None:
+    states = ("answers", "rejected", "rejected", "silent", "unready")
+    members = [build_member(ordinal, state, "a") for ordinal, state in enumerate(states)]
+    unreachable = {"p0", "p1", "p3", "p4"}
+    assert blocked_proxy.find_rejecting_pods(members, unreachable, now=60.0) == ["p1"]
+    assert not blocked_proxy.find_rejecting_pods(members, unreachable, now=1.0), "it has just become Ready"
 
 
 @pytest.mark.parametrize(
@@ -109,11 +119,13 @@ def test_stale_addresses_are_a_warning_even_while_the_proxy_works() -> None:
 
 def test_one_failure_of_a_path_that_has_worked_is_not_a_blocked_proxy() -> None:
     routes = pod_routes.PodRoutes()
-    routes.record_answer(("team", "known"), needs_port_forward=False)
+    routes.record_answer(("team", "known"), 1228, needs_port_forward=False)
     for pod in ("known", "new"):
-        routes.record_failure(("team", pod), "no right")
+        routes.record_failure(("team", pod), 1228, "no right")
     assert list(routes.list_unreachable_pods("team")) == ["new"]
-    routes.failing_since["team", "known"] -= pod_routes.HICCUP_SECONDS
+    routes.failing_since[("team", "known"), 1228] -= pod_routes.HICCUP_SECONDS
+    routes.record_answer(("team", "known"), 1227, needs_port_forward=False)  # through an older connection
+    assert list(routes.list_unreachable_pods("team", only_lasting=True)) == ["known"]
     assert list(routes.list_unreachable_pods("team")) == ["known", "new"]
     assert not routes.list_unreachable_pods("other")
 

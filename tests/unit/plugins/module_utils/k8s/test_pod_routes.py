@@ -222,7 +222,7 @@ def test_a_pod_that_answers_on_neither_path_costs_one_timeout_and_keeps_its_reas
         reply = calls.send_http_get(kube, *POD, 1, "/read")
         assert time.monotonic() - started_at < 2 * TIMEOUT_SECONDS
     assert isinstance(reply, calls.FailedCall) and reply.failure.reason == code
-    recorded = kube.pod_router.routes.inconclusive.get(POD)
+    recorded = kube.pod_router.routes.inconclusive.get((POD, 1))
     assert recorded is None if inconclusive is None else inconclusive in str(recorded)
 
 
@@ -276,4 +276,4 @@ def test_a_missing_library_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(port_forward, "HAS_WEBSOCKET_CLIENT", False)
     with serve(Scene("rejects")) as kube, pytest.raises(Unreachable, match="refused"):
         read(kube)
-    assert "websocket-client" in kube.pod_router.routes.inconclusive[POD]
+    assert "websocket-client" in kube.pod_router.routes.inconclusive[POD, 1]
