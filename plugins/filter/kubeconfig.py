@@ -49,7 +49,7 @@ import os
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import kubeconfig
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import kubeconfig
 
 
 def resolve_kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:

@@ -16,7 +16,7 @@ from .cluster.observe import Observer
 from .cluster.raft import HealthLimits
 from .connection import create_kube_client
 from .k8s.client import Kube
-from .k8s.pod_routes import PodRoutes
+from .k8s.http.pod_routes import PodRoutes
 from .progress import Progress
 from .server.profiles import PROFILES, Profile
 

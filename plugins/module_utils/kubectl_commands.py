@@ -12,7 +12,7 @@ import typing as t
 
 from .aliases import ReadOnlyDict
 from .errors import PcError
-from .k8s import auth, kubeconfig
+from .k8s.login import auth, kubeconfig
 
 T = t.TypeVar("T")
 KUBECTL_VERBS = "annotate|config|cordon|create|delete|describe|exec|patch|rollout|scale|taint|uncordon"

@@ -15,7 +15,7 @@ from .aliases import Options
 from .connection import AUTH_SPEC
 from .context import CLUSTER_SPEC, ModuleContext
 from .errors import BadInput, PcError
-from .k8s import auth, credentials
+from .k8s.login import auth, credentials
 from .redact import Redactor, sanitize_line, sanitize_result
 from .spelling.options import normalize_options
 

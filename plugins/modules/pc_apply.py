@@ -173,13 +173,11 @@ refusals:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    bootstrap_run,
-    settings,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.run import (
     deploy,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import bootstrap_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import auth, kubeconfig
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import auth, kubeconfig
 
 
 def find_current_context(config: t.Any, env: t.Mapping[str, str]) -> str:

@@ -112,9 +112,9 @@ optional:
   - rights: ["drain: *", "drill: *", "membership: *", "placement: *", "protect: *"]
     without: These files belong to playbooks, modules and options that release a44cf7e2 does not have.
   - rights: ["port-forward: *"]
-    without: Members are reached only through the pod proxy, as before. If that is blocked, the error names this right (k8s/pod_routes.py).
+    without: Members are reached only through the pod proxy, as before. If that is blocked, the error names this right (k8s/http/pod_routes.py).
   - rights: ["volume-move: *"]
-    without: A volume move is not measured. The run warns and assumes a downtime of 60 seconds (upgrade/move_preparation.py).
+    without: A volume move is not measured. The run warns and assumes a downtime of 60 seconds (upgrade/moves/move_preparation.py).
   - rights: ["restore-lost: *"]
     without: Release a44cf7e2 has these rights in restore.yml, or asks for them in that file's comment.
 

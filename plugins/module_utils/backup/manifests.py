@@ -22,7 +22,7 @@ from datetime import datetime
 from ..aliases import Object
 from ..cluster.names import KEY_PREFIX
 from ..copies.mover_output import HashedFile
-from ..k8s.volume_specs import ReadySnapshot
+from ..k8s.storage.volume_specs import ReadySnapshot
 from ..server.content import RecordDigest
 from ..server.profiles import INTERNAL_KEY_PREFIX, PROFILES
 from ..server.shards import has_message_storage

@@ -18,7 +18,7 @@ from ..copies.verification import retry_after_disk_sync
 from ..errors import BadInput, PcError, raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import get_desired_ordinals
-from ..k8s.snapshots import VolumeSnapshotClient
+from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient
 from ..server.shard_calls import read_shards

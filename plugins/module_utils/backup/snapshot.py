@@ -10,8 +10,8 @@ from ..aliases import Object, Options
 from ..copies.job_runner import JobRunner
 from ..errors import Refused
 from ..k8s.client import Kube
-from ..k8s.snapshots import VolumeSnapshotClient, get_snapshot_handle
-from ..k8s.volume_specs import ReadySnapshot
+from ..k8s.storage.snapshots import VolumeSnapshotClient, get_snapshot_handle
+from ..k8s.storage.volume_specs import ReadySnapshot
 from ..untrusted import is_dict_with_value_types
 from . import manifests
 from .manifests import (

@@ -24,8 +24,8 @@ from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.quantities import parse_quantity
-from ..k8s.snapshots import VolumeSnapshotClient
-from ..k8s.volume_specs import ReadySnapshot, build_pvc
+from ..k8s.storage.snapshots import VolumeSnapshotClient
+from ..k8s.storage.volume_specs import ReadySnapshot, build_pvc
 from ..server.calls import KeyValueClient, read_member_records
 from ..server.content import RecordLists, count_records
 from ..server.metrics import RaftGroupView

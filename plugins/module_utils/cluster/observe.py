@@ -12,11 +12,11 @@ from dataclasses import dataclass, field, replace
 from ..aliases import Object
 from ..errors import PcError, call_or_return_failure
 from ..k8s.client import Kube, ObjectList
-from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..k8s.event_messages import find_pod_creation_error
+from ..k8s.http.connections import MAX_POOL_CONNECTIONS
+from ..k8s.http.rest import HttpResponse
 from ..k8s.lookups import list_object_events
 from ..k8s.pod_references import find_configmap_and_secret_references
-from ..k8s.rest import HttpResponse
 from ..server import calls, metrics
 from ..server.calls import RecordComparer
 from ..server.content import RecordComparison

@@ -9,7 +9,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..errors import Forbidden, Unreachable
-from ..k8s.connections import MAX_POOL_CONNECTIONS
+from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..server.protocol import MalformedReply
 from ..server.shard_calls import read_shard_offsets, read_shards
 from ..server.shards import OffsetRange, Shard, has_message_storage

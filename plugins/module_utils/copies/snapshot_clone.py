@@ -32,16 +32,16 @@ from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events
 from ..k8s.objects import get_true_condition_types
-from ..k8s.pvc_deletion import delete_pvc_and_its_volume, is_unfinished_call
 from ..k8s.quantities import parse_quantity
-from ..k8s.snapshots import VolumeSnapshotClient
-from ..k8s.volume_specs import (
+from ..k8s.storage.pvc_deletion import delete_pvc_and_its_volume, is_unfinished_call
+from ..k8s.storage.snapshots import VolumeSnapshotClient
+from ..k8s.storage.volume_specs import (
     ReadySnapshot,
     build_pv_deletion_patch,
     build_pv_reservation_patch,
     build_reclaim_policy_patch,
 )
-from ..k8s.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
+from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
 from ..operation.copy_estimates import CopyTimings
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter

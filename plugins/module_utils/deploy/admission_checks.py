@@ -14,8 +14,8 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import Conflict, Forbidden, InvalidObject, PcError, end_sentence
-from ..k8s import rest
 from ..k8s.client import Kube
+from ..k8s.http import rest
 from ..operation.pod_specs import build_member_pvc, build_owner_reference
 from ..wait import poll_until_timeout
 from . import plan

@@ -16,7 +16,7 @@ from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.api_server_peers import ApiServerSource, parse_configured_sources
 from ..k8s.client import Kube
-from ..k8s.connections import MAX_POOL_CONNECTIONS
+from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import discover_api_server_sources, read_cluster_domain
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
@@ -28,23 +28,21 @@ from . import (
     admin_credentials,
     admin_secret,
     admission_checks,
-    bootstrap,
     config_plan,
     convergence,
     existing_objects,
     field_ownership,
-    leftover_volumes,
-    member_startup,
     network,
     plan,
     render,
-    unused_volumes,
 )
 from . import config as deploy_config
 from .plan import DeployFacts, ObjectChange
 from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
-from .storage_class import keep_existing_parameters
+from .startup import bootstrap, member_startup
+from .storage import leftover_volumes, unused_volumes
+from .storage.storage_class import keep_existing_parameters
 
 
 def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts:

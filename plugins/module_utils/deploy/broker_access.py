@@ -10,8 +10,9 @@ from ..aliases import Object
 from ..k8s.api_server_peers import find_api_server_policy_peers
 from ..server.defaults import ENGINE_PORT_KEY
 from ..server.profiles import Profile
-from . import bootstrap, preserved_settings
+from . import preserved_settings
 from .preserved_settings import MemberConfig
+from .startup import bootstrap
 
 FIRST_BROKER_ID = 101  # lower ids are reserved for members, including those that ``scale`` adds later
 LAST_BROKER_ID = 2**31 - 1  # the largest node id of the Kafka protocol

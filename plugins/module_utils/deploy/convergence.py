@@ -15,9 +15,9 @@ from ..cluster.names import DECLARED_FIELDS_ANNOTATION, LEFTOVER_FIELDS_ANNOTATI
 from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden
 from ..k8s.client import Kube
+from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.objects import build_merge_patch
 from ..k8s.preconditions import write_unless_edited
-from ..k8s.rest import FIELD_MANAGER
 from . import field_ownership, template_fields
 from .plan import ObjectChange
 from .settings import ClusterSpec

@@ -31,9 +31,9 @@ from ..errors import (
 from ..k8s.client import Kube
 from ..k8s.objects import get_owner_uids
 from ..k8s.selectors import has_non_matching_pod_selector
-from ..k8s.snapshots import VolumeSnapshotClient
-from ..k8s.volume_commands import format_retain_pv_command
-from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..k8s.storage.snapshots import VolumeSnapshotClient
+from ..k8s.storage.volume_commands import format_retain_pv_command
+from ..k8s.storage.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
 from ..volumes import data_annotations, protection
 from ..volumes.data_annotations import DataAnnotation

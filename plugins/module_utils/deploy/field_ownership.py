@@ -21,7 +21,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.names import DECLARED_FIELDS_ANNOTATION, LEFTOVER_FIELDS_ANNOTATION
 from ..cluster.object_defaults import MEMBER_CONTAINER
-from ..k8s.rest import FIELD_MANAGER
+from ..k8s.http.rest import FIELD_MANAGER
 from ..server.profiles import find_server_container
 from ..untrusted import parse_json
 from .template_fields import (

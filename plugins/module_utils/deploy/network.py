@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..k8s.api_server_peers import ApiServerSource, build_api_server_policy_peers, build_source_annotations
-from ..k8s.rest import FIELD_MANAGER
+from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile
 from .settings import ClusterSpec

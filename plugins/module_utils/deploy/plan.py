@@ -19,8 +19,8 @@ from ..cluster.names import (
     get_bootstrap_replica_count,
 )
 from ..errors import Refused, end_sentence
-from ..k8s import rest
 from ..k8s.api_server_peers import ApiServerSource
+from ..k8s.http import rest
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals, strip_server_fields
 from ..k8s.quantities import parse_quantity
@@ -29,12 +29,13 @@ from ..server import versions
 from ..server.profiles import find_server_container
 from ..volumes import data_annotations
 from ..volumes.data_annotations import DataAnnotation
-from . import existing_objects, field_ownership, leftover_volumes, storage_class
+from . import existing_objects, field_ownership
 from .admin_credentials import AdminSecret
-from .ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER, EBS_DRIVER
-from .leftover_volumes import LeftoverVolume
 from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
+from .storage import leftover_volumes, storage_class
+from .storage.ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER, EBS_DRIVER
+from .storage.leftover_volumes import LeftoverVolume
 
 NO_ACTIVE_CONFIGS = ActiveConfigs()
 

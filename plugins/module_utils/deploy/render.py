@@ -23,9 +23,9 @@ from ..server.profiles import PROFILES, Profile, Version
 from ..volumes import model
 from . import admin_credentials, network, node_address, settings
 from . import config as deploy_config
-from . import storage_class as deploy_storage_class
 from .config import FIRST_GENERATION, LATEST_GENERATION
 from .settings import ClusterSpec
+from .storage import storage_class as deploy_storage_class
 
 # preset -> probe -> initial delay, period, timeout (seconds), successes, failures
 PROBE_PRESETS: dict[str, dict[str, tuple[int, int, int, int, int]]] = {

@@ -26,22 +26,20 @@ from . import (
     admin_credentials,
     admission_checks,
     apply,
-    bootstrap,
-    bootstrap_run,
     broker_access,
     config_plan,
     convergence,
     existing_objects,
     field_ownership,
     manual_scaling,
-    member_startup,
     plan,
     prune,
     redacted_diff,
     render,
     settings,
-    storage_class,
 )
+from .startup import bootstrap, bootstrap_run, member_startup
+from .storage import storage_class
 
 
 @dataclass

@@ -18,7 +18,7 @@ import typing as t
 from .. import compat
 from ..aliases import Object, ReadOnlyDict
 from ..errors import BadInput, MissingLibrary, Unreachable
-from ..k8s import auth, credential_plugins, credentials
+from ..k8s.login import auth, credential_plugins, credentials
 from ..untrusted import parse_json_object
 
 try:

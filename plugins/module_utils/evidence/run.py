@@ -15,7 +15,7 @@ from ..compat import UTC
 from ..connection import AUTH_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput, PcError
-from ..k8s import auth, credentials
+from ..k8s.login import auth, credentials
 from ..redact import Redactor
 from ..server.profiles import Profile
 from . import collect, oc, selection

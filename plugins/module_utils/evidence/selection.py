@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster.names import build_selector_labels as cluster_labels
-from ..k8s import rest
+from ..k8s.http import rest
 from ..k8s.objects import get_owner_uids
 from ..k8s.selectors import matches_selector
 from ..redact import Redactor

@@ -21,10 +21,10 @@ from ..cluster.model import Pvc, VolumeUsage
 from ..cluster.names import build_selector_labels, get_recreation_state_config_map_name
 from ..cluster.pvc_findings import check_pvc_resize_finished
 from ..errors import Refused, end_sentence
+from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.namespace_limits import QuotaDemand, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import format_quantity, parse_quantity
-from ..k8s.rest import FIELD_MANAGER
 from ..operation.model import Hold, Wait
 from ..reasons import get_rule
 from ..untrusted import is_dict_with_value_types, parse_json, parse_json_object

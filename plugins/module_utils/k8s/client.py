@@ -3,7 +3,7 @@
 """The Kubernetes API client. It returns plain dicts and raises this collection's errors.
 
 All API access goes through this client. It sends plain REST requests over one connection pool
-(``k8s/transport``), because API discovery and typed models take longer than the requests themselves.
+(``k8s/http/transport``), because API discovery and typed models take longer than the requests themselves.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ from ..errors import (
     end_sentence,
 )
 from ..untrusted import parse_json
-from . import rest
-from .pod_request import PodRequest
-from .pod_routes import PodRouter
-from .rest import FIELD_MANAGER, HttpResponse
-from .transport import ConnectionLost, Transport
+from .http import rest
+from .http.pod_request import PodRequest
+from .http.pod_routes import PodRouter
+from .http.rest import FIELD_MANAGER, HttpResponse
+from .http.transport import ConnectionLost, Transport
 
 # The start of a watch response that fails immediately, for example because the resourceVersion is too old.
 WATCH_ERROR_PREFIX = b'{"type":"ERROR"'
@@ -412,7 +412,7 @@ class Kube:
     ) -> HttpResponse:
         """Send a request to a pod through the API server: a POST if there is a body, otherwise a GET.
 
-        The request uses the pod proxy, or a port-forward if only that reaches the pod (``k8s/pod_routes``).
+        The request uses the pod proxy, or a port-forward if only that reaches the pod (``http/pod_routes``).
 
         :param max_bytes: the maximum number of response bytes to read.
         :param retry: retry when that may help. If False, the pod receives the request at most once.

@@ -19,7 +19,7 @@ from ..cluster import content, members, names
 from ..cluster.model import Member, Reason
 from ..cluster.raft import get_leader_status_by_group
 from ..copies.commit_index import choose_voter_to_copy
-from ..k8s.volume_specs import build_reclaim_policy_patch
+from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..operation import pod_specs, raft_membership, state_annotations, steps
 from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN

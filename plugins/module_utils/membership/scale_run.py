@@ -25,7 +25,7 @@ from ..k8s.client import require_statefulset
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
-from ..k8s.volume_commands import format_delete_pv_command
+from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..operation import copy_estimates, state_annotations
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.reconcile import Iteration

@@ -16,7 +16,7 @@ from ..cluster.model import Reason
 from ..cluster.names import build_selector_labels
 from ..errors import BadInput, PcError, end_sentence, retry_on_conflict
 from ..k8s.client import Kube
-from ..k8s.rest import FIELD_MANAGER
+from ..k8s.http.rest import FIELD_MANAGER
 from ..redact import Redactor
 from ..untrusted import parse_json_object
 from . import receipt as operation_receipt

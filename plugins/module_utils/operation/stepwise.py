@@ -19,11 +19,11 @@ from ..cluster.evaluation import evaluate_health, remove_health_problems
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..errors import BadInput, Refused, Unreachable, raise_first
-from ..k8s import rest
 from ..k8s.client import Kube, require_statefulset
-from ..k8s.pvc_deletion import delete_pvc_and_unused_volume
+from ..k8s.http import rest
 from ..k8s.statefulset_patch import patch_without_restart
-from ..k8s.volumes import patch_pv_after_owner_check
+from ..k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
+from ..k8s.storage.volumes import patch_pv_after_owner_check
 from ..reasons import get_rule
 from ..server import calls
 from ..server.profiles import Profile

@@ -18,7 +18,7 @@ from concurrent.futures import wait as wait_for_futures
 from ..cluster.model import Reason
 from ..errors import Forbidden, PcError, Unauthorized, Unreachable, end_sentence
 from ..k8s.client import Kube
-from ..k8s.transport import ConnectionLost
+from ..k8s.http.transport import ConnectionLost
 from ..server import protocol
 from ..server.profiles import Profile
 from ..server.protocol import GRPC_WEB_HEADERS, MalformedReply

@@ -15,7 +15,7 @@ from ..aliases import Object
 from ..cluster import members, names, pvc_findings
 from ..cluster.model import Member, Reason
 from ..cluster.names import WHEN_SCALED_IN
-from ..k8s.volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch
+from ..k8s.storage.volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch
 from ..membership import peers, sleep
 from ..operation import pod_specs, steps
 from ..operation.model import Hold

@@ -20,7 +20,7 @@ from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..copies import commit_index, verification
 from ..copies.verification import VolumeCopyVerifier
 from ..errors import Refused, end_sentence, raise_first
-from ..k8s.volume_specs import ReadySnapshot
+from ..k8s.storage.volume_specs import ReadySnapshot
 from ..operation.steps import StepState
 from ..server import versions
 from ..server.calls import read_member_records

@@ -16,8 +16,8 @@ from ..cluster import names
 from ..context import ModuleContext
 from ..errors import Refused, retry_on_conflict
 from ..k8s.namespaces import is_namespace_terminating
-from ..k8s.volume_specs import build_reclaim_policy_patch
-from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..k8s.storage.volume_specs import build_reclaim_policy_patch
+from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.run_context import RunContext
 from ..operation.steps import PVC_KIND
 

@@ -11,11 +11,12 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster import members, names, shard_loss
 from ..context import ModuleContext
-from ..deploy import leftover_volumes, settings
+from ..deploy import settings
+from ..deploy.storage import leftover_volumes
 from ..errors import Refused, raise_first, report_changed_on_error, retry_on_conflict
-from ..k8s.volume_commands import format_unbind_pv_command
-from ..k8s.volume_specs import build_pv_reservation_patch
-from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..k8s.storage.volume_commands import format_unbind_pv_command
+from ..k8s.storage.volume_specs import build_pv_reservation_patch
+from ..k8s.storage.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.steps import PV_KIND, PVC_KIND
 from ..server.shards import has_message_storage
 from ..volumes import data_annotations

@@ -32,9 +32,9 @@ from ..copies.verification import UNSYNCED_DISK_CODES
 from ..deploy.active_config import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_return_failure, raise_first
 from ..k8s.client import Kube, require_statefulset
-from ..k8s.pvc_deletion import discard_volume_being_provisioned
-from ..k8s.volume_specs import build_reclaim_policy_patch
-from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned
+from ..k8s.storage.volume_specs import build_reclaim_policy_patch
+from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.model import Stability
 from ..operation.raft_membership import ignore_unfinished_operation_problems
 from ..operation.reconcile import Iteration, Operation

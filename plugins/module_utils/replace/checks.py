@@ -18,7 +18,7 @@ from ..cluster.names import (
     ReplacementRecord,
 )
 from ..errors import Refused
-from ..k8s.volume_commands import format_delete_pv_command
+from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..operation import raft_membership
 from ..reasons import get_rule
 from ..volumes.model import PersistentVolumeView

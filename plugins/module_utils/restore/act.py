@@ -16,8 +16,12 @@ from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
-from ..k8s.volume_specs import build_pv_deletion_patch, build_pv_reservation_patch, build_reclaim_policy_patch
-from ..k8s.volumes import patch_pv_after_owner_check
+from ..k8s.storage.volume_specs import (
+    build_pv_deletion_patch,
+    build_pv_reservation_patch,
+    build_reclaim_policy_patch,
+)
+from ..k8s.storage.volumes import patch_pv_after_owner_check
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
 from ..operation import client_access

@@ -31,8 +31,8 @@ from ..copies.mover_output import HashedFile
 from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.openshift import fit_statefulset_to_namespace, wait_for_uid_range
-from ..k8s.volume_specs import build_reclaim_policy_patch
-from ..k8s.volumes import ClaimRef, patch_pv_after_owner_check
+from ..k8s.storage.volume_specs import build_reclaim_policy_patch
+from ..k8s.storage.volumes import ClaimRef, patch_pv_after_owner_check
 from ..progress import Progress
 from ..reasons import get_rule
 from ..server.profiles import Profile

@@ -31,8 +31,8 @@ from ..errors import BadInput, Forbidden, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.openshift import fit_statefulset_to_namespace
-from ..k8s.volume_specs import build_pv_reservation_patch
-from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..k8s.storage.volume_specs import build_pv_reservation_patch
+from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.model import MAX_COUNTED_GAP_SECONDS
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient, read_member_records

@@ -16,9 +16,9 @@ from ..aliases import Object
 from ..backup import manifests
 from ..errors import Conflict, Forbidden, Refused, TimedOut
 from ..k8s.client import Kube
-from ..k8s.pvc_deletion import delete_pvc_and_unused_volume
-from ..k8s.volume_specs import build_pv_deletion_patch
-from ..k8s.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
+from ..k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
+from ..k8s.storage.volume_specs import build_pv_deletion_patch
+from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
 from . import objects
 
 POLL_INTERVAL_SECONDS = 0.5

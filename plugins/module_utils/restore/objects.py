@@ -23,7 +23,7 @@ from ..k8s.objects import DISABLED_DNS_SETTINGS
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.quantities import parse_quantity
 from ..k8s.security import OPENSHIFT_SCC_ANNOTATION_PREFIX
-from ..k8s.volume_specs import build_pvc
+from ..k8s.storage.volume_specs import build_pvc
 from ..server.profiles import Profile
 from ..volumes import data_annotations
 from . import verify

@@ -19,7 +19,7 @@ from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
-from ..k8s.connections import MAX_POOL_CONNECTIONS
+from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..operation import client_access
 from ..server.calls import KeyValueClient, read_member_records
 from ..server.protocol import MalformedReply

@@ -21,7 +21,7 @@ from ..cluster.names import (
 from ..cluster.views import find_server_container
 from ..errors import Refused, end_sentence
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
-from ..k8s.volume_commands import format_delete_pv_command
+from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..operation.model import Hold, Wait
 from ..reasons import get_rule
 from ..server import versions

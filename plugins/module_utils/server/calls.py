@@ -15,8 +15,8 @@ from functools import partial
 
 from ..errors import Forbidden, PcError, Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
-from ..k8s.connections import MAX_POOL_CONNECTIONS
-from ..k8s.rest import HttpResponse
+from ..k8s.http.connections import MAX_POOL_CONNECTIONS
+from ..k8s.http.rest import HttpResponse
 from ..wait import poll_until_timeout
 from . import metrics, protocol, records
 from .content import (

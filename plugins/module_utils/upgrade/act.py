@@ -35,7 +35,7 @@ from .decide import (
     decide_next_upgrade_action,
     update_stability_and_progress,
 )
-from .move_control import MoveControl
+from .moves.move_control import MoveControl
 from .progress import LoggedProgress, build_progress_lines
 from .write_pause import SecondPodToRestart
 

@@ -25,7 +25,7 @@ from ..operation.model import Hold, Stability, Wait
 from ..reasons import get_rule
 from ..timing import Timing
 from . import candidates
-from .node_changes import NO_NODE_CHANGES, NodeChanges
+from .moves.node_changes import NO_NODE_CHANGES, NodeChanges
 from .write_pause import (
     CatchUpPolicy,
     SecondPodToRestart,

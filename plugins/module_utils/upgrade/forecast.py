@@ -21,7 +21,7 @@ from ..cluster.model import Health, Observation
 from ..operation.downtime_estimates import RestartCosts
 from ..server.versions import parse_image_tag
 from . import candidates
-from .node_changes import NodeChanges
+from .moves.node_changes import NodeChanges
 
 AUTO_ORDER = "auto"  # selects the restart order with the shorter expected write gap
 

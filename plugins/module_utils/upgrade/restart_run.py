@@ -22,10 +22,10 @@ from ..operation.run_context import RunContext
 from ..progress import Progress
 from . import checks, forecast, restart, stage
 from .decide import UpgradeOptions
-from .drain_gate import wait_until_write_rate_allows_drain
-from .move_control import MoveControl
-from .move_preparation import MovePreparation
-from .node_changes import NodeChanges
+from .moves.drain_gate import wait_until_write_rate_allows_drain
+from .moves.move_control import MoveControl
+from .moves.move_preparation import MovePreparation
+from .moves.node_changes import NodeChanges
 from .run import adapt_options_to_cluster, build_upgrade_options, run_rollout, validate_timing_options
 
 # The value of the StatefulSet's state annotation while each operation runs.

@@ -34,8 +34,8 @@ from .decide import (
     decide_next_upgrade_action,
     update_stability_and_progress,
 )
-from .move_control import MoveControl
-from .move_preparation import MovePreparation
+from .moves.move_control import MoveControl
+from .moves.move_preparation import MovePreparation
 from .recorder import UpgradeRecorder
 from .restart import RestartPlan, plan_restart
 

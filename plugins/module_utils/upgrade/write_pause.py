@@ -19,7 +19,7 @@ from ..cluster.model import Member, Observation, Reason, StatefulSetView
 from ..errors import end_sentence
 from ..operation.downtime_estimates import DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
-from .node_changes import NO_NODE_CHANGES, NodeChanges
+from .moves.node_changes import NO_NODE_CHANGES, NodeChanges
 
 REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, restarting two members is not enough to pause writes
 

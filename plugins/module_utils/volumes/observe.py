@@ -25,8 +25,8 @@ from ..cluster.views import (
 )
 from ..errors import call_or_return_failure
 from ..k8s.client import Kube
-from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..k8s.event_messages import find_relevant_event, format_relevant_event, get_event_timestamp
+from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.objects import get_desired_ordinals
 from .model import (
     PersistentVolumeView,

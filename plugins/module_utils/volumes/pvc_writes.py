@@ -12,7 +12,7 @@ from ..cluster import names
 from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import get_owner_uids
-from ..k8s.pvc_deletion import discard_volume_being_provisioned
+from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned
 from ..wait import poll_until_timeout
 from . import data_annotations
 from .data_annotations import DataAnnotation

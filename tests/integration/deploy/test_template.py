@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
     render,
     settings,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl

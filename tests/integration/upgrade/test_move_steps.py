@@ -23,10 +23,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import drain
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
-    node_changes,
-    restart_run,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart_run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.moves import node_changes
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_restart
 
 from tests.integration.support.access.operator_account import Operator, load_documented_roles

@@ -20,7 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.connections import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.connections import (
     MAX_POOL_CONNECTIONS,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.calls import RecordComparer

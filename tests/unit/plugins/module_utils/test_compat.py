@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils import c
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import custom_checks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import MissingLibrary
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import connections, transport
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import connections, transport
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     list_backticked_texts,
 )

@@ -14,7 +14,7 @@ from ansible.module_utils.testing import patch_module_args
 from ansible_collections.robustmq.placement_center.plugins.module_utils import module
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credentials
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credentials
 
 from .k8s.test_login_anew import by_file, by_kubeconfig, by_program, kubeconfig
 from .k8s.test_transport import answering, ask, fails, read

@@ -26,7 +26,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credential_expiry, rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credential_expiry
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor

@@ -9,7 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import auth
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import auth
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
     find_current_context,
 )

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Health
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import HttpResponse
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import HttpResponse
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from hypothesis import given
 from hypothesis import strategies as st

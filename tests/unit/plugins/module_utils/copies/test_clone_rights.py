@@ -19,8 +19,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.j
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
     VolumeCopier,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import ReplaceState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES

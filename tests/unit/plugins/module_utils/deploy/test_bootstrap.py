@@ -17,12 +17,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     BOOTSTRAP_ANNOTATION,
     get_bootstrap_replica_count,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    bootstrap,
-    config,
-    render,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.bootstrap import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config, render
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import bootstrap
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup.bootstrap import (
     FinishBootstrap,
     FinishJoin,
     Scale,

@@ -30,7 +30,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.p
     MemberConfig,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import member_settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template as upgrade

@@ -12,17 +12,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     FIRST_POD_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    bootstrap,
     broker_access,
     config,
-    member_startup,
     network,
     render,
-    storage_class,
-    unused_volumes,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.preserved_settings import (
     MemberConfig,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import (
+    bootstrap,
+    member_startup,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.storage import (
+    storage_class,
+    unused_volumes,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (

@@ -9,13 +9,8 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    leftover_volumes,
-    settings,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.leftover_volumes import (
-    LeftoverVolume,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.storage import leftover_volumes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
     DATA_ANNOTATION_KEY,
@@ -43,18 +38,24 @@ WAITS = {"uid": None}
     [
         (
             [volume("a", 0), volume("b", 1)],
-            {"data-pc-0": LeftoverVolume("a"), "data-pc-1": LeftoverVolume("b")},
+            {
+                "data-pc-0": leftover_volumes.LeftoverVolume("a"),
+                "data-pc-1": leftover_volumes.LeftoverVolume("b"),
+            },
         ),
-        ([volume("new", 0, at=2), volume("old", 0, at=1)], {"data-pc-0": LeftoverVolume("new")}),
+        (
+            [volume("new", 0, at=2), volume("old", 0, at=1)],
+            {"data-pc-0": leftover_volumes.LeftoverVolume("new")},
+        ),
         (
             [volume("a", 0, ref=WAITS), volume("b", 0, at=1)],
-            {"data-pc-0": LeftoverVolume("a", awaits_new_pvc=True)},
+            {"data-pc-0": leftover_volumes.LeftoverVolume("a", awaits_new_pvc=True)},
         ),
         ([volume("made by hand", 0, ref=WAITS, meta={"annotations": None})], {}),
         ([volume("given up", 0, meta={"annotations": {names.RETIRED_VOLUME_ANNOTATION: "old"}})], {}),
         (
             [volume("used since", 0, meta={"annotations": {names.RETIRED_VOLUME_ANNOTATION: "older"}})],
-            {"data-pc-0": LeftoverVolume("used since")},
+            {"data-pc-0": leftover_volumes.LeftoverVolume("used since")},
         ),
         ([volume("goes with its claim", 0, persistentVolumeReclaimPolicy="Delete")], {}),
         ([volume("goes now", 0, meta={"deletionTimestamp": "now"})], {}),
@@ -63,7 +64,9 @@ WAITS = {"uid": None}
         ([{"metadata": {"name": "free"}, "spec": RETAIN}], {}),
     ],
 )
-def test_volumes_that_members_would_miss(volumes: list[Object], found: dict[str, LeftoverVolume]) -> None:
+def test_volumes_that_members_would_miss(
+    volumes: list[Object], found: dict[str, leftover_volumes.LeftoverVolume]
+) -> None:
     assert leftover_volumes.find_leftover_volumes(WHERE, {"data-pc-2"}, volumes) == found
 
 
@@ -76,7 +79,7 @@ def claim(ordinal: int, members: int = 0, phase: str = "Bound", **meta: t.Any) -
 
 GOING = {"deletionTimestamp": "now"}
 # What is there, the volumes of claims that are not, and the reason against starting on it.
-CASES: dict[str, tuple[list[Object], dict[int, LeftoverVolume], str]] = {
+CASES: dict[str, tuple[list[Object], dict[int, leftover_volumes.LeftoverVolume], str]] = {
     "nothing": ([], {}, ""),
     "all claims": ([claim(o, 3) for o in range(3)], {}, ""),
     "the first claim is gone": ([claim(1), claim(2)], {}, "claim_missing"),
@@ -89,19 +92,23 @@ CASES: dict[str, tuple[list[Object], dict[int, LeftoverVolume], str]] = {
     "a claim has lost its volume": ([claim(0), claim(1, phase="Lost"), claim(2)], {}, "claim_lost"),
     "all claims are gone, their volumes are not": (
         [],
-        {o: LeftoverVolume(f"v{o}") for o in range(3)},
+        {o: leftover_volumes.LeftoverVolume(f"v{o}") for o in range(3)},
         "volumes_left",
     ),
-    "one claim is gone, its volume is not": ([claim(0), claim(1)], {2: LeftoverVolume("v2")}, "volumes_left"),
-    "a first deployment has left a volume": ([], {0: LeftoverVolume("v0")}, ""),
+    "one claim is gone, its volume is not": (
+        [claim(0), claim(1)],
+        {2: leftover_volumes.LeftoverVolume("v2")},
+        "volumes_left",
+    ),
+    "a first deployment has left a volume": ([], {0: leftover_volumes.LeftoverVolume("v0")}, ""),
     "volumes wait for new claims": (
         [],
-        {o: LeftoverVolume(f"v{o}", awaits_new_pvc=True) for o in range(3)},
+        {o: leftover_volumes.LeftoverVolume(f"v{o}", awaits_new_pvc=True) for o in range(3)},
         "",
     ),
     "one waits, and completes them": (
         [claim(0, 3), claim(2, 3)],
-        {1: LeftoverVolume("v1", awaits_new_pvc=True)},
+        {1: leftover_volumes.LeftoverVolume("v1", awaits_new_pvc=True)},
         "",
     ),
 }
@@ -109,7 +116,7 @@ CASES: dict[str, tuple[list[Object], dict[int, LeftoverVolume], str]] = {
 
 @pytest.mark.parametrize("there, gone, reason", CASES.values(), ids=CASES)
 def test_who_would_start_empty_beside_data_is_refused(
-    there: list[Object], gone: dict[int, LeftoverVolume], reason: str
+    there: list[Object], gone: dict[int, leftover_volumes.LeftoverVolume], reason: str
 ) -> None:
     claims = {each["metadata"]["name"]: each for each in there}
     volumes = {f"data-pc-{ordinal}": each for ordinal, each in gone.items()}
@@ -127,7 +134,9 @@ def test_what_to_do_about_a_claim_that_goes_depends_on_who_keeps_it(finalizer: s
 
 def test_a_single_member_is_a_cluster_too() -> None:
     alone = settings.ClusterSpec("n", "pc", 1, "cluster.local", PROFILES["contract"])
-    (found,) = leftover_volumes.check_leftover_storage(alone, {}, {"data-pc-0": LeftoverVolume("v0")})
+    (found,) = leftover_volumes.check_leftover_storage(
+        alone, {}, {"data-pc-0": leftover_volumes.LeftoverVolume("v0")}
+    )
     assert found.reason == "volumes_left" and "kubectl patch pv v0 -p" in found.hint
 
 

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_server_peers import (
     KONNECTIVITY_PEERS,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import client_isolation
 

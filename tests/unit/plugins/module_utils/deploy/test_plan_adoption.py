@@ -10,7 +10,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import ObjectChange
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 
 from tests.messages import mentions
 

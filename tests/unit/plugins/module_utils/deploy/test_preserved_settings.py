@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.p
     MemberConfig,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, toml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.defaults import (
     ENGINE_PORT_KEY,

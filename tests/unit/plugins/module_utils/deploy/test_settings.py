@@ -10,11 +10,8 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.compat import tomllib
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    config,
-    settings,
-    storage_class,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.storage import storage_class
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.option_validation import (
     validate_resources,

@@ -7,13 +7,9 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    plan,
-    render,
-    settings,
-    storage_class,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.ebs_parameters import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan, render, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.storage import storage_class
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.storage.ebs_parameters import (
     AUTO_MODE_DRIVER,
     DEFAULT_PARAMETERS,
     EBS_DRIVER,

@@ -16,8 +16,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Unreachable,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credentials
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.auth import ConnectionSettings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credentials
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login.auth import (
+    ConnectionSettings,
+)
 
 from tests.messages import mentions
 

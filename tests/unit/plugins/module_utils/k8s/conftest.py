@@ -7,7 +7,7 @@ from __future__ import annotations
 import types
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import transport
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import transport
 
 
 @pytest.fixture(autouse=True)

@@ -15,10 +15,7 @@ import pytest
 import yaml
 from ansible_collections.kubernetes.core.plugins.module_utils import args_common
 from ansible_collections.kubernetes.core.plugins.module_utils.k8s import client as core
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import (
-    auth,
-    proxies,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import auth, proxies
 
 Map = dict[str, t.Any]
 

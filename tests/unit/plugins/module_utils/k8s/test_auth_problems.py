@@ -19,12 +19,9 @@ import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils import kubectl_commands
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import (
-    auth,
-    client,
-    kubeconfig,
-    rest,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import client
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import auth, kubeconfig
 
 from tests.messages import are_distinct, mentions
 

@@ -10,7 +10,7 @@ import base64
 from datetime import UTC, datetime
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credential_expiry
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credential_expiry
 
 from tests.messages import mentions
 

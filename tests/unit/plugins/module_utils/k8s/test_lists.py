@@ -13,7 +13,8 @@ from http.server import BaseHTTPRequestHandler
 import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import client, rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import client
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from hypothesis import example, given
 from hypothesis import strategies as st
 

@@ -18,8 +18,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Unauthorized,
     Unreachable,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credential_plugins, rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credential_plugins
 
 from tests.messages import mentions
 

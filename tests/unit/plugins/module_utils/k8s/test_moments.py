@@ -13,8 +13,8 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import transport
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import transport
 
 from .test_login_anew import LOGIN, NO, Server, by_file, by_program, kubeconfig
 from .test_transport import GOOD, Answer, answering, ask, fails, read, write

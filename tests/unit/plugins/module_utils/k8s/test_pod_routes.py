@@ -17,8 +17,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 import websocket
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import port_forward
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import port_forward
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls
 
 TIMEOUT_SECONDS = 2.0

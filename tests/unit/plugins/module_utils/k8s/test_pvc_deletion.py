@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pvc_deletion import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.storage.pvc_deletion import (
     is_provisioner_working,
 )
 

@@ -9,7 +9,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.snapshots import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.storage.snapshots import (
     VolumeSnapshotClient,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter

@@ -9,11 +9,11 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volume_specs import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.storage.volume_specs import (
     build_pv_deletion_patch,
     build_reclaim_policy_patch,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volumes import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.storage.volumes import (
     ClaimRef,
     make_claim_ref_matcher,
     patch_pv_after_owner_check,

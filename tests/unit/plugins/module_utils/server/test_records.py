@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import HttpResponse
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import HttpResponse
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     calls,
     content,

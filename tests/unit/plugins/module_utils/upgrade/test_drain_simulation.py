@@ -14,7 +14,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Stability
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import node_changes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.candidates import (
     count_ready_time_as_stable,
 )
@@ -27,6 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     decide_next_upgrade_action,
     update_stability_and_progress,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.moves import node_changes
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

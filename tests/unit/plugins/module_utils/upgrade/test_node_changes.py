@@ -15,9 +15,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     RestartCosts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import node_changes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import ReplacePod
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.node_changes import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.moves import node_changes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.moves.node_changes import (
     NodeChanges,
 )
 

@@ -1,0 +1,239 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide when the next member may start during the first start of a cluster. Does no I/O.
+
+A member that starts with an empty volume and reaches no peer bootstraps a cluster of its own. A readiness
+probe cannot prevent that, so a new StatefulSet starts with one replica and grows as raft confirms each
+member. An annotation stores the final number until the last member is a voter.
+
+An earlier member can still crash while the next one starts. Two measures cover that case:
+
+- The StatefulSet shrinks again if the newest member has no data and no earlier member answers.
+- On RobustMQ 0.4, the list of peers temporarily includes the member's own loopback address. This entry is
+  the split-brain guard, also called the join guard. A new member then always reaches a peer. If that peer is
+  the member itself, the join fails and the member exits and tries again. This works even if no playbook is
+  running.
+"""
+
+from __future__ import annotations
+
+import copy
+import typing as t
+
+from ...aliases import Object
+from ...cluster import members
+from ...cluster.model import GroupHealth, Health, Member, Observation, Reason
+from ...cluster.names import BOOTSTRAP_ANNOTATION, get_bootstrap_replica_count
+from ...cluster.raft import has_quorum
+from ...server import toml, versions
+from ...server.profiles import Profile
+from .. import config
+from ..preserved_settings import ConfigFiles, parse_config
+
+# The server tries its peers in the text order of their ids, so this id comes last.
+JOIN_GUARD_PEER_ID = "999"
+UNFINISHED_JOIN_CODES = ("voter_missing", "not_voter", "membership_changing")
+
+
+class Scale(t.NamedTuple):
+    """Action: scale the StatefulSet to this number of replicas."""
+
+    replicas: int
+
+
+class FinishJoin(t.NamedTuple):
+    """Action: ask the leader to complete a raft join that a crash interrupted."""
+
+    leader_pod: str
+    member_id: int
+    address: str
+    reason: Reason
+
+
+class FinishBootstrap(t.NamedTuple):
+    """Action: end the bootstrap by removing its temporary split-brain guard and StatefulSet annotation."""
+
+
+class Wait(t.NamedTuple):
+    """Action: observe the cluster again. ``blocked`` means that waiting will not help."""
+
+    reason: Reason
+    blocked: bool = False
+
+
+Action: t.TypeAlias = Scale | FinishJoin | FinishBootstrap | Wait
+
+
+def decide_next_action(observation: Observation, health: Health, target: int) -> Action:
+    """Return the next step of a bootstrap to ``target`` members."""
+    sts, started = observation.sts, observation.members
+    if sts is None or not sts.generation_observed:
+        return Wait(
+            Reason("set_not_observed", "The StatefulSet controller has not processed the latest change yet.")
+        )
+    if not started:
+        return Scale(1)
+
+    *earlier, newest = started
+    if earlier and not _has_raft_data(newest) and not any(member.raft for member in earlier):
+        return Scale(len(earlier))
+
+    if _is_join_deadlocked(earlier, newest):
+        text = (
+            f"The raft join of member {newest.ordinal} was interrupted and cannot finish. The leader needs"
+            " that member to complete the join, but the member exits at every start because the leader"
+            " rejects its new join request."
+        )
+        return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
+
+    if problem := _find_first_health_problem(observation, health):
+        return _find_unfinished_join(observation, health, problem) or Wait(problem)
+    if len(started) >= target:
+        return FinishBootstrap()
+
+    leaders = {group.leader for group in health.groups}
+    if len(leaders) > 1 and any(newest.id + 1 not in group.voters for group in health.groups):
+        text = "The server cannot add the next member because the raft groups have different leaders."
+        return Wait(Reason("join_blocked", text), blocked=True)
+    return Scale(len(started) + 1)
+
+
+def _has_raft_data(member: Member) -> bool:
+    return any(view.voters for view in (member.raft or {}).values())
+
+
+def _is_join_deadlocked(earlier: t.Sequence[Member], newest: Member) -> bool:
+    """Return whether the newest member's interrupted raft join can never finish.
+
+    That is the case if the earlier members need the newest member for a quorum, but the newest member keeps
+    crashing before it receives any raft data.
+    """
+    if newest.pod is None or newest.pod.problem_code != "pod_crashing" or _has_raft_data(newest):
+        return False
+    ids = {member.id for member in earlier}
+    views = (view for member in earlier for view in (member.raft or {}).values())
+    return any(len(view.voters) > 1 and not has_quorum(view.voters, ids) for view in views)
+
+
+def _find_first_health_problem(observation: Observation, health: Health) -> Reason | None:
+    """Return the first problem that keeps a started member from being a healthy raft voter.
+
+    Return None if all started members are healthy voters.
+    """
+    outdated = members.list_outdated_members(observation, observation.sts) if observation.sts else []
+    for member in observation.members:
+        if member.raft is None or not members.is_serving(member):
+            member_reasons = (reason for reason in health.reasons if reason.member == member.ordinal)
+            return next(
+                member_reasons,
+                Reason("pod_not_ready", f"Member {member.ordinal} is not Ready.", member.ordinal),
+            )
+        if member in outdated:
+            text = f"Member {member.ordinal} runs an outdated pod template."
+            return Reason("revisions_differ", text, member.ordinal)
+
+    reasons = [reason for reason in health.reasons if reason.code == "group_missing"]
+    for group in health.groups:
+        if not _needs_unstarted_members_for_quorum(observation.members, group):
+            reasons += [reason for reason in group.reasons if reason.code != "voter_unexpected"]
+    return next(iter(reasons), None)
+
+
+def _needs_unstarted_members_for_quorum(started: t.Sequence[Member], group: GroupHealth) -> bool:
+    """Return whether the raft group cannot reach a quorum until more members are started.
+
+    This applies only if every started member is already a voter of the group. It happens on RobustMQ 0.1 and
+    on reused volumes, where all configured members are voters from the beginning.
+    """
+    ids = {member.id for member in started}
+    views = [(member.raft or {}).get(group.name) for member in started]
+    configurations = {view.voters if view else () for view in views}
+    if len(configurations) != 1:
+        return False
+    (voters,) = configurations
+    return ids <= frozenset().union(*voters) and not has_quorum(voters, ids)
+
+
+def _find_unfinished_join(observation: Observation, health: Health, problem: Reason) -> FinishJoin | None:
+    """Return a FinishJoin action if the newest member has joined only some raft groups; otherwise None.
+
+    The join must be repeated for such a member, because a member that already has data never asks to join
+    again.
+    """
+    newest = observation.members[-1]
+    leaders = {group.leader for group in health.groups}
+    leader = next((member for member in observation.members if {member.id} == leaders), None)
+    incomplete = any(
+        reason.code in UNFINISHED_JOIN_CODES for group in health.groups for reason in group.reasons
+    )
+    if leader is None or leader.pod is None or not incomplete or not _has_raft_data(newest):
+        return None
+    if any(reason.code == "split_brain" for reason in health.reasons):
+        return None
+    addresses = [view.nodes[newest.id] for view in (leader.raft or {}).values() if newest.id in view.nodes]
+    return FinishJoin(leader.pod.name, newest.id, addresses[0], problem) if addresses else None
+
+
+def build_bootstrapping_statefulset(desired: Object, current: Object | None) -> Object:
+    """Return the StatefulSet to write during the bootstrap, scaled to the members started so far."""
+    statefulset = copy.deepcopy(desired)
+    statefulset["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = str(desired["spec"]["replicas"])
+    statefulset["spec"]["replicas"] = get_replicas_to_resume_with(current)
+    return statefulset
+
+
+def get_replicas_to_resume_with(current: Object | None) -> int:
+    """Return the StatefulSet's replica count if a bootstrap is in progress, or 1 for a new bootstrap."""
+    return (
+        max(1, current["spec"].get("replicas", 1)) if current and get_bootstrap_replica_count(current) else 1
+    )
+
+
+def predict_object_after_bootstrap(obj: Object) -> Object:
+    """Return a StatefulSet as it will be after its bootstrap; any other object is returned unchanged."""
+    target = get_bootstrap_replica_count(obj) if obj.get("kind") == "StatefulSet" else 0
+    if not target:
+        return obj
+    preview = copy.deepcopy(obj)
+    del preview["metadata"]["annotations"][BOOTSTRAP_ANNOTATION]
+    preview["spec"]["replicas"] = target
+    return preview
+
+
+def supports_split_brain_guard(profile: Profile, image: str) -> bool:
+    """Return whether this server version supports the split-brain guard.
+
+    The guard lists a new member's own loopback address as a peer. If a supporting server reaches only that
+    peer, it exits instead of bootstrapping a separate cluster.
+    """
+    min_version, version = profile.join_guard_min_version, versions.parse_image_version(image)
+    return min_version is not None and (version is None or version >= min_version)
+
+
+def set_split_brain_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> ConfigFiles:
+    """Return the configuration files with the split-brain guard added or removed.
+
+    The guard is an extra peer entry with the loopback address. It stops a new member from bootstrapping a
+    separate cluster. Files that this collection did not render are returned unchanged.
+    """
+    peers = {
+        key: value
+        for key, value in config.parse_peer_addresses(profile, {"data": files}).items()
+        if key != JOIN_GUARD_PEER_ID
+    }
+    if not peers or toml.render(parse_config(profile, files)) != files[profile.config_file]:
+        return files
+    guard = {JOIN_GUARD_PEER_ID: f"127.0.0.1:{profile.grpc_port}"} if enabled else {}
+    return config.replace_peer_addresses(profile, files, peers | guard)
+
+
+def differs_only_by_split_brain_guard(profile: Profile, current: Object, desired: Object) -> bool:
+    """Return whether a ConfigMap differs from the desired one only because of the split-brain guard.
+
+    The guard is a temporary peer entry that is added to the configuration during the bootstrap.
+    """
+    files = current.get("data") or {}
+    if desired["kind"] != "ConfigMap" or current.get("immutable"):
+        return False
+    differs = desired.get("immutable") or files != desired["data"]
+    return bool(differs) and set_split_brain_guard(profile, files, False) == desired["data"]

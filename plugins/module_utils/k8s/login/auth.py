@@ -1,0 +1,385 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Work out the connection settings from the options, the environment, the kubeconfig and the pod's account.
+
+Options and ``K8S_AUTH_*`` variables have kubernetes.core's names. A kubeconfig is read as in kubectl.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import typing as t
+from urllib.parse import quote, urlsplit
+
+from ...aliases import ReadOnlyDict
+from ...errors import BadInput, Refused
+from ...redact import Redactor
+from . import kubeconfig, proxies
+from .kubeconfig import REFETCH_KUBECONFIG_HINT, Context, Document, Entry, build_settings_error
+
+# An option's alias in kubernetes.core. Environment variables may use either name.
+OPTION_ALIASES = {
+    "validate_certs": "verify_ssl",
+    "ca_cert": "ssl_ca_cert",
+    "client_cert": "cert_file",
+    "client_key": "key_file",
+}
+PROXY_HEADER_OPTIONS = ("proxy_basic_auth", "basic_auth", "user_agent")
+SERVICE_ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount"
+# The names under which a pod reaches its own cluster's API server.
+IN_CLUSTER_HOST_NAMES = (
+    "kubernetes.default",
+    "kubernetes.default.svc",
+    "kubernetes.default.svc.cluster.local",
+)
+PLUGIN_KEYS = ("exec", "auth-provider")  # fields of a kubeconfig user that obtain credentials on demand
+
+# Keys that only look secret: client-key is a path, and auth-provider also contains public values.
+_NON_SECRET_KEYS = ("client-key", "auth-provider")
+
+
+class Impersonation(t.NamedTuple):
+    """The identity that requests act as. All fields are empty if they act as the authenticated user."""
+
+    user: str = ""
+    groups: t.Sequence[str] = ()
+    uid: str = ""
+    extra: t.Mapping[str, t.Sequence[str]] = {}
+
+    def build_headers(self) -> list[tuple[str, str]]:
+        """Return the HTTP headers as (name, value) pairs. A name is repeated for each of its values."""
+        headers = [
+            ("Impersonate-User", self.user),
+            ("Impersonate-Uid", self.uid),
+            *(("Impersonate-Group", group) for group in self.groups),
+            *(
+                (f"Impersonate-Extra-{quote(key, safe='')}", value)
+                for key, values in self.extra.items()
+                for value in values
+            ),
+        ]
+        return [(name, value) for name, value in headers if value]
+
+
+class ConnectionSettings(t.NamedTuple):
+    """Where the API server is, how to verify it, and which credentials to present."""
+
+    host: str
+    token: str = ""
+    verify: bool = True
+    tls_server_name: str = ""
+    ca: str | bytes | None = None  # ca, cert and key are each a path (str) or PEM content (bytes)
+    cert: str | bytes | None = None
+    key: str | bytes | None = None
+    basic_auth: str = ""  # username:password
+    impersonation: Impersonation = Impersonation()
+    proxy: str = ""  # URL
+    proxy_headers: t.Mapping[str, str] = {}  # the option proxy_headers
+    plugin_context: Context | None = None  # set if this context's credential plugin provides the credentials
+    is_auto_renewed: bool = False  # the credentials are replaced before they expire
+    missing_credentials: str = ""  # why there are no credentials, and what to do
+
+    def build_headers(self) -> list[tuple[str, str]]:
+        """Return the headers that identify the user, as (name, value) pairs."""
+        headers = self.impersonation.build_headers()
+        if self.token:
+            headers.append(("Authorization", f"Bearer {self.token}"))
+        elif self.basic_auth:
+            headers.append(("Authorization", f"Basic {base64.b64encode(self.basic_auth.encode()).decode()}"))
+        return headers
+
+    def list_secrets(self) -> set[str]:
+        """Return the tokens and passwords in these settings, also in the encoding that is sent."""
+        proxy_credentials = [
+            proxies.get_url_credentials(self.proxy),
+            *(self.proxy_headers.get(name, "") for name in ("proxy_basic_auth", "basic_auth")),
+        ]
+        secrets = {self.token}
+        for pair in (self.basic_auth, *proxy_credentials):
+            secrets |= {pair.partition(":")[2], base64.b64encode(pair.encode()).decode()}
+        if self.plugin_context:
+            secrets |= find_kubeconfig_secrets(self.plugin_context.user.fields)
+        return secrets - {""}
+
+
+def get_option(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.Any:
+    """Return a connection option, or else its ``K8S_AUTH_*`` variable. Return None if neither is set."""
+    if options.get(name) is not None:
+        return options[name]
+    variables = (f"K8S_AUTH_{spelling.upper()}" for spelling in (name, OPTION_ALIASES.get(name, name)))
+    # An environment file from Windows leaves a carriage return at the end of each value.
+    return next((value for variable in variables if (value := env.get(variable, "").strip())), None)
+
+
+def get_boolean_option(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> bool | None:
+    """Return a boolean connection option as kubernetes.core reads it, or None if it is not set."""
+    value = get_option(options, env, name)
+    return None if value is None else str(value).lower() not in ("0", "false", "no")
+
+
+def locate_kubeconfig(options: ReadOnlyDict, env: ReadOnlyDict) -> tuple[t.Any, str]:
+    """Return the kubeconfig's paths or content, and the words for the setting that selects it."""
+    if configured := get_option(options, env, "kubeconfig"):
+        return configured, _describe_origin(options, "kubeconfig")
+    if paths := env.get("KUBECONFIG", "").strip():
+        return paths, "KUBECONFIG"
+    return kubeconfig.DEFAULT_PATH, "the default location"
+
+
+def may_use_pod_account(options: ReadOnlyDict, env: ReadOnlyDict) -> bool:
+    """Return whether this process is in a pod with a service account, and no option selects a kubeconfig."""
+    return (
+        not any(get_option(options, env, name) for name in ("kubeconfig", "context"))
+        and all(env.get(f"KUBERNETES_SERVICE_{part}") for part in ("HOST", "PORT"))
+        and os.path.isfile(os.path.join(SERVICE_ACCOUNT_FOLDER, "token"))
+    )
+
+
+def read_connection_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings:
+    """Return the connection settings. This runs no credential plugin and sends no request.
+
+    :raises BadInput: an option is empty, or ``K8S_AUTH_HOST`` would override the chosen cluster.
+    :raises Refused: the settings are ambiguous, or contain a value that cannot be sent.
+    :raises Unreachable: the kubeconfig is missing or unusable.
+    """
+
+    def get_text(name: str) -> str:
+        return str(get_option(options, env, name) or "").strip()
+
+    _check_cluster_options(options, env)
+    context = _select_context(options, env)
+    cluster, user = context.cluster, context.user
+    host = _parse_server_url(get_text("host") or cluster.get_text("server"))
+    # A plain HTTP connection has no use for the kubeconfig's certificates, so they need not exist.
+    tls_cluster, tls_user = (cluster, user) if host.startswith("https") else (Entry(), Entry())
+    verify = get_boolean_option(options, env, "validate_certs")
+    settings = ConnectionSettings(
+        host,
+        verify=not cluster.get_boolean("insecure-skip-tls-verify") if verify is None else verify,
+        tls_server_name=cluster.get_text("tls-server-name"),
+        ca=get_text("ca_cert") or tls_cluster.get_pem("certificate-authority"),
+        cert=get_text("client_cert") or tls_user.get_pem("client-certificate"),
+        key=get_text("client_key") or tls_user.get_pem("client-key"),
+        impersonation=_read_impersonation(options, env, user),
+        proxy=proxies.choose_proxy(
+            host, get_text("proxy"), get_text("no_proxy"), cluster.get_text("proxy-url"), env
+        ),
+        proxy_headers=_read_proxy_headers(options, env),
+    )
+    return _add_credentials(settings, options, env, context)
+
+
+def clean_token(token: str, origin: str) -> str:
+    """Return a token without surrounding white space.
+
+    :raises Refused: the token has a character that an HTTP header cannot contain.
+    """
+    token = token.strip().removeprefix("\ufeff")
+    if not (token.isascii() and token.isprintable()):
+        raise Refused(
+            "bad_input",
+            f"Cannot use the token from {origin}: it contains a line break or another character that is not"
+            " printable ASCII.",
+            "Copy the token again, as one line.",
+        )
+    return token
+
+
+def format_rejected_token_hint(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
+    """Return the hint for a rejected ``api_key`` token, or an empty string if ``api_key`` is not set."""
+    if not get_option(options, env, "api_key"):
+        return ""
+    origin = _describe_origin(options, "api_key")
+    return f"Provide a valid token in {origin}. In AWX, update the job's credential."
+
+
+def find_kubeconfig_secrets(content: object) -> set[str]:
+    """Return the secret values in the content of a kubeconfig, so that they can be masked in any output."""
+    text = json.dumps(content, default=str)
+    for name in _NON_SECRET_KEYS:
+        text = text.replace(f'"{name}":', '"open":')
+    redactor = Redactor()
+    redactor.redact_object(json.loads(text), has_user_keys=True)
+    return redactor.secret_values
+
+
+def _describe_origin(options: ReadOnlyDict, name: str) -> str:
+    return f"the option {name}" if options.get(name) else f"K8S_AUTH_{name.upper()}"
+
+
+def _check_cluster_options(options: ReadOnlyDict, env: ReadOnlyDict) -> None:
+    """Reject settings with which requests would go to another cluster than the user meant."""
+    host = env.get("K8S_AUTH_HOST") if options.get("host") is None else options["host"]
+    for name, value in (("host", host), ("context", options.get("context"))):
+        if value is not None and not value.strip():  # typically an undefined variable of a CI job
+            raise BadInput(
+                name,
+                value,
+                "it is empty, so the default cluster would be used.",
+                f"Set the option {name} or K8S_AUTH_{name.upper()} to a value, or remove the setting.",
+            )
+    # A host takes precedence over any kubeconfig. A playbook that loops over several clusters would send
+    # every request to K8S_AUTH_HOST.
+    overridden = next((name for name in ("context", "kubeconfig") if options.get(name)), None)
+    if host and not options.get("host") and overridden:
+        raise BadInput(
+            overridden,
+            options[overridden] if isinstance(options[overridden], str) else "(inline kubeconfig)",
+            "it would be ignored, because K8S_AUTH_HOST is set and takes precedence.",
+            f"Unset K8S_AUTH_HOST, or do not set ``pc_{overridden}`` (module option {overridden}).",
+        )
+
+
+def _select_context(options: ReadOnlyDict, env: ReadOnlyDict) -> Context:
+    """Return the context that the options add to. It is empty if they have a host and credentials."""
+
+    def are_set(*names: str) -> bool:
+        return all(get_option(options, env, name) for name in names)
+
+    has_host = are_set("host")
+    if has_host and (
+        are_set("api_key") or are_set("username", "password") or are_set("client_cert", "client_key")
+    ):
+        return Context()
+    is_in_pod = may_use_pod_account(options, env)
+    if is_in_pod and has_host:
+        return _build_pod_context(env)
+
+    location, origin = locate_kubeconfig(options, env)
+    is_optional = is_in_pod or (has_host and not are_set("kubeconfig"))
+    documents = kubeconfig.read_documents(location, origin, missing_ok=is_optional)
+    if is_in_pod:
+        return _select_context_in_pod(documents, origin, env)
+    if not documents:
+        raise build_settings_error(
+            "An API server host is set, but there are no credentials for it.",
+            "Set K8S_AUTH_API_KEY, or set K8S_AUTH_CLIENT_CERT and K8S_AUTH_CLIENT_KEY, or provide a"
+            " kubeconfig.",
+        )
+    return kubeconfig.select_context(documents, str(get_option(options, env, "context") or ""))
+
+
+def _build_pod_context(env: ReadOnlyDict) -> Context:
+    """Return a context for the pod's own cluster and service account."""
+    host = env["KUBERNETES_SERVICE_HOST"]
+    server = f"https://{f'[{host}]' if ':' in host else host}:{env['KUBERNETES_SERVICE_PORT']}"
+    document = Document({}, os.path.join(SERVICE_ACCOUNT_FOLDER, "(the pod's service account)"))
+    return Context(
+        cluster=Entry({"server": server, "certificate-authority": "ca.crt"}, document),
+        user=Entry({"tokenFile": "token"}, document),
+    )
+
+
+def _select_context_in_pod(documents: t.Sequence[Document], origin: str, env: ReadOnlyDict) -> Context:
+    """Choose between a kubeconfig that no option names and the pod's service account.
+
+    :raises Refused: the two lead to different API servers. kubectl would use the kubeconfig, and
+        kubernetes.core the service account, so either choice would surprise some users.
+    """
+    pod_context = _build_pod_context(env)
+    if not kubeconfig.find_current_context(documents):
+        return pod_context
+    context = kubeconfig.select_context(documents, "")
+    pod_server, server = (
+        _parse_server_url(each.cluster.get_text("server")) for each in (pod_context, context)
+    )
+    if pod_server in (server, f"{server}:443") or urlsplit(server).hostname in IN_CLUSTER_HOST_NAMES:
+        return context
+    paths = context.paths
+    raise Refused(
+        "bad_input",
+        f"Cannot choose a cluster: kubeconfig {paths} (from {origin}) leads to {server}, but this process"
+        f" runs in a pod whose service account leads to {pod_server}. ``kubectl`` would use the kubeconfig,"
+        " and Ansible's Kubernetes modules would use the service account.",
+        f"To use the kubeconfig, pass ``-e pc_kubeconfig={paths}`` or set K8S_AUTH_KUBECONFIG. To use the"
+        " pod's service account, set the environment variable ``KUBECONFIG=/dev/null``.",
+    )
+
+
+def _parse_server_url(url: str) -> str:
+    """Return the API server's URL without a final slash, and without a user and password."""
+    url = url.strip().rstrip("/")
+    try:
+        parts = urlsplit(url if "://" in url else f"http://{url}")
+        is_valid = parts.scheme in ("http", "https") and parts.hostname and parts.port != 0
+    except ValueError:
+        is_valid = False
+    if not is_valid:
+        raise build_settings_error(
+            "The API server's address is missing or is not a valid URL.",
+            "Set the server in the kubeconfig, or K8S_AUTH_HOST, to a URL such as https://HOST:6443.",
+        )
+    return parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl()
+
+
+def _add_credentials(
+    settings: ConnectionSettings, options: ReadOnlyDict, env: ReadOnlyDict, context: Context
+) -> ConnectionSettings:
+    """Add the first credentials that are set: those of the options, and then those of the kubeconfig."""
+    if token := str(get_option(options, env, "api_key") or "").strip():
+        return settings._replace(token=clean_token(token, _describe_origin(options, "api_key")))
+    username, password = (get_option(options, env, name) for name in ("username", "password"))
+    user, label = context.user, context.user.document.label
+    token, token_path = user.get_text("token").strip(), user.get_path("tokenFile")
+    if token_path and (not token or os.path.isfile(token_path)):
+        description = f"File {token_path}, the tokenFile in kubeconfig {label},"
+        data = kubeconfig.read_file(token_path, description, REFETCH_KUBECONFIG_HINT)
+        if file_token := clean_token(kubeconfig.decode_text(data, description), f"file {token_path}"):
+            return settings._replace(token=file_token, is_auto_renewed=True)
+    if token:
+        return settings._replace(token=clean_token(token, f"kubeconfig {label}"))
+
+    for key in PLUGIN_KEYS:
+        if not isinstance(user.fields.get(key) or {}, t.Mapping):
+            raise user.build_type_error(key, "a mapping")
+    # kubectl does not run an exec plugin if the user has a client certificate.
+    if user.fields.get("auth-provider") or (user.fields.get("exec") and not settings.cert):
+        return settings._replace(plugin_context=context, is_auto_renewed=True)
+    username, password = username or user.get_text("username"), password or user.get_text("password")
+    if username and password:
+        return settings._replace(basic_auth=f"{username}:{password}")
+    if context.missing_user:
+        return settings._replace(missing_credentials=f"{context.missing_user} {REFETCH_KUBECONFIG_HINT}")
+    return settings
+
+
+def _read_impersonation(options: ReadOnlyDict, env: ReadOnlyDict, user: Entry) -> Impersonation:
+    """Return the kubeconfig user's impersonation fields, overridden by the options."""
+
+    def convert_to_strings(key: str, values: object) -> list[str]:
+        if not isinstance(values or [], list):
+            raise user.build_type_error(key, "a list of strings")
+        return [str(value) for value in t.cast("list[object]", values or [])]
+
+    groups = get_option(options, env, "impersonate_groups") or []
+    groups = [group.strip() for group in (groups.split(",") if isinstance(groups, str) else groups)]
+    extra = user.fields.get("as-user-extra") or {}
+    if not isinstance(extra, t.Mapping):
+        raise user.build_type_error("as-user-extra", "a mapping")
+    impersonation = Impersonation(
+        str(get_option(options, env, "impersonate_user") or user.get_text("as")).strip(),
+        list(filter(None, groups)) or convert_to_strings("as-groups", user.fields.get("as-groups")),
+        user.get_text("as-uid"),
+        {str(key): convert_to_strings("as-user-extra", values) for key, values in extra.items()},
+    )
+    headers = impersonation.build_headers()
+    if headers and not impersonation.user:
+        raise Refused(
+            "bad_input",
+            "Cannot impersonate a group, a UID or extra fields without a user. The API server requires one.",
+            "Also set K8S_AUTH_IMPERSONATE_USER (module option impersonate_user), or the field as in the"
+            " kubeconfig.",
+        )
+    for name, value in headers:
+        if not value.isprintable():
+            raise BadInput(name, value, "it contains a line break.", "Write the value on one line.")
+    return impersonation
+
+
+def _read_proxy_headers(options: ReadOnlyDict, env: ReadOnlyDict) -> dict[str, str]:
+    values = options.get("proxy_headers")
+    if values is None:
+        values = {name: get_option({}, env, f"proxy_headers_{name}") for name in PROXY_HEADER_OPTIONS}
+    return {name: value for name, value in values.items() if value}

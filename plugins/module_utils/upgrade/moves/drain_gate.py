@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks that a drain can finish at the current write rate, before any node is cordoned."""
+
+from __future__ import annotations
+
+import time
+
+from ...cluster import evaluation, members
+from ...cluster.content import MIN_RATE_SAMPLE_SECONDS, SUSTAINED_RATE_SAMPLES
+from ...cluster.model import Health, Observation
+from ...errors import Refused
+from ...operation import model
+from ...operation.model import Hold, Stability
+from ...operation.run_context import RunContext
+from ..candidates import count_ready_time_as_stable
+from ..decide import UpgradeOptions, UpgradeState, check_write_rate_allows_restarts
+from ..write_pause import SecondPodToRestart
+
+# Long enough to see whether a high write rate persists.
+CHECK_MODE_TIMEOUT_SECONDS = (SUSTAINED_RATE_SAMPLES + 1) * MIN_RATE_SAMPLE_SECONDS
+MIN_POLL_SECONDS = 0.1
+NEAR_LIMIT_FRACTION = 0.5
+
+
+def wait_until_write_rate_allows_drain(
+    run: RunContext, options: UpgradeOptions, observation: Observation, health: Health
+) -> tuple[Stability, bool]:
+    """Measure the write rate until every member can move, starting from this observation.
+
+    Return what the observations have shown, and whether writes must be paused.
+
+    :raises Refused: ``log_window``, because a member could not catch up from the raft log after its move.
+    """
+    ctx = run.ctx
+    deadline = time.monotonic() + (CHECK_MODE_TIMEOUT_SECONDS if ctx.check_mode else options.step_timeout)
+    stability = count_ready_time_as_stable(
+        model.update_stability(Stability(), observation, health), observation, health
+    )
+    while True:
+        pending = [
+            member
+            for member in observation.members
+            if member.ordinal in options.node_changes.moving_ordinals and members.is_serving(member)
+        ]
+        # Without a leader there is no write rate. The rolling update reports that problem.
+        if (
+            not pending
+            or not options.member_downtime.max_seconds
+            or not stability.write_rate.last_log_indexes
+        ):
+            return stability, False
+
+        verdict = check_write_rate_allows_restarts(
+            UpgradeState(observation, health, stability), options, pending
+        )
+        if isinstance(verdict, SecondPodToRestart):
+            return stability, True
+        if verdict is None and not _needs_more_samples(stability, observation, options):
+            return stability, False
+        if verdict and (reason := verdict.reasons[0]).code == "log_window":
+            if isinstance(verdict, Hold) or time.monotonic() > deadline:
+                raise Refused(reason.code, f"Cannot drain, so no member was moved. {reason.message}")
+            ctx.progress.log_changes(["waiting: log_window: Checking whether the write rate stays too high."])
+
+        next_sample_at = stability.write_rate.measured_at + MIN_RATE_SAMPLE_SECONDS
+        run.waiter.sleep(max(MIN_POLL_SECONDS, next_sample_at - run.kube.now()))
+        observation = run.observer.observe()
+        health = evaluation.evaluate_health(observation, ctx.build_health_limits())
+        stability = model.update_stability(stability, observation, health)
+
+
+def _needs_more_samples(stability: Stability, observation: Observation, options: UpgradeOptions) -> bool:
+    """Return whether the write rate is so near its limit that a short lull may have hidden a higher rate."""
+    samples = stability.write_rate.entries_per_second
+    missed_entries = max(samples) * options.node_changes.costs.limits.max_seconds
+    is_near_limit = (
+        missed_entries >= NEAR_LIMIT_FRACTION * observation.snapshot_behavior.lag_threshold_entries
+    )
+    return is_near_limit and len(samples) < SUSTAINED_RATE_SAMPLES

@@ -1,0 +1,131 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measures how long a volume takes to move between two nodes, with an empty temporary volume."""
+
+from __future__ import annotations
+
+import time
+
+from ...aliases import Object
+from ...cluster import scheduling
+from ...cluster.model import Pvc
+from ...errors import PcError, TimedOut
+from ...k8s.permissions import Permission
+from ...k8s.storage.pvc_deletion import PVC_KIND, delete_pvc_and_its_volume
+from ...k8s.storage.volumes import set_pv_reclaim_policy_to_delete
+from ...nodes.drain import MemberMove, NodeLayout
+from ...operation.pod_specs import build_owner_reference
+from ...operation.run_context import RunContext
+from . import move_helpers, move_pods
+from .move_pods import TRIAL_ROLE, HelperPod
+
+# The rights in docs/permissions/volume-move.yml.
+TRIAL_PERMISSIONS = (
+    Permission("create", "persistentvolumeclaims"),
+    Permission("delete", "persistentvolumeclaims"),
+    Permission("list", "persistentvolumes", "", True),
+    Permission("patch", "persistentvolumes", "", True),
+)
+SETUP_TIMEOUT_SECONDS = 300.0  # for provisioning the volume, and again for its first mount
+SELECTED_NODE_ANNOTATION = "volume.kubernetes.io/selected-node"
+
+
+def explain_why_trial_is_impossible(run: RunContext, pvc: Pvc, volume: Object | None) -> str:
+    """Return why no temporary volume like this PVC's can be used, or an empty string. Writes nothing."""
+    kube = run.kube
+    missing = [
+        f"{verb} {resource}"
+        for verb, resource, group, is_cluster_scoped in TRIAL_PERMISSIONS
+        if not kube.is_allowed(verb, group, resource, "" if is_cluster_scoped else run.ctx.namespace)
+    ]
+    if missing:
+        return f"the account is not allowed to {', '.join(missing)} (see docs/permissions/volume-move.yml)"
+    if not pvc.storage_class or "pv.kubernetes.io/provisioned-by" not in (
+        (volume or {}).get("metadata", {}).get("annotations") or {}
+    ):
+        return f"the volume of PVC {pvc.name} was not provisioned dynamically"
+    for other in kube.list_objects("PersistentVolume").items:
+        if other["spec"].get("storageClassName") == pvc.storage_class and not other["spec"].get("claimRef"):
+            return f"a temporary PVC could bind to the unused PersistentVolume {other['metadata']['name']}"
+    return ""
+
+
+def measure_volume_move(
+    run: RunContext, statefulset: Object, image: str, layout: NodeLayout, move: MemberMove, pvc: Pvc
+) -> float:
+    """Return the seconds from deleting a pod on one node until its volume is mounted on another node.
+
+    The temporary volume has the StorageClass and size of ``pvc``, and is deleted afterwards. If the move
+    does not finish within the step timeout, return that timeout.
+
+    :raises PcError: the volume could not be created or mounted.
+    """
+    _delete_trial_objects(run)
+    # A node is often drained because it is unwell, so two destinations are preferred.
+    node_names = [*move.to, move.node]
+    try:
+        trial_pvc = _provision_volume(run, statefulset, pvc, node_names[0])
+        volume = run.kube.get("PersistentVolume", trial_pvc["spec"]["volumeName"])
+        usable = [name for name in node_names if scheduling.can_mount_volume(layout.nodes[name], volume)]
+        if len(usable) < 2:
+            raise PcError("The temporary volume was created where fewer than two of the nodes can mount it.")
+        destination, source = usable[:2]
+
+        timeout_seconds = run.waiter.timeout_seconds
+        settings = HelperPod(
+            source, image, round(SETUP_TIMEOUT_SECONDS + timeout_seconds), trial_pvc["metadata"]["name"]
+        )
+        first_pod = run.kube.create(move_pods.build_trial_pod(statefulset, run.ctx.profile, settings))
+        move_helpers.wait_for_mount(run, first_pod, min(timeout_seconds, SETUP_TIMEOUT_SECONDS))
+
+        started_at = time.monotonic()
+        run.kube.delete(first_pod)
+        second_pod = move_pods.build_trial_pod(
+            statefulset, run.ctx.profile, settings._replace(node=destination)
+        )
+        try:
+            move_helpers.wait_for_mount(run, run.kube.create(second_pod), timeout_seconds)
+        except TimedOut:
+            if time.monotonic() - started_at < timeout_seconds:
+                raise
+        return time.monotonic() - started_at
+    finally:
+        _delete_trial_objects(run)
+
+
+def _provision_volume(run: RunContext, statefulset: Object, like: Pvc, node: str) -> Object:
+    """Create the temporary PVC for this node, and return the PVC once it is bound."""
+    metadata = {
+        **move_pods.build_metadata(run.ctx.name, TRIAL_ROLE),
+        "namespace": run.ctx.namespace,
+        "annotations": {SELECTED_NODE_ANNOTATION: node},
+        "ownerReferences": [build_owner_reference(statefulset)],
+    }
+    spec = {
+        "accessModes": sorted(mode for mode in like.modes if mode.startswith("ReadWrite")),
+        "storageClassName": like.storage_class,
+        "resources": {"requests": {"storage": like.requested_size}},
+    }
+    created = run.kube.create({"apiVersion": "v1", "kind": PVC_KIND, "metadata": metadata, "spec": spec})
+
+    timeout_seconds = min(run.waiter.timeout_seconds, SETUP_TIMEOUT_SECONDS)
+    for _attempt in run.waiter.poll(move_helpers.POLL_SECONDS, timeout_seconds):
+        for pvc in _list_trial_pvcs(run):
+            is_bound = pvc.get("status", {}).get("phase") == "Bound"
+            if is_bound and pvc["metadata"]["uid"] == created["metadata"]["uid"]:
+                set_pv_reclaim_policy_to_delete(run.kube, pvc)  # now, in case this run is killed
+                return pvc
+    raise TimedOut(
+        f"The temporary PVC {created['metadata']['name']} was not bound in {timeout_seconds:.0f} s."
+    )
+
+
+def _list_trial_pvcs(run: RunContext) -> list[Object]:
+    selector = move_pods.build_selector(run.ctx.name, TRIAL_ROLE)
+    return run.kube.list_objects(PVC_KIND, run.ctx.namespace, selector).items
+
+
+def _delete_trial_objects(run: RunContext) -> None:
+    move_helpers.delete_helper_pods(run, TRIAL_ROLE)
+    for pvc in _list_trial_pvcs(run):
+        delete_pvc_and_its_volume(run.kube, pvc)
