@@ -88,8 +88,13 @@ def find_rejecting_pods(
         if (pod := member.pod) and pod.name in unreachable_pods
         if pod.container_running and not pod.terminating
         if pod.ready_since is not None and now - pod.ready_since >= PORT_OPENING_SECONDS
-        if any(result.reason == "port_closed" for result in (member.raft_error, member.ready, member.alive))
+        if has_failed_with(member, "port_closed")
     ]
+
+
+def has_failed_with(member: Member, *codes: str) -> bool:
+    """Return whether a query of the member has failed with one of these reason codes."""
+    return any(result.reason in codes for result in (member.raft_error, member.ready, member.alive))
 
 
 def _has_answered(member: Member) -> bool:

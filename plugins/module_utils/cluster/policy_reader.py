@@ -22,9 +22,10 @@ def diagnose_silent_members(
     kube: Kube, statefulset: Object, members: t.Sequence[Member], nodes: t.Mapping[str, Node]
 ) -> Reason | None:
     """Return a problem if a NetworkPolicy probably hides the members. Otherwise no request is sent."""
-    namespace, routes = statefulset["metadata"]["namespace"], kube.pod_router.routes
-    if not (problems := routes.list_unreachable_pods(namespace)):
+    if not any(blocked_proxy.has_failed_with(member, *blocked_proxy.SILENT_CODES) for member in members):
         return None
+    namespace, routes = statefulset["metadata"]["namespace"], kube.pod_router.routes
+    problems = routes.list_unreachable_pods(namespace)
     lasting_problems = routes.list_unreachable_pods(namespace, only_lasting=True)
     pods = blocked_proxy.find_possibly_blocked_pods(members, nodes, problems)
     pods = pods or blocked_proxy.find_rejecting_pods(members, lasting_problems, kube.now())
