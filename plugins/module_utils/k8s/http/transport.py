@@ -299,7 +299,7 @@ class Transport:
         deadline = time.monotonic() + timeout_seconds
         has_slot = self._request_slots.acquire(timeout=min(REQUEST_SLOT_WAIT_SECONDS, timeout_seconds))
         try:
-            response = connection.pool.urlopen(
+            response = connection.pool.request(
                 method,
                 self.host + path,
                 body=data,
