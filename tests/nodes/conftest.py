@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-import json
-
 import pytest
 
 from testbed import cluster as testbed
 from testbed import topology
 from tests.integration.conftest import cluster, operator, pytest_runtest_makereport
 from tests.integration.support.cluster import kubectl
+from tests.integration.support.services.slow_storage import apply_storage_class
 
 from .support import NODE_COUNT, SPARE_NODE, STORAGE_CLASSES
 
@@ -29,14 +28,4 @@ def nodes() -> None:
     kubectl("cordon", SPARE_NODE)
 
     for name, parameters in STORAGE_CLASSES.items():
-        storage_class = {
-            "apiVersion": "storage.k8s.io/v1",
-            "kind": "StorageClass",
-            "metadata": {"name": name},
-            "provisioner": "ebs.csi.aws.com",
-            "parameters": parameters,
-            "allowVolumeExpansion": True,
-            "reclaimPolicy": "Retain",
-            "volumeBindingMode": "WaitForFirstConsumer",
-        }
-        kubectl("apply", "-f", "-", text=json.dumps(storage_class))
+        apply_storage_class(name, parameters)

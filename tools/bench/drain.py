@@ -21,6 +21,7 @@ from tests.integration.support.cluster import COLLECTION, GENERATIONS, NAME, Clu
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
+from tests.integration.support.services.slow_storage import apply_storage_class
 from tools.bench.upgrade import PodWatcher
 
 NAMESPACE = STORAGE_CLASS = "bench-drain"
@@ -88,15 +89,7 @@ def wait_until_caught_up(cluster: Cluster) -> None:
 def create_storage_class(move_seconds: float) -> None:
     """Create a StorageClass whose volumes need this long to be detached and attached."""
     delay = f"{move_seconds / 2:g}s"
-    storage_class = {
-        "apiVersion": "storage.k8s.io/v1",
-        "kind": "StorageClass",
-        "metadata": {"name": STORAGE_CLASS},
-        "provisioner": "ebs.csi.aws.com",
-        "parameters": {"reach": "all", "detachDelay": delay, "attachDelay": delay},
-        "volumeBindingMode": "WaitForFirstConsumer",
-    }
-    kubectl("create", "-f", "-", text=json.dumps(storage_class))
+    apply_storage_class(STORAGE_CLASS, {"reach": "all", "detachDelay": delay, "attachDelay": delay})
 
 
 def main() -> None:

@@ -13,6 +13,23 @@ from tests.integration.support.cluster import Cluster, Object, kubectl
 TRANSIENT_SNAPSHOT_ERROR = "SnapshotCreationPerVolumeRateExceeded"
 
 
+def apply_storage_class(
+    name: str, parameters: t.Mapping[str, str], binding_mode: str = "WaitForFirstConsumer"
+) -> None:
+    """Create a StorageClass of the testbed's CSI driver, unless it exists."""
+    storage_class = {
+        "apiVersion": "storage.k8s.io/v1",
+        "kind": "StorageClass",
+        "metadata": {"name": name},
+        "provisioner": "ebs.csi.aws.com",
+        "parameters": parameters,
+        "allowVolumeExpansion": True,
+        "reclaimPolicy": "Retain",
+        "volumeBindingMode": binding_mode,
+    }
+    kubectl("apply", "-f", "-", text=json.dumps(storage_class))
+
+
 @contextlib.contextmanager
 def slow_storage_class(
     cluster: Cluster, binding_mode: str = "WaitForFirstConsumer", **parameters: str
@@ -25,17 +42,7 @@ def slow_storage_class(
     :param parameters: the driver's parameters, such as ``snapshotDelay="30s"``. See testbed/csi/README.md.
     """
     name = f"slow-{cluster.namespace}"
-    storage_class = {
-        "apiVersion": "storage.k8s.io/v1",
-        "kind": "StorageClass",
-        "metadata": {"name": name},
-        "provisioner": "ebs.csi.aws.com",
-        "parameters": parameters,
-        "allowVolumeExpansion": True,
-        "reclaimPolicy": "Retain",
-        "volumeBindingMode": binding_mode,
-    }
-    kubectl("create", "-f", "-", text=json.dumps(storage_class))
+    apply_storage_class(name, parameters, binding_mode)
     try:
         yield {"pc_storage_class": name, "pc_storage_class_managed": False}
     finally:
