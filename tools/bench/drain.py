@@ -98,6 +98,7 @@ def main() -> None:
     cluster = Cluster(NAMESPACE)
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
+    kubectl("uncordon", "-l", "kubernetes.io/hostname")  # tests may have left nodes cordoned
     create_storage_class(move_seconds)
     try:
         deploy_cluster(
