@@ -25,3 +25,5 @@ bugfixes:
     ``restart`` and ``drain`` report a mistyped namespace as ``set_missing``.
   - >-
     A failed task keeps its full result when ``ANSIBLE_CALLBACK_RESULT_FORMAT=json`` is set.
+  - >-
+    ``replace_member`` no longer stops with ``starting`` when it sees a crash-looping member between two crashes.

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 from dataclasses import replace
+from datetime import UTC, datetime
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
@@ -639,3 +640,13 @@ def test_leaders_on_different_members_stop_a_slow_start_only_if_the_member_has_t
     coming = note(PHASE_RELEASED)._replace(seed=seed)
     starting = seen(claim=replace(OLD, uid="new", volume=seed), note=coming, leaders=(1, 3))
     assert isinstance(decide_next_replacement_action(look(starting, memory=waited(6)), GOAL), action)
+
+
+@pytest.mark.parametrize(
+    "restarts, running_seconds, action", [(2, 1, SaveReplacementRecord), (1, 1, Hold), (2, 30, Hold)]
+)
+def test_a_start_between_two_crashes_does_not_count_as_an_intact_volume(restarts, running_seconds, action):
+    started_at = datetime.fromtimestamp(seen().timestamp - running_seconds, UTC).isoformat()
+    state = look(seen(pod=replace(BROKEN, restart_count=restarts, started_at=started_at)))
+    state = replace(state, health=replace(state.health, reasons=(Reason("starting", "not listening", 1),)))
+    assert isinstance(decide_next_replacement_action(state, GOAL), action)
