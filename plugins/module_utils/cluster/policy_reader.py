@@ -26,9 +26,10 @@ def diagnose_silent_members(
         return None
     namespace, routes = statefulset["metadata"]["namespace"], kube.pod_router.routes
     problems = routes.list_unreachable_pods(namespace)
-    lasting_problems = routes.list_unreachable_pods(namespace, only_lasting=True)
     pods = blocked_proxy.find_possibly_blocked_pods(members, nodes, problems)
-    pods = pods or blocked_proxy.find_rejecting_pods(members, lasting_problems, kube.now())
+    if not pods:
+        problems = routes.list_unreachable_pods(namespace, only_lasting=True)
+        pods = blocked_proxy.find_rejecting_pods(members, problems, kube.now())
     if not pods:
         return None
     return blocked_proxy.explain_silent_pods(pods, problems[pods[0]], _read_facts(kube, statefulset, True))
