@@ -191,8 +191,9 @@ RULES: t.Mapping[str, Rule] = {
         "No action is needed. To roll back an upgrade that has finished, unset ``pc_unfinished_only``."
     ),
     "nothing_to_replace": Rule(
-        "To discard the member's volume although it has its data, set ``pc_discard`` to the name of its pod."
-        " This is the way to replace a PVC that is Lost or terminating while the member still runs."
+        "To discard the member's volume although it has its data, set ``pc_discard`` to the name of its"
+        " pod. You also need that variable to replace the Lost or terminating PVC of a member that still"
+        " runs."
     ),
     "messages_at_risk": Rule(
         "If a replica of a message shard is still catching up, wait and run the playbook again. Otherwise"
@@ -204,10 +205,10 @@ RULES: t.Mapping[str, Rule] = {
         " replicas; existing topics keep their number of replicas."
     ),
     "restart_unsafe": Rule(
-        "Turn off shard failover, so that a restarting member is not removed from its shards: set"
-        " meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. Run the ``deploy`` playbook"
-        ' and the ``restart`` playbook, then restart the brokers. See the documentation page "Node'
-        ' addresses".'
+        "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. That turns off shard"
+        " failover, so that a restarting member is not removed from its shards. Run the ``deploy`` playbook,"
+        " which also makes the members register DNS names, and then the ``restart`` playbook. Finally,"
+        ' restart the brokers. See the documentation page "Node addresses".'
     ),
     "ordinal_unknown": Rule(
         "Set ``pc_ordinal`` to the ordinal of an existing member. The ordinal is the number at the end of"
@@ -333,9 +334,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "no_answer": Rule(
         "If the pod is Ready, check its node's network, and that the NetworkPolicy admits the API server."
-        " Kubernetes restarts a hung member only if it has a liveness probe, as in the ``contract``"
-        " profile. If there is no such probe, save the member's log. Then delete its pod, but only when"
-        " ``restart_safe`` in the result of the ``pc_health`` module shows that this is safe.",
+        " Kubernetes restarts a hung member only if it has a liveness probe, as in the ``contract`` profile."
+        " If there is no such probe, save the member's log. Then delete its pod, but only if the"
+        " ``pc_health`` module lists the member's ordinal in ``restart_safe``.",
         fixable_by_new_pod=True,
     ),
     "proxy_blocked": Rule(
@@ -351,10 +352,10 @@ RULES: t.Mapping[str, Rule] = {
         needs_intervention=True,
     ),
     "policy_stale": Rule(
-        "Run the ``robustmq.placement_center.deploy`` playbook with the cluster's usual variables. It renews"
-        " the API server's addresses in the NetworkPolicy and restarts no member. If the addresses change"
-        " regularly, as on EKS, grant the RBAC verbs get and create on pods/portforward, which no"
-        " NetworkPolicy affects.",
+        "Run the ``robustmq.placement_center.deploy`` playbook with the cluster's usual variables. It"
+        " renews the API server's addresses in the NetworkPolicy and restarts no member. If the addresses"
+        " change regularly, as on EKS, grant your account the RBAC verbs get and create on pods/portforward."
+        " The playbooks can then reach the members by port-forward, which no NetworkPolicy affects.",
         sort_rank=-2,
         is_stuck=True,
         blocks_backup=True,
@@ -435,13 +436,14 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "term_behind": Rule(
-        "The member's raft term catches up when it hears from the leader. If this persists, the member is"
-        " cut off from the others, or it did not finish joining the cluster.",
+        "Wait: the member's raft term catches up when the member hears from the leader. If the term stays"
+        " behind, check whether the member is cut off from the others, or did not finish joining the"
+        " cluster.",
         fixable_by_new_pod=True,
     ),
     "not_voter": Rule(
-        "Wait for the member to catch up. If it still does not become a raft voter, it was interrupted while"
-        " joining the cluster."
+        "Wait for the member to catch up. If it still does not become a raft voter, its join was"
+        " interrupted. In that case, run the playbook that was adding or replacing the member again."
     ),
     "lagging": Rule(
         "Wait for the member to catch up. If its lag grows, check its disk and network.",
@@ -459,8 +461,9 @@ RULES: t.Mapping[str, Rule] = {
         is_transient=True,
     ),
     "membership_changing": Rule(
-        "A raft membership change normally ends within moments. It needs a majority of both the old and the"
-        " new voters. If it persists, too few of those members are running.",
+        "Wait: a raft membership change normally ends within moments. The change needs a majority of the"
+        " old voters and a majority of the new voters. If it does not end, get the voters that are down"
+        " running again.",
         blocks_backup=True,
         is_transient=True,
     ),
@@ -469,8 +472,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``robustmq.placement_center.replace_member`` playbook."
     ),
     "voter_unexpected": Rule(
-        "Find out which member had this raft ID. It was removed from the StatefulSet but not from the raft"
-        " group."
+        "Find out which member had this raft ID. That member was removed from the StatefulSet but not from"
+        " the raft group, so raft still counts it when calculating a majority."
     ),
     "join_blocked": Rule(
         "Set ``pc_gather=true`` to move all raft leaders to one member first. This is not needed if the"
@@ -567,11 +570,11 @@ RULES: t.Mapping[str, Rule] = {
         silent_in_operations=("restore",),
     ),
     "claim_terminating": Rule(
-        "Keep the pod running, set the PersistentVolume's reclaim policy to ``Retain``, and take a backup."
-        " If the pod is already gone, this collection's finalizer may be all that keeps the PVC from being"
-        " deleted. In that case, do not remove the finalizer. Then use the"
-        " ``robustmq.placement_center.replace_member`` playbook if a majority of the members is running. If"
-        " not, use the ``robustmq.placement_center.restore`` playbook.",
+        "If the member's pod still runs, keep it running. Set the PersistentVolume's reclaim policy to"
+        " ``Retain``, and take a backup. If the pod is already gone, do not remove this collection's"
+        " finalizer, which may be all that keeps the PVC from being deleted. In both cases, then use the"
+        " ``robustmq.placement_center.replace_member`` playbook if a majority of the members is running."
+        " Without a majority, use the ``robustmq.placement_center.restore`` playbook.",
         silent_in_operations=("restore",),
     ),
     "claim_resizing": Rule(
@@ -617,11 +620,12 @@ RULES: t.Mapping[str, Rule] = {
         " run it again or run the ``deploy`` playbook. Either one allows evictions again."
     ),
     "voters_together": Rule(
-        "Add a node. If the member's volume is in a zone, add the node in that zone. Then move one member"
-        " with the ``robustmq.placement_center.restart`` playbook, with ``pc_ordinal`` set to that member. A"
-        " member cannot leave the zone of its volume. Only if the volume is a local disk of the shared node,"
-        " use the ``robustmq.placement_center.replace_member`` playbook instead, with ``pc_discard`` set to"
-        " the name of the member's pod."
+        "Add a node. If the volume of the member to move is in a zone, add the node in that zone, because"
+        " the member cannot leave it. Then move the member with the ``robustmq.placement_center.restart``"
+        " playbook, with ``pc_ordinal`` set to that member. A restart cannot move a member whose volume is a"
+        " local disk of the shared node. Only in that case, use the"
+        " ``robustmq.placement_center.replace_member`` playbook, with ``pc_discard`` set to the name of the"
+        " member's pod."
     ),
     "spread_possible": Rule(
         "To keep the members on separate nodes, run the ``deploy`` playbook with"
@@ -639,7 +643,8 @@ RULES: t.Mapping[str, Rule] = {
     "restarted": Rule("Read the previous container's log to find out why it exited."),
     "schedule_failed": Rule(
         "Fix the cause that the message names; the Job's log has the details. If the image, a variable or a"
-        " permission is wrong, correct your variables and apply the schedules again."
+        " permission is wrong, correct your variables and run the ``robustmq.placement_center.schedule``"
+        " playbook again."
     ),
     "live_copy_refused": Rule(
         "Set ``pc_backup_source`` to ``snapshot`` or ``cold``. A copy of a running member's files can be"
@@ -676,7 +681,7 @@ RULES: t.Mapping[str, Rule] = {
         "Find out what deletes the snapshots. Then take a new backup, or restore a different one."
     ),
     "source_empty": Rule(
-        "Find out where the member stores its data. An empty copy is never accepted as a backup."
+        "Check that the member's data directory is on its PVC. An empty copy is never accepted as a backup."
     ),
     "source_small": Rule(
         "If you expect the volume to have shrunk this much, set ``pc_allow_small`` to true."
@@ -686,8 +691,9 @@ RULES: t.Mapping[str, Rule] = {
         " containerLogMaxSize."
     ),
     "copy_does_not_open": Rule(
-        "Keep your older backups. Copy the member again while no client writes or while the member is"
-        " stopped. If the server cannot open that copy either, the member's volume is damaged."
+        "Keep your older backups. Copy the member's volume again while no client writes, or while the"
+        " member is stopped (for a backup, set ``pc_backup_source`` to cold). If the server cannot open that"
+        " copy either, the member's volume is damaged."
     ),
     "copy_short": Rule(
         "Run the playbook again to make a new copy. If that copy is also missing raft entries, do not rely"
@@ -702,8 +708,8 @@ RULES: t.Mapping[str, Rule] = {
         " playbook. Then take a new backup."
     ),
     "messages_not_covered": Rule(
-        "Back up the brokers' volumes with another tool. To protect the messages that the members store, use"
-        " a backup that contains every member's volume."
+        "Back up the brokers' volumes with another tool. To protect the messages that the members store,"
+        " take a new backup while all members are healthy, so that it contains every member's volume."
     ),
     "clock_off": Rule("Correct the clock of the host that runs the module."),
     "mover_stuck": Rule(
@@ -752,8 +758,8 @@ RULES: t.Mapping[str, Rule] = {
         "Free up space in the backup repository or enlarge its storage, then run the playbook again."
     ),
     "backup_incomplete": Rule(
-        "Check that the members' user can read every file on the volume, because restic runs as that user."
-        " The data that restic stored in this run is not a usable backup."
+        "Check that the user ID of the members' pods can read every file on the volume, because restic runs"
+        " as that user. The data that restic stored in this run is not a usable backup."
     ),
     "data_damaged": Rule(
         "Do not trust any backup in this repository until ``restic check`` passes. Take a new backup to"
@@ -765,9 +771,9 @@ RULES: t.Mapping[str, Rule] = {
         " verified."
     ),
     "manifest_damaged": Rule(
-        "Do not restore from this backup manifest. If a second copy of the manifest is stored with the"
-        " backup's data, delete the backup's ConfigMap and run the playbook again to use that copy. Otherwise"
-        " use a different backup.",
+        "Do not restore from this backup manifest. A backup normally has two copies of its manifest: one in"
+        " a ConfigMap and one with the backup's data. If the second copy exists, delete the backup's"
+        " ConfigMap and run the playbook again to use that copy. Otherwise use a different backup.",
         manifest_untrusted=True,
     ),
     "manifest_unknown_schema": Rule(
@@ -826,7 +832,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "restore_opened": Rule(
         "The volumes from before the restore still exist. If you must return to them and lose the newer"
-        " writes, back up the current data first and ask for help."
+        " writes, back up the current data first. Then ask this collection's maintainers for help."
     ),
     "drill_failed": Rule(
         "Rely on a different backup until you know why this restore test failed. Take a new backup and test"
@@ -870,11 +876,14 @@ RULES: t.Mapping[str, Rule] = {
         " ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different backup."
     ),
     "clients_not_kept_away": Rule(
-        "To block clients during a restore, grant the permissions in ``docs/permissions/api-server.yml``,"
-        " set ``pc_network_policy=true``, or stop the clients that the message names."
+        "Before the next restore, fix the cause that the message names. If the API server's addresses could"
+        " not be read, grant the permissions in ``docs/permissions/api-server.yml``. If the members have no"
+        " NetworkPolicy, deploy with ``pc_network_policy`` set to true. Or stop the clients yourself during"
+        " the restore."
     ),
     "paper_not_kept": Rule(
-        "No action is needed as long as the backup manifest is also stored with the backup's data."
+        "No action is needed. The restore read the backup manifest from the copy that is stored with the"
+        " backup's data, and later restores can do the same."
     ),
     "claim_size": Rule(fixed_by_expansion=True),
     "resize_pending": Rule(
@@ -892,8 +901,8 @@ RULES: t.Mapping[str, Rule] = {
     "no_snapshot_class": Rule(
         "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass."
         " Otherwise back up to a restic repository: set ``pc_backup_method`` to restic, ``pc_backup_source``"
-        " to cold, and ``pc_backup_repository``. To replace a member without snapshots, set"
-        " ``pc_pause_writes`` as the message says."
+        " to cold, and ``pc_backup_repository`` to the repository's address. To replace a member without"
+        " snapshots, set ``pc_pause_writes`` as the message says."
     ),
     "retention_delete": Rule(
         "Set whenDeleted and whenScaled to ``Retain`` in the StatefulSet's"
@@ -930,9 +939,9 @@ RULES: t.Mapping[str, Rule] = {
         " name."
     ),
     "volume_left": Rule(
-        "If scaling has already started, first scale back to the previous value of ``pc_replicas``. If it"
-        " has not started, delete the leftover PVC, after making sure that its PersistentVolume's reclaim"
-        " policy is Retain."
+        "If scaling has already started, first scale back to the previous value of ``pc_replicas``. Whether"
+        " or not it had started, make sure that the leftover PVC's PersistentVolume has the reclaim policy"
+        " Retain. Then delete the leftover PVC, and scale up again."
     ),
     "volume_changed": Rule(
         "Run the ``recover`` playbook, because the member's volume is not the one that it had when the"
@@ -960,8 +969,9 @@ RULES: t.Mapping[str, Rule] = {
         " backup."
     ),
     "quorum_lives": Rule(
-        "The cluster still has a quorum, so run the ``replace_member`` playbook for each member that has"
-        " lost its volume (``pc_ordinal``). To recover anyway, scale the StatefulSet to zero and run this"
+        "The cluster still has a quorum, so run the ``replace_member`` playbook once for each member that"
+        " has lost its volume, with ``pc_ordinal`` set to that member. To rebuild the cluster from one"
+        " volume anyway, scale the StatefulSet to zero and run the ``robustmq.placement_center.recover``"
         " playbook again."
     ),
     "survivor_foreign": Rule(
