@@ -26,6 +26,8 @@ MEMBER_SETTLE_SECONDS = 180  # a leader can take 140 s to reconnect to a restart
 OPERATION_LEASE_SECONDS = 180  # a live holder renews within seconds; the rest allows for scrapes and clocks
 STATUS_MAX_AGE_SECONDS = 2 * HOUR_SECONDS + 600  # an hourly schedule may miss one run
 CREDENTIALS_WARNING_DAYS = 7
+LOOKBACK_AGE_LIMITS = 5  # enough to add up the running time of a cluster that runs only in office hours
+STEPS_PER_AGE_LIMIT = 100  # the running time is sampled this often
 # A backup fails with these codes during an upgrade, a drain or hibernation. If such a state lasts, other
 # alerts report it.
 TRANSIENT_BACKUP_FAILURES = (
@@ -225,16 +227,28 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
 def _query_too_old(target: Target, lease: str, limit_seconds: int) -> str:
     """Return a query that has a result if the Lease is older than the limit, or was never renewed.
 
-    The limit starts again when a cluster wakes, because nothing can be backed up during hibernation.
+    Nothing can be backed up during hibernation. So for a cluster that hibernated within the limit, only the
+    time in which it was running counts.
     """
     never = _unless(
         f"max({target.select_lease('kube_lease_owner', lease)})",
         target.select_lease("kube_lease_renew_time", lease),
     )
+    has_hibernated = f"min_over_time({target.select('kube_statefulset_replicas')}[{limit_seconds}s]) == 0"
     return _unless(
         _any_of(f"{target.query_lease_age(lease)} > {limit_seconds}", never),
-        f"min_over_time({target.select('kube_statefulset_replicas')}[{limit_seconds}s]) == 0",
+        f"{_query_replicas(target)} == 0",
+        _unless(has_hibernated, _query_ran_longer_than(target, lease, limit_seconds)),
     )
+
+
+def _query_ran_longer_than(target: Target, lease: str, limit_seconds: int) -> str:
+    """Return a query that has a result if the running time since the Lease's renewal exceeds the limit."""
+    # Inside a subquery, time() is the time of each step, and ``@ end()`` selects the Lease as it is now.
+    before_renewal = f"{target.select_lease('kube_lease_renew_time', lease)} @ end() > time()"
+    running = _unless(f"{_query_replicas(target)} > 0", before_renewal)
+    steps = f"[{LOOKBACK_AGE_LIMITS * limit_seconds}s:{limit_seconds // STEPS_PER_AGE_LIMIT}s]"
+    return f"count_over_time(({running}){steps}) > {STEPS_PER_AGE_LIMIT}"
 
 
 def _list_process_alerts(target: Target) -> t.Iterator[Alert]:

@@ -218,9 +218,7 @@ def format_samples(values: Values) -> str:
     )
 
 
-@pytest.mark.parametrize("scenario", SCENARIOS)
-def test_exactly_the_expected_alerts_fire(scenario: str, tmp_path: pathlib.Path) -> None:
-    changes, expected = SCENARIOS[scenario]
+def assert_alerts_fire(changes: Series, expected: str, folder: pathlib.Path, target: Target = TARGET) -> None:
     fired = f'count_over_time(ALERTS{{alertstate="firing",namespace="mq",statefulset="pc"}}[{MINUTES}m])'
     check = {
         "expr": f"group by (alertname) ({fired})",
@@ -232,11 +230,32 @@ def test_exactly_the_expected_alerts_fire(scenario: str, tmp_path: pathlib.Path)
     series = [{"series": name, "values": format_samples(each)} for name, each in (HEALTHY | changes).items()]
     tests = [{"interval": "1m", "input_series": series, "promql_expr_test": [check]}]
     run_promtool(
-        tmp_path,
+        folder,
         *("test", "rules", "tests.yml"),
-        rules=rules.build_rule_groups(TARGET),
+        rules=rules.build_rule_groups(target),
         tests={"rule_files": ["rules.yml"], "evaluation_interval": "1m", "tests": tests},
     )
+
+
+@pytest.mark.parametrize("scenario", SCENARIOS)
+def test_exactly_the_expected_alerts_fire(scenario: str, tmp_path: pathlib.Path) -> None:
+    assert_alerts_fire(*SCENARIOS[scenario], tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("backup", "expected"),
+    [
+        pytest.param(always(0), "BackupTooOld", id="backups have stopped"),
+        pytest.param(always(None), "BackupTooOld", id="never backed up"),
+        pytest.param(lambda minute: minute // 100 * 6000, "", id="a backup per 50 minutes of running time"),
+    ],
+)
+def test_the_running_time_between_hibernations_adds_up(
+    backup: Values, expected: str, tmp_path: pathlib.Path
+) -> None:
+    every_other_25_minutes = dict.fromkeys((REPLICAS, READY), lambda minute: 3 if minute % 50 < 25 else 0)
+    target = dataclasses.replace(TARGET, backup_max_age_hours=1)
+    assert_alerts_fire({**every_other_25_minutes, BACKUP: backup}, expected, tmp_path, target)
 
 
 def test_every_alert_fires_in_a_scenario() -> None:
