@@ -574,7 +574,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``Retain``, and take a backup. If the pod is already gone, do not remove this collection's"
         " finalizer, which may be all that keeps the PVC from being deleted. In both cases, then use the"
         " ``robustmq.placement_center.replace_member`` playbook if a majority of the members is running."
-        " Without a majority, use the ``robustmq.placement_center.restore`` playbook.",
+        " If the member still serves, set ``pc_discard`` to the name of its pod for that run. Without a"
+        " majority, use the ``robustmq.placement_center.recover`` playbook.",
         silent_in_operations=("restore",),
     ),
     "claim_resizing": Rule(
@@ -840,7 +841,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "drill_impossible": Rule(
         "Configure the members to address their peers by DNS name. Until then, test backups by restoring"
-        " them in another Kubernetes cluster."
+        " them in another Kubernetes cluster, which must have no network route to the production members."
     ),
     "nothing_to_roll_back": Rule("No action is needed, because no restore is in progress."),
     "journal_damaged": Rule(

@@ -38,7 +38,9 @@ argument_specs:
         description: Seconds that the expansion of one PVC may make no progress, or that a health check may keep failing.
         type: raw
       expand_wait_patience:
-        description: Seconds that the CSI driver may keep failing before the operation stops with the driver's error message.
+        description: >-
+          Seconds that the CSI driver may keep failing before the operation stops with the driver's error message. This is also the wait for a mounted
+          file system to grow, before its member is restarted.
         type: raw
       expand_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.

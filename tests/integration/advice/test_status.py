@@ -74,6 +74,15 @@ def test_claim_lost(user):
     user.assert_no_problem()
 
 
+def test_claim_terminating(user):
+    kubectl("delete", "pvc", f"data-{NAME}-2", "-n", user.cluster.namespace, "--wait=false")
+    advice = user.diagnose("claim_terminating")
+    assert all(step in advice.hint for step in ("backup", "replace_member", "pc_discard"))
+    user.succeed("backup")
+    user.succeed("replace_member", pc_ordinal=2, pc_discard=f"{NAME}-2")
+    user.assert_no_problem()
+
+
 def test_volume_full(new_user):
     new_user.variables |= {**XFS, "pc_storage_size": "300Mi"}
     new_user.succeed("deploy")
