@@ -16,6 +16,7 @@ import typing as t
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
+from tests.integration.support.playbooks.monitoring_runs import set_up_monitoring
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, list_unready_members
 from tests.integration.support.services.monitoring import SCRAPE_SECONDS, Monitoring
 
@@ -41,13 +42,11 @@ def measure(rounds: int) -> t.Iterator[bool]:
     cluster = Cluster(NAMESPACE)
     try:
         deploy_cluster(cluster)
-        with tempfile.TemporaryDirectory() as folder:
-            run = cluster.play(
-                "monitoring", pc_monitoring_dest=folder, pc_backup_max_age=0, pc_proof_max_age=0
-            )
-            assert run.exit_code == 0, run.output
-            with Monitoring(NAMESPACE, pathlib.Path(folder)) as monitoring:
-                times = [time_alert(cluster, monitoring) for _round in range(rounds)]
+        with (
+            tempfile.TemporaryDirectory() as folder,
+            set_up_monitoring(cluster, pathlib.Path(folder)) as monitoring,
+        ):
+            times = [time_alert(cluster, monitoring) for _round in range(rounds)]
     finally:
         cluster.remove()
 

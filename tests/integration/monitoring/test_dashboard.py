@@ -4,17 +4,16 @@
 
 from __future__ import annotations
 
-import json
 import pathlib
 
 import pytest
 
 from tests.integration.support.cluster import GENERATIONS, Cluster
-from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.monitoring_runs import schedule_every_minute
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
-from tests.integration.support.services.monitoring import Monitoring, load_schedule_images
+from tests.integration.support.services.monitoring import Monitoring
 
 # No restore test runs here. That panel has the backup panel's query, and its absence fires an alert.
 PANELS_WITHOUT_DATA = {"Time since last restore test"}
@@ -25,19 +24,10 @@ def test_every_panel_shows_data(cluster: Cluster, tmp_path: pathlib.Path) -> Non
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     deploy_cluster(cluster, pc_profile=cluster.profile, pc_image=image)
-    assert cluster.play("monitoring", pc_monitoring_dest=str(tmp_path)).exit_code == 0
+    cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
     create_backup(cluster)
-    run = cluster.play(
-        "schedule", pc_schedules={"status": "* * * * *"}, pc_schedule_image=load_schedule_images()
-    )
-    assert run.exit_code == 0, run.output
-    panels = json.loads((tmp_path / "dashboard.json").read_text())["panels"]
+    schedule_every_minute(cluster, "status")
 
     with Monitoring(cluster.namespace, tmp_path) as monitoring, Writer(cluster, pause=0.05):
-        wait_until(
-            lambda: {panel["title"] for panel in panels if not monitoring.query(panel["targets"][0]["expr"])},
-            PANELS_WITHOUT_DATA.__eq__,
-            seconds=300,
-            pause=3,
-        )
+        monitoring.wait_for_dashboard_data(except_for=PANELS_WITHOUT_DATA)
         assert monitoring.list_active_alerts() == {"RestoreTestTooOld"}

@@ -5,8 +5,6 @@
 from __future__ import annotations
 
 import pathlib
-import time
-import typing as t
 
 import pytest
 
@@ -15,33 +13,13 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.monitoring_runs import schedule_every_minute, set_up_monitoring
 from tests.integration.support.playbooks.replace_runs import run_replace
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, run_upgrade
-from tests.integration.support.services.monitoring import SCRAPE_SECONDS, Monitoring, load_schedule_images
+from tests.integration.support.services.monitoring import Monitoring
 from tests.integration.support.services.s3 import S3
 
 pytestmark = pytest.mark.long
-
-EVERY_MINUTE = "* * * * *"
-
-
-def play(cluster: Cluster, playbook: str, **variables: t.Any) -> None:
-    """Run a playbook that must succeed."""
-    run = cluster.play(playbook, **variables)
-    assert run.exit_code == 0, run.output
-
-
-def set_up_monitoring(cluster: Cluster, folder: pathlib.Path, backup_max_age: int = 0) -> Monitoring:
-    """Run the ``monitoring`` playbook, and return the programs that use its files, not yet started."""
-    limits = {"pc_backup_max_age": backup_max_age, "pc_proof_max_age": 0}
-    play(cluster, "monitoring", pc_monitoring_dest=str(folder), **limits)
-    return Monitoring(cluster.namespace, folder)
-
-
-def schedule(cluster: Cluster, *playbooks: str, **variables: t.Any) -> None:
-    """Let CronJobs run these playbooks every minute."""
-    schedules = dict.fromkeys(playbooks, EVERY_MINUTE)
-    play(cluster, "schedule", pc_schedules=schedules, pc_schedule_image=load_schedule_images(), **variables)
 
 
 def wait_for_scheduled_backup(cluster: Cluster) -> None:
@@ -54,13 +32,6 @@ def wait_for_scheduled_backup(cluster: Cluster) -> None:
     wait_until(read_renew_time, before.__ne__, seconds=400, pause=3, message="no scheduled backup succeeded")
 
 
-def wait_until_quiet(monitoring: Monitoring) -> None:
-    """Wait until the next ``status`` run has reported, and no alert is pending or firing."""
-    monitoring.wait_for_status_run()
-    time.sleep(2 * SCRAPE_SECONDS)  # the rules must be evaluated with the new metrics
-    wait_until(monitoring.list_active_alerts, lambda names: not names, seconds=180, pause=1)
-
-
 def list_fired_alerts(monitoring: Monitoring) -> set[str]:
     """Return the names of all alerts that have reached the webhook receiver."""
     return {notification.name for notification in monitoring.notifications}
@@ -69,12 +40,12 @@ def list_fired_alerts(monitoring: Monitoring) -> set[str]:
 def test_a_broken_repository_alerts_until_it_is_fixed(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     deploy_cluster(cluster)
     s3 = S3(cluster)
-    monitoring = set_up_monitoring(cluster, tmp_path, backup_max_age=1)
-    schedule(cluster, "backup", "status", **s3.backup_variables)
+    monitoring = set_up_monitoring(cluster, tmp_path, pc_backup_max_age=1)
+    schedule_every_minute(cluster, "backup", "status", **s3.backup_variables)
     wait_for_scheduled_backup(cluster)
 
     with monitoring:
-        wait_until_quiet(monitoring)
+        monitoring.wait_until_quiet()
         assert s3.list_repository_files("snapshots") and not monitoring.notifications
 
         s3.apply_credentials("revoked")
@@ -92,9 +63,9 @@ def test_a_broken_repository_alerts_until_it_is_fixed(cluster: Cluster, tmp_path
 
 def test_a_lost_member_alerts_until_it_is_replaced(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     deploy_cluster(cluster)
-    schedule(cluster, "status")
+    schedule_every_minute(cluster, "status")
     with set_up_monitoring(cluster, tmp_path) as monitoring:
-        wait_until_quiet(monitoring)
+        monitoring.wait_until_quiet()
 
         faults.restart_with_changed_data(cluster, 1, faults.corrupt_files)
         for name in ("MemberDown", "QuorumAtRisk"):
@@ -105,7 +76,7 @@ def test_a_lost_member_alerts_until_it_is_replaced(cluster: Cluster, tmp_path: p
 
         run = run_replace(cluster, 1)
         assert run.exit_code == 0, run.output
-        wait_until_quiet(monitoring)  # a running operation hides these alerts, so check after its end
+        monitoring.wait_until_quiet()  # a running operation hides these alerts, so check after its end
         for name in ("MemberDown", "QuorumAtRisk"):
             monitoring.wait_for_notification(name, "resolved")
         monitoring.wait_for_series("placement_center_healthy == 1")
@@ -116,21 +87,21 @@ def test_no_alert_fires_during_an_upgrade_or_hibernation(cluster: Cluster, tmp_p
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     deploy_cluster(cluster, pc_profile=cluster.profile, pc_image=image)
-    schedule(cluster, "status")
+    schedule_every_minute(cluster, "status")
     create_backup(cluster)
-    with set_up_monitoring(cluster, tmp_path, backup_max_age=24) as monitoring:
+    with set_up_monitoring(cluster, tmp_path, pc_backup_max_age=24) as monitoring:
         with Writer(cluster, pause=0.2):
-            wait_until_quiet(monitoring)
+            monitoring.wait_until_quiet()
             assert len(monitoring.query("count by (pod) (raft_last_applied)")) == 3
             run = run_upgrade(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.12")
             assert run.exit_code == 0, run.output
-        wait_until_quiet(monitoring)
+        monitoring.wait_until_quiet()
 
-        play(cluster, "hibernate", pc_backup_first=False)
-        wait_until_quiet(monitoring)
+        cluster.play_successfully("hibernate", pc_backup_first=False)
+        monitoring.wait_until_quiet()
         monitoring.wait_for_series("placement_center_hibernated == 1")
 
-        play(cluster, "wake")
-        wait_until_quiet(monitoring)
+        cluster.play_successfully("wake")
+        monitoring.wait_until_quiet()
         monitoring.wait_for_series("placement_center_healthy == 1")
         assert not monitoring.notifications

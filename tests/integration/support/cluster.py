@@ -155,6 +155,12 @@ class Cluster:
                 log.write(f"{playbook}\n")
         return run
 
+    def play_successfully(self, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
+        """Run a playbook and assert that it succeeds."""
+        run = self.play(playbook, *flags, **variables)
+        assert run.exit_code == 0, run.output
+        return run
+
     def run_module(self, name: str, /, *flags: str, **options: t.Any) -> Object:
         """Run one module in a play of its own, and return its result."""
         play = {

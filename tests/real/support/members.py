@@ -61,12 +61,6 @@ class RealCluster(Cluster):
         extra_vars = {"pc_profile": self.profile, **(QUICK_VARIABLES if quick else {}), **image, **variables}
         return super().play(playbook, *flags, quick=False, **extra_vars)
 
-    def play_successfully(self, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
-        """Run a playbook and assert that it succeeds."""
-        run = self.play(playbook, *flags, **variables)
-        assert run.exit_code == 0, run.output
-        return run
-
     def start_playbook(self, playbook: str, **variables: t.Any) -> PlaybookProcess:
         """Start a playbook in the background, with the server's profile and short timeouts."""
         return PlaybookProcess(self, playbook, {"pc_profile": self.profile, **STEP_TIMEOUTS, **variables})

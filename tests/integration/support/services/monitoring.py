@@ -138,6 +138,22 @@ class Monitoring:
         """Wait until Prometheus has the metrics of a ``status`` run that ended after this call."""
         self.wait_for_series(f"placement_center_status_timestamp_seconds > {time.time()}")
 
+    def wait_until_quiet(self) -> None:
+        """Wait until the next ``status`` run has reported, and no alert is pending or firing."""
+        self.wait_for_status_run()
+        time.sleep(2 * SCRAPE_SECONDS)  # the rules must be evaluated with the new metrics
+        wait_until(self.list_active_alerts, lambda names: not names, seconds=180, pause=1)
+
+    def wait_for_dashboard_data(self, except_for: set[str]) -> None:
+        """Wait until exactly the panels with these titles have no data."""
+        panels = json.loads((self._folder / "dashboard.json").read_text())["panels"]
+        wait_until(
+            lambda: {panel["title"] for panel in panels if not self.query(panel["targets"][0]["expr"])},
+            except_for.__eq__,
+            seconds=300,
+            pause=3,
+        )
+
     def _call_prometheus(self, path: str, **fields: str) -> Object:
         reply = self._http.request("GET", f"http://{self._prometheus}/api/v1/{path}", fields=fields)
         assert reply.status == 200, reply.data
