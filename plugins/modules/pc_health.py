@@ -268,13 +268,15 @@ credentials_expire:
 protection:
   description:
     - The newest usable backup and the last restore test. Times are Unix times; V(0) means that there is none.
+    - C(backup_complete) is V(true) if that backup restores every member's data, including its messages.
     - C(unprotected_entries) counts, by raft group, the entries that a restore of that backup could lose.
     - A null value is unknown. If the backups could not be read, C(unknown_because) says why.
   type: dict
   version_added: "0.2.0"
   returned: when O(protection=true) and the API server answers
   sample: {"backup_id": "20260101-013000-ab12", "backup_time": 1767231000, "restore_test_time": 0,
-           "unprotected_entries": {"metadata_0": 120}, "signatures_checked": true, "unknown_because": ""}
+           "unprotected_entries": {"metadata_0": 120}, "signatures_checked": true, "unknown_because": "",
+           "backup_complete": true}
 operations:
   description: Whether an operation is running, whether one has stopped halfway, whether the cluster
     hibernates, and how each operation last ended. A null value is unknown.

@@ -47,12 +47,15 @@ def summarize_protection(
     :param keys: None if the signing key is not available. Signatures are then not checked.
     """
     if isinstance(backups, Reason):
-        unknown = dict.fromkeys(("backup_id", "backup_time", "restore_test_time", "unprotected_entries"))
+        unknown = dict.fromkeys(
+            ("backup_id", "backup_complete", "backup_time", "restore_test_time", "unprotected_entries")
+        )
         return {**unknown, "signatures_checked": False, "unknown_because": backups.message}
 
     last = find_last_successes(backups, keys)
     return {
         "backup_id": last.backup.id if last.backup else "",
+        "backup_complete": bool(last.backup and manifests.restores_every_member(last.backup.manifest)),
         "backup_time": last.backup_time,
         "restore_test_time": last.restore_test_time,
         "unprotected_entries": _count_unprotected_entries(last.backup, observation, health),
@@ -147,6 +150,8 @@ def format_protection_lines(protection: Object, last_runs: t.Sequence[Object], n
     backup = ["none"]
     if protection["backup_id"]:
         backup = [protection["backup_id"], _format_age(protection["backup_time"], now)]
+        if not protection["backup_complete"]:
+            backup.append("INCOMPLETE (the messages of some members are missing)")
         if not protection["signatures_checked"]:
             backup.append("signature not checked")
     counts = list(protection["unprotected_entries"].values())

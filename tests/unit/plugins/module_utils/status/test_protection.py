@@ -49,6 +49,13 @@ def test_only_a_usable_backup_is_reported(newer, keys, expected):
     assert summarize([newer, OLDER], keys)["backup_id"] == expected
 
 
+@pytest.mark.parametrize(("profile", "is_complete"), [("contract", True), ("v0_4", False)])
+def test_a_backup_of_one_volume_is_incomplete_if_members_store_messages(profile, is_complete):
+    summary = summarize([stored({"cluster": {**stored().manifest["cluster"], "profile": profile}})])
+    assert (summary["backup_id"], summary["backup_complete"]) == (ID, is_complete)
+    assert ("INCOMPLETE" in protection.format_protection_lines(summary, [], NOW)[0]) != is_complete
+
+
 def test_entries_in_no_backup_are_unknown_if_the_log_is_shorter_than_the_backup():
     group = HEALTH.groups[0].name
     applied = summarize([])["unprotected_entries"][group]
