@@ -19,6 +19,7 @@ from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
+from ..server.shards import has_message_storage
 from ..timing import read_timing_options
 from ..volumes import data_annotations_act
 from . import backup_source
@@ -120,7 +121,10 @@ class _RestoreProcedure(Procedure[RestoreState]):
         if ended.action.state == DONE:
             # Do this before the receipt is written, because a repeated run would not get this far again.
             self.add_concerns(_store_backup_manifest_in_namespace(self._ctx, self._plan))
-            return Ending(DONE, f"The cluster was restored from backup {backup_id}.")
+            summary = f"The cluster was restored from backup {backup_id}."
+            if has_message_storage(find_server_profile(self._ctx, self._plan.manifest)):
+                summary += " Messages that the members stored after that backup are lost."
+            return Ending(DONE, summary)
 
         self.result |= {"lost": [], "kept": [], "members": self._journal.before or 0}
         summary = f"The restore from backup {backup_id} was rolled back."

@@ -84,7 +84,9 @@ def restore_and_check(cluster: Cluster, backup_id: str, **variables):
     spec = cluster.get("statefulset", NAME)["spec"]
     assert (spec["ordinals"]["start"], spec["replicas"]) == (1, 3)
     wait_healthy(cluster)
-    return run.last_result("pc_restore")
+    result = run.last_result("pc_restore")
+    assert "Messages" in result["summary"], "the summary must not count only raft entries as lost"
+    return result
 
 
 @pytest.mark.core
