@@ -103,8 +103,7 @@ RULES: t.Mapping[str, Rule] = {
         "Add the missing keys to the administrator's Secret. It needs username, password and jwt_secret."
     ),
     "admin_secret_invalid": Rule(
-        "Change the value in the administrator's Secret to printable UTF-8 text that is neither empty nor"
-        " too long."
+        "Change the value in the administrator's Secret to printable UTF-8 text of 1 to 4096 bytes."
     ),
     "admin_published": Rule(
         "Replace the publicly known value in the Secret with a random one, for example from"
@@ -570,12 +569,9 @@ RULES: t.Mapping[str, Rule] = {
         silent_in_operations=("restore",),
     ),
     "claim_terminating": Rule(
-        "If the member's pod still runs, keep it running. Set the PersistentVolume's reclaim policy to"
-        " ``Retain``, and take a backup. If the pod is already gone, do not remove this collection's"
-        " finalizer, which may be all that keeps the PVC from being deleted. In both cases, then use the"
-        " ``robustmq.placement_center.replace_member`` playbook if a majority of the members is running."
-        " If the member still serves, set ``pc_discard`` to the name of its pod for that run. Without a"
-        " majority, use the ``robustmq.placement_center.recover`` playbook.",
+        "If the deletion was a mistake, leave the member's pod and the finalizers in place, and follow"
+        ' "A PVC was deleted by mistake" in the disaster runbook. If a playbook is waiting for the deletion,'
+        " find the pod or finalizer that blocks it with ``kubectl describe pvc``.",
         silent_in_operations=("restore",),
     ),
     "claim_resizing": Rule(

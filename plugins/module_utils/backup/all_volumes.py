@@ -97,7 +97,7 @@ def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Obje
     observation, _health = captured.main_copy.state_before
     volume = captured.volumes.get(ordinal)
     if volume is None:
-        return "The member has no bound PVC to copy."
+        return "The member's PVC cannot be copied, because it is missing, unbound or being deleted."
     if volume.is_main or volume.unusable_reason:
         return volume.unusable_reason
     if incomplete := commit_index.find_members_missing_records(observation).get(ordinal):

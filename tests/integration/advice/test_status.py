@@ -76,9 +76,8 @@ def test_claim_lost(user):
 
 def test_claim_terminating(user):
     kubectl("delete", "pvc", f"data-{NAME}-2", "-n", user.cluster.namespace, "--wait=false")
-    advice = user.diagnose("claim_terminating")
-    assert all(step in advice.hint for step in ("backup", "replace_member", "pc_discard"))
-    user.succeed("backup")
+    assert "A PVC was deleted by mistake" in user.diagnose("claim_terminating").hint
+    # This is that section's route without an outage. test_disaster.py follows its numbered steps.
     user.succeed("replace_member", pc_ordinal=2, pc_discard=f"{NAME}-2")
     user.assert_no_problem()
 

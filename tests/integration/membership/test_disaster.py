@@ -65,6 +65,26 @@ def test_one_member_is_lost(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     runbook.run("afterwards")
 
 
+@pytest.mark.parametrize("is_guarded", [False, True], ids=["unguarded", "guarded"])
+def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_path):
+    three = deploy_generation(cluster, "v0_4", pc_guard_claims=is_guarded)
+    volumes, runbook = list_pv_names(three), open_runbook(three, tmp_path)
+    kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
+    with expect_no_lost_writes(three):
+        kubectl("delete", "pvc", f"data-{NAME}-2", "--wait=false", "-n", three.namespace)
+        runbook.run("deleted-pvc-retain", {"VOLUMES": " ".join(volumes)})
+        runbook.run("deleted-pvc-stop")
+        if is_guarded:
+            runbook.run("deleted-pvc-finalizer")
+        runbook.run("deleted-pvc-recover")
+    assert list_pv_names(three) == volumes
+    runbook.run("verify")
+    if is_guarded:  # "Verify the recovery" says that deploy guards the new PVC
+        three.play_successfully("deploy", pc_guard_claims=True)
+        finalizers = three.get("pvc", f"data-{NAME}-2")["metadata"]["finalizers"]
+        assert "placement-center.robustmq.io/guard" in finalizers
+
+
 def test_all_members_run_out_of_memory(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     three = deploy_generation(cluster, "contract")
     runbook = open_runbook(three, tmp_path)
