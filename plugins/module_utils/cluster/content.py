@@ -387,7 +387,7 @@ def format_write_rate_warning(snapshots: RaftSnapshotBehavior, downtime_ms: int)
         (
             f"if {snapshots.lag_threshold_entries} or more log entries are written while a member is down"
             f" (about {entries_per_second} per second), the member catches up from an incomplete raft"
-            f" snapshot: it then shows lag 0 but {effect}"
+            f" snapshot: it then shows lag 0 but {effect}; keep writes well below that rate"
         )
     ]
 

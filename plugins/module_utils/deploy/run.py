@@ -295,7 +295,7 @@ def _finish_deployment_and_build_result(
             or (is_bootstrapping and ctx.check_mode)
         )
         or any(ctx.check_mode or change is not staged_change for change in differing),
-        "summary": f"{len(differing)} of {len(changes)} objects differed from the desired state.",
+        "summary": f"{len(differing)} of {len(changes)} objects were missing or out of date.",
         "template": template,
         "bootstrapping": is_bootstrapping,
         "broker": _build_broker_connection_info(ctx, deploy_plan) if sts_options else None,
