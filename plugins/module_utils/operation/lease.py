@@ -166,8 +166,10 @@ class Lease:
         self._stop_event.set()
         self._renewal_thread.join()
         if not self.lost_to:
+            # ``status`` reads from renewTime when the operation ended.
+            released = {"holderIdentity": None, "renewTime": format_kubernetes_microtime(time.time())}
             with contextlib.suppress(PcError):  # if the release fails, the Lease expires by itself
-                self._patch_spec({"holderIdentity": None}, self.release_annotations)
+                self._patch_spec(released, self.release_annotations)
 
     # Acquiring the Lease
 

@@ -34,7 +34,7 @@ DESCRIPTIONS = {
     "unprotected_entries": "The number of raft log entries that were applied after the newest backup.",
     "operation_success": "1 if the last run of an operation succeeded.",
     "operation_timestamp_seconds": "When the last run of an operation ended.",
-    "operation_running": "1 if an operation is running.",
+    "operation_running": "1 if an operation was running during the status check.",
     "operation_unfinished": "1 if an operation has stopped halfway and no run continues it.",
     "credentials_expiry_timestamp_seconds": "When the Kubernetes credentials that a playbook used expire.",
 }

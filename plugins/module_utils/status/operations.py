@@ -41,7 +41,7 @@ def summarize_operations(
     :param leases: the cluster's Leases by name; None if they could not be read.
     """
     lease = (leases or {}).get(names.get_operation_lease_name(name))
-    is_running = None if leases is None else bool(lease and _is_held(lease, now))
+    is_running = None if leases is None else bool(lease and _was_held_since(lease, observation, now))
     has_progress = _has_work_in_progress(observation, health)
     runs = [*filter(None, map(_parse_receipt, receipts))]
     for each in (leases or {}).values():
@@ -53,6 +53,18 @@ def summarize_operations(
         "hibernated": bool(observation.sts and names.HIBERNATION_ANNOTATION in observation.sts.annotations),
         "last": [newest[operation] for operation in sorted(newest)],
     }
+
+
+def _was_held_since(lease: Object, observation: Observation, now: float) -> bool:
+    """Return whether an operation has held the Lease since the observation began.
+
+    The Lease is read after the observation. An operation that ended in between would look unfinished.
+    """
+    age_seconds = lease_rules.get_seconds_since_renewal(lease, now)
+    elapsed_seconds = now - observation.timestamp + observation.duration_ms / 1000
+    return _is_held(lease, now) or (
+        age_seconds is not None and -lease_rules.MAX_CLOCK_SKEW_SECONDS < age_seconds < elapsed_seconds
+    )
 
 
 def _is_held(lease: Object, now: float) -> bool:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import stat
@@ -11,11 +12,19 @@ import subprocess
 import time
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.disruption_budget import (
+    allow_evictions,
+    block_evictions,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 
 from testbed.packages import ensure_program
+from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.members.faults import suspend_members
 from tests.integration.support.playbooks.backup_runs import create_backup, expect_backup_failure
+from tests.integration.support.playbooks.call_health import probe_health
 
 
 def read_metrics(path):
@@ -121,3 +130,22 @@ def test_an_unusable_destination_fails_without_showing_its_password(cluster, tmp
         run = cluster.play("status", "-vvv", pc_metrics_dest=dest)
         assert run.failure()["reason"] == reason
         assert "sesame" not in json.dumps(run.failure())
+
+
+def test_an_operation_that_ends_during_the_check_is_not_unfinished(running):
+    kube, namespace = Kube({}), running.namespace
+    with contextlib.ExitStack() as operation:
+        operation.enter_context(Lease(kube, namespace, NAME, "update"))
+        operation.callback(allow_evictions, kube, namespace, NAME)
+        block_evictions(kube, namespace, NAME)
+
+        def end_operation_before_its_lease_is_read(_method, path, _body):
+            if f"/leases/{NAME}-operation" in path:
+                operation.close()
+            return False
+
+        with faulty_api_proxy(rejects=end_operation_before_its_lease_is_read) as (connection, _faults):
+            during = probe_health(namespace, protection=True, min_free_percent=0, **connection)["operations"]
+        after = probe_health(namespace, protection=True, min_free_percent=0)["operations"]
+    assert (during["running"], during["unfinished"]) == (True, False)
+    assert (after["running"], after["unfinished"]) == (False, False)

@@ -86,7 +86,8 @@ def build_leases(holder="", age_seconds=0, record=None):
 
 
 def summarize_operations(annotations, leases, receipts=()):
-    observation = replace(OBSERVATION, sts=replace(OBSERVATION.sts, annotations=annotations))
+    sts = replace(OBSERVATION.sts, annotations=annotations)
+    observation = replace(OBSERVATION, sts=sts, timestamp=NOW - 2, duration_ms=3000)
     return operations.summarize_operations(observation, HEALTH, leases, receipts, "pc", NOW)
 
 
@@ -108,6 +109,9 @@ def build_update(state, finished="old"):
         (build_update("paused"), {}, False),
         ({names.SCALING_ANNOTATION: "{}"}, build_leases("host scale", 5), False),
         ({names.SCALING_ANNOTATION: "{}"}, build_leases("host scale", HOUR), True),
+        ({names.SCALING_ANNOTATION: "{}"}, build_leases("", 4), False),  # ended during the observation
+        ({names.SCALING_ANNOTATION: "{}"}, build_leases("", 6), True),
+        ({names.SCALING_ANNOTATION: "{}"}, build_leases("", -HOUR), True),
         ({names.SCALING_ANNOTATION: "{}"}, None, None),
     ],
 )
