@@ -570,8 +570,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "claim_terminating": Rule(
         "If the deletion was a mistake, leave the member's pod and the finalizers in place, and follow"
-        ' "A PVC was deleted by mistake" in the disaster runbook. If a playbook is waiting for the deletion,'
-        " find the pod or finalizer that blocks it with ``kubectl describe pvc``.",
+        ' "A PVC was deleted by mistake" in the disaster runbook (docs/docsite/rst/disaster.rst). If a'
+        " playbook is waiting for the deletion, find the pod or finalizer that blocks it.",
         silent_in_operations=("restore",),
     ),
     "claim_resizing": Rule(

@@ -78,11 +78,13 @@ def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_p
             runbook.run("deleted-pvc-finalizer")
         runbook.run("deleted-pvc-recover")
     assert list_pv_names(three) == volumes
-    runbook.run("verify")
-    if is_guarded:  # "Verify the recovery" says that deploy guards the new PVC
-        three.play_successfully("deploy", pc_guard_claims=True)
-        finalizers = three.get("pvc", f"data-{NAME}-2")["metadata"]["finalizers"]
-        assert "placement-center.robustmq.io/guard" in finalizers
+    pod_uids = [pod["metadata"]["uid"] for pod in three.list_member_pods()]
+    runbook.edit_variables_file(pc_guard_claims=is_guarded)
+    runbook.run("deleted-pvc-record")
+    assert [pod["metadata"]["uid"] for pod in three.list_member_pods()] == pod_uids
+    assert "claim_unknown" not in runbook.run("verify")
+    finalizers = three.get("pvc", f"data-{NAME}-2")["metadata"]["finalizers"]
+    assert ("placement-center.robustmq.io/guard" in finalizers) == is_guarded
 
 
 def test_all_members_run_out_of_memory(cluster: Cluster, tmp_path: pathlib.Path) -> None:
