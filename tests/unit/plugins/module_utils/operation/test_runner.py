@@ -63,7 +63,7 @@ class FakeKube:
         return {"metadata": {"resourceVersion": "1"}}
 
     def merge_patch(self, _kind, _namespace, _name, patch):
-        self.lease_released = patch["spec"] == {"holderIdentity": None}
+        self.lease_released = patch["spec"].get("holderIdentity", "unchanged") is None
         return {"metadata": {"resourceVersion": "2"}}
 
     def read_receipt(self):
