@@ -239,7 +239,12 @@ def format_summary_of_kept_objects(
     kept_storage: t.Iterable[t.Mapping[str, str]], other_kept: t.Iterable[str]
 ) -> str:
     """Return one line that lists the kept storage, the other kept objects, and what is never deleted."""
-    storage_names = [" ".join(filter(None, (entry["claim"], entry["volume"]))) for entry in kept_storage]
+    storage_names = [
+        f"PersistentVolume {entry['volume']} (data of {entry['claim']})"
+        if entry["volume"]
+        else f"PVC {entry['claim']}"
+        for entry in kept_storage
+    ]
     listing = (
         ", ".join([*storage_names, *other_kept])
         or "no PVCs, and no PersistentVolumes that are visible to this account"

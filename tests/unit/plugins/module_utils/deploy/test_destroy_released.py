@@ -55,5 +55,7 @@ def test_what_stays_is_told_and_that_there_is_more_than_claims() -> None:
     named = format_summary_of_kept_objects(
         [{"claim": "data-pc-1", "volume": "v1"}, {"claim": "data-pc-2", "volume": ""}], ["pc-admin"]
     )
-    assert mentions(named, "data-pc-1 v1, data-pc-2, pc-admin", "Backups", "receipts")
+    assert mentions(
+        named, "PersistentVolume v1 (data of data-pc-1), PVC data-pc-2, pc-admin", "Backups", "receipts"
+    )
     assert mentions(format_summary_of_kept_objects([], []), "Backups", "receipts")
