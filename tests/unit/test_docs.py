@@ -39,6 +39,13 @@ def test_every_playbook_has_a_runbook_that_calls_it() -> None:
         assert page.stem in called and "What can go wrong" in page.read_text(), page.name
 
 
+def test_a_link_to_a_playbook_to_run_shows_its_name_and_not_the_page_title() -> None:
+    link = f":doc:`(?:{'|'.join(PLAYBOOKS)})`"
+    pattern = re.compile(rf"\b(?:run|use|with)\s+{link}|{link}\s+playbook", re.IGNORECASE)
+    found = [(page.name, text) for page in RST.glob("*.rst") for text in pattern.findall(page.read_text())]
+    assert found == [], "write :doc:`NAME <NAME>`"
+
+
 def test_the_menu_lists_every_page_once() -> None:
     listed = re.findall(r"^   collection/docsite/(\w+)$", docs.build_menu(), re.MULTILINE)
     assert sorted(listed) == sorted(p.stem for p in RST.glob("*.rst"))
