@@ -5,6 +5,7 @@
 import json
 from dataclasses import dataclass
 from types import SimpleNamespace
+from unittest.mock import ANY
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
@@ -63,7 +64,7 @@ class FakeKube:
         return {"metadata": {"resourceVersion": "1"}}
 
     def merge_patch(self, _kind, _namespace, _name, patch):
-        self.lease_released = patch["spec"].get("holderIdentity", "unchanged") is None
+        self.lease_released = patch["spec"] == {"holderIdentity": None, "renewTime": ANY}
         return {"metadata": {"resourceVersion": "2"}}
 
     def read_receipt(self):
