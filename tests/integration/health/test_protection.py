@@ -14,8 +14,7 @@ import time
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.disruption_budget import (
-    allow_evictions,
-    block_evictions,
+    block_evictions_temporarily,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 
@@ -136,8 +135,7 @@ def test_an_operation_that_ends_during_the_check_is_not_unfinished(running):
     kube, namespace = Kube({}), running.namespace
     with contextlib.ExitStack() as operation:
         operation.enter_context(Lease(kube, namespace, NAME, "update"))
-        operation.callback(allow_evictions, kube, namespace, NAME)
-        block_evictions(kube, namespace, NAME)
+        operation.enter_context(block_evictions_temporarily(kube, namespace, NAME, print))
 
         def end_operation_before_its_lease_is_read(_method, path, _body):
             if f"/leases/{NAME}-operation" in path:

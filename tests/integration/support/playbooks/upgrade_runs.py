@@ -30,8 +30,7 @@ STEP_TIMEOUTS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step
 
 def deploy_cluster(cluster: Cluster, **variables: t.Any) -> None:
     """Run the ``deploy`` playbook, which must succeed. The default is three members of version 0.3.0."""
-    run = cluster.play("deploy", **variables)
-    assert run.exit_code == 0, run.output
+    cluster.play_successfully("deploy", **variables)
 
 
 def run_upgrade(cluster: Cluster, version: str = "", *flags: str, **variables: t.Any) -> PlaybookResult:
