@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A pytest plugin for `make test-all`: leave out the tests that have passed, and record those that pass."""
+"""A pytest plugin for `make test-all`: leave out the tests that have passed, and record each result."""
 
 import pytest
 
@@ -19,6 +19,8 @@ class Resume:
         items[:] = [item for item in items if item.nodeid not in self.passed_before]
 
     def pytest_runtest_logreport(self, report):
+        if report.failed and not self.is_worker:
+            self.record.add_failure(report.nodeid, report.longreprtext)
         if not report.passed:
             self.not_passed.add(report.nodeid)
         if report.when == "teardown" and report.nodeid not in self.not_passed and not self.is_worker:

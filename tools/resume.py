@@ -47,6 +47,11 @@ class Record:
         with self.stem.with_suffix(".passed").open("a") as file:
             file.write(f"{self.digest} {test}\n")
 
+    def add_failure(self, test: str, report: str) -> None:
+        """Save why a test failed. pytest prints that only at the end, which a killed run never reaches."""
+        with self.stem.with_suffix(".failures").open("a") as file:
+            file.write(f"=== {test} (checkout {self.digest})\n{report}\n\n")
+
     def read_passes(self) -> set[str]:
         """Return the tests that need not run again."""
         lines = (line.partition(" ") for line in self._read_lines(".passed"))
