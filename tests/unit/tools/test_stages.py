@@ -98,6 +98,13 @@ def test_passes_on_earlier_files_count_only_on_request_and_are_marked(folder, ru
     assert run_by_test("2") == ("ac", PASSED, 3, False)
 
 
+def test_the_report_of_a_failed_test_is_saved(folder, run_by_test):
+    (folder / "broken").touch()
+    run_by_test("1")
+    saved = (folder / "integration.failures").read_text()
+    assert "test_it[b]" in saved and "AssertionError" in saved and "test_it[a]" not in saved
+
+
 def test_a_new_test_runs_although_its_part_has_passed_on_earlier_files(folder, run_by_test):
     assert run_by_test("1") == ("abc", PASSED, 3, False)
     tests = folder / "test_many.py"
