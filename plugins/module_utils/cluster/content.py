@@ -372,22 +372,21 @@ def has_purged_log(members: t.Iterable[Member]) -> bool:
     return any(view.purged is not None for member in members for view in (member.raft or {}).values())
 
 
-def format_write_rate_warning(snapshots: RaftSnapshotBehavior, downtime_ms: int) -> list[str]:
-    """Return a warning for the plan that says which write rate makes a member's restart unsafe.
+def format_write_rate_warning(snapshots: RaftSnapshotBehavior, downtime_seconds: float) -> list[str]:
+    """Return a note for the plan with the write rate at which ``check_write_rate`` rejects a restart.
 
-    At that rate, the leader purges log entries that the member needs before the member is back. The member
-    then gets an incomplete raft snapshot. The list is empty if the server's snapshots are complete.
+    The list is empty if the server's snapshots are complete, or if ``downtime_seconds`` is 0.
     """
     description = SNAPSHOT_DEFECT_DESCRIPTIONS.get(snapshots.completeness)
-    if description is None:
+    if description is None or not downtime_seconds:
         return []
     _defect, effect = description
-    entries_per_second = round(1000 * snapshots.lag_threshold_entries / max(1, downtime_ms))
+    entries = snapshots.lag_threshold_entries
     return [
         (
-            f"if {snapshots.lag_threshold_entries} or more log entries are written while a member is down"
-            f" (about {entries_per_second} per second), the member catches up from an incomplete raft"
-            f" snapshot: it then shows lag 0 but {effect}; keep writes well below that rate"
+            f"Keep writes below {int(entries / downtime_seconds)} per second. A restart may take up to"
+            f" {downtime_seconds:.1f} s, and a member that misses {entries} log entries catches up from an"
+            f" incomplete raft snapshot: it then shows lag 0 but {effect}."
         )
     ]
 

@@ -158,6 +158,7 @@ class RestartCosts:
     # Elections that a restarted member causes, because it raised its term while it was cut off.
     extra_elections_per_restart: float = 0.0
     reconnect_seconds: int = 0  # how long a restarted member can stay cut off from the leader
+    max_downtime_seconds: float = 0.0  # the downtime with a safety margin, which limits the write rate
 
     def estimate_ms_until_election_starts(self, follower_count: int) -> int:
         """Return the average time from the loss of the leader until a follower starts an election.

@@ -33,6 +33,7 @@ def read_restart_costs(
         profile.election_settle_ms,
         profile.elections_per_restart,
         profile.reconnect_seconds,
+        downtime_estimates.compute_downtime_limits(initial_estimate_ms).max_seconds,
     )
 
     try:
@@ -48,6 +49,12 @@ def read_restart_costs(
         downtime_ms = downtime_estimates.estimate_downtime_ms_from_receipts(
             receipts, profile.kv_raft_group, initial_estimate_ms
         )
-        return replace(default_costs, downtime_ms=downtime_ms, election_timeout_range_ms=election_timeouts_ms)
+        limits = downtime_estimates.compute_downtime_limits(initial_estimate_ms, receipts)
+        return replace(
+            default_costs,
+            downtime_ms=downtime_ms,
+            election_timeout_range_ms=election_timeouts_ms,
+            max_downtime_seconds=limits.max_seconds,
+        )
     except (PcError, ValueError, TypeError):
         return default_costs

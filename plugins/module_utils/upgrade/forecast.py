@@ -167,7 +167,7 @@ def build_rollout_plan(
             }
         )
 
-    notes = format_write_rate_warning(observation.snapshot_behavior, costs.downtime_ms)
+    notes = format_write_rate_warning(observation.snapshot_behavior, costs.max_downtime_seconds)
     if costs.reconnect_seconds:
         notes.append(
             f"A restarted member may be cut off from the cluster for up to {costs.reconnect_seconds} s,"

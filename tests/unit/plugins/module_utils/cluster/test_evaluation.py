@@ -454,23 +454,20 @@ def test_it_is_one_line_and_the_last() -> None:
     assert report.build_status_screen(seen, verdict)[-1]["text"].startswith("content_unknown: ")
 
 
-WINDOWS = [
-    ("everything is carried", RaftSnapshotBehavior(), 2500, None),
-    ("away as long as was measured", RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), 2500, 400),
-    ("away for longer, so fewer", RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), 10000, 100),
-    ("other words, the same window", RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000), 2500, 400),
-    ("no time at all", RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), 0, 1000000),
-]
+@pytest.mark.parametrize("defect", [SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED])
+@pytest.mark.parametrize("downtime_seconds, limit", [(7.5, 133), (30, 33)])
+def test_the_plan_names_the_write_rate_limit_that_is_enforced(defect, downtime_seconds, limit):
+    snapshots = RaftSnapshotBehavior(defect, 1000)
+    (note,) = cluster_content.format_write_rate_warning(snapshots, downtime_seconds)
+    assert mentions(note, limit, 1000)
+    for rate in (limit, limit + 1):
+        samples = cluster_content.WriteRate(entries_per_second=(rate,))
+        finding = cluster_content.check_write_rate(samples, snapshots, 0, downtime_seconds)
+        assert bool(finding) == (rate > limit)
 
 
-@pytest.mark.parametrize("snapshots, away, rate", [c[1:] for c in WINDOWS], ids=[c[0] for c in WINDOWS])
-def test_a_plan_says_how_fast_may_be_written(
-    snapshots: RaftSnapshotBehavior, away: int, rate: int | None
-) -> None:
-    said = cluster_content.format_write_rate_warning(snapshots, away)
-    assert bool(said) == (rate is not None) and (
-        not said or mentions(said[0], rate, snapshots.lag_threshold_entries)
-    )
+def test_the_plan_names_no_write_rate_limit_if_raft_snapshots_are_complete():
+    assert cluster_content.format_write_rate_warning(RaftSnapshotBehavior(), 7.5) == []
 
 
 FAULTS: list[dict[str, t.Any]] = [
