@@ -38,9 +38,9 @@ PLACEHOLDERS = {
 }
 # Without the variables that a cluster was deployed with, deploy would reset its settings to the defaults.
 DEPLOY_VARIABLES_PLACEHOLDER = "@YOUR_DEPLOY_VARIABLES.yml"
-# These playbooks get the variables files of the current run, which may name the signing key or a repository.
-# Other playbooks do not, because a file could confirm a destructive step with pc_confirm.
-NEED_VARIABLES_FILES = ("backup", "drill")
+# These playbooks get the variables files of the current run, which may set the signing key, a repository or
+# health thresholds. Other playbooks do not, because a file could confirm a destructive step with pc_confirm.
+NEED_VARIABLES_FILES = ("backup", "drill", "evidence", "status")
 STATUS_VARIABLES = frozenset({"pc_min_free_percent", "pc_profile"})  # all that hints set and status reads
 PLAIN_VALUE = re.compile(r"[\w.,:/@+%-]*", re.ASCII)
 PLAYBOOK_NAME = re.compile(rf"(?<![\w=./-])({'|'.join(PLAYBOOKS)})(?![\w=/-])(?! (?:option|role|key|value))")
@@ -159,7 +159,7 @@ def build_commands_from_hint(
     for sentence in SENTENCE_END.split(hint):
         for playbook, settings in _find_playbooks_in_sentence(sentence, literals, current):
             if playbook != current:
-                command = _build_command_with_placeholders(target, playbook, settings)
+                command = build_follow_up_command(target, playbook, settings)
             elif current != "status" or settings.keys() <= STATUS_VARIABLES:
                 command = build_rerun_command(target, playbook, settings)
             else:
@@ -168,9 +168,7 @@ def build_commands_from_hint(
     return list(dict.fromkeys(command for _position, command in sorted(positioned, key=lambda item: item[0])))
 
 
-def _build_command_with_placeholders(
-    target: ClusterArguments, playbook: str, settings: t.Mapping[str, str]
-) -> str:
+def build_follow_up_command(target: ClusterArguments, playbook: str, settings: t.Mapping[str, str]) -> str:
     """Return the command line for a playbook other than the running one.
 
     Required variables that are not in ``settings`` get placeholder values, such as ``ORDINAL``.

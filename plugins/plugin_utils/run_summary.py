@@ -228,7 +228,8 @@ def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple
 
     playbook = "evidence" if run.operation == "status" else "status"
     purpose = "To collect a support bundle:" if playbook == "evidence" else "To check the cluster:"
-    return f"{end_sentence(hint)} {purpose}".strip(), [commands.build_playbook_command(run.target, playbook)]
+    command = commands.build_follow_up_command(run.target, playbook, {})
+    return f"{end_sentence(hint)} {purpose}".strip(), [command]
 
 
 def _is_stopped_by_updated_member(run: PlaybookRun, failure: Result) -> bool:

@@ -33,7 +33,7 @@ def test_every_playbook_is_known():
 @pytest.mark.parametrize(
     "hint, expected",
     [
-        ("Run the ``status`` playbook.", ["status -e pc_namespace=ns"]),
+        ("Run the ``status`` playbook.", ["status -e @vars.yml -e pc_namespace=ns"]),
         (
             "Run ``deploy`` and ``restart``.",
             ["deploy -e @YOUR_DEPLOY_VARIABLES.yml -e pc_namespace=ns", "restart -e pc_namespace=ns"],
@@ -46,7 +46,7 @@ def test_every_playbook_is_known():
         ("Set ``pc_gather=true``.", ["upgrade -e @vars.yml -e pc_namespace=ns -e pc_gather=true"]),
         (
             "Run the ``fence`` playbook with ``pc_ordinal=1``, then the ``status`` playbook.",
-            ["fence -e pc_namespace=ns -e pc_ordinal=1", "status -e pc_namespace=ns"],
+            ["fence -e pc_namespace=ns -e pc_ordinal=1", "status -e @vars.yml -e pc_namespace=ns"],
         ),
         ("Run ``kubectl scale statefulset pc -n ns``.", ["kubectl scale statefulset pc -n ns"]),
         ("Check the status of the backup, or set the ``restart`` option.", []),
@@ -108,7 +108,8 @@ def test_without_the_arguments_a_rerun_is_an_instruction():
     ]
 
 
-def test_only_backup_and_drill_get_the_variables_files_of_the_run():
+def test_only_playbooks_without_a_confirmation_get_the_variables_files_of_the_run():
     target = commands.ClusterArguments({}, rerun_arguments=["-e", "@vars.yml", "-e", "pc_canary=true"])
-    hint = "Run the backup playbook. Run the drill playbook. Run the recover playbook."
-    assert derive(hint, target) == ["backup -e @vars.yml", "drill -e @vars.yml", "recover"]
+    for playbook in ("backup", "drill", "evidence", "status"):
+        assert derive(f"Run the {playbook} playbook.", target) == [f"{playbook} -e @vars.yml"]
+    assert derive("Run the recover playbook.", target) == ["recover"]
