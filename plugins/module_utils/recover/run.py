@@ -36,6 +36,7 @@ from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
+from ..reasons import get_hint
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
 from ..upgrade import repair
@@ -317,11 +318,15 @@ class Recovery(StepwiseOperation):
                 member.ordinal for member in repair.list_repairable_members(state.observation, state.health)
             }
             reason = min(state.health.reasons, key=lambda problem: problem.member not in crashed_ordinals)
+            hint = CRASHED_MEMBERS_HINT if crashed_ordinals else None
+            # The usual hint offers pc_lost, which would discard a volume that is still intact.
+            if deleted := [each for each in state.health.reasons if each.code == "claim_terminating"]:
+                reason, hint = deleted[0], get_hint(deleted[0].code)
             raise Refused(
                 "nothing_to_recover",
                 "Cannot recover the cluster: a recovery repairs lost volumes, and no volume appears to be"
                 f" lost. The health check reports {reason.code}: {reason.message}",
-                CRASHED_MEMBERS_HINT if crashed_ordinals else None,
+                hint,
             )
         return None
 

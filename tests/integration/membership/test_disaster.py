@@ -72,6 +72,9 @@ def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_p
     kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
     with expect_no_lost_writes(three):
         kubectl("delete", "pvc", f"data-{NAME}-2", "--wait=false", "-n", three.namespace)
+        failure = three.play("recover", quick=False).failure()
+        assert failure["reason"] == "nothing_to_recover" and "claim_terminating" in failure["msg"]
+        assert "A PVC was deleted by mistake" in failure["hint"] and "pc_lost" not in failure["hint"]
         runbook.run("deleted-pvc-retain", {"VOLUMES": " ".join(volumes)})
         runbook.run("deleted-pvc-stop")
         if is_guarded:
