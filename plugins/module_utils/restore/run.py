@@ -72,15 +72,22 @@ class _RestoreProcedure(Procedure[RestoreState]):
         """
         plan = self._plan
         lines = list(plan.lines)
+        warning = ""
         if not plan.is_already_restored:
             lines.append(restore_plan.format_confirmation_prompt(plan.journal))
+            if self._can_lose_messages():
+                warning = "Messages that the members stored after the backup would be lost. "
         self.result = _build_result(plan, plan.journal, plan.original_volumes)
         preview = {
             "state": DONE if plan.is_already_restored else "planned",
             "plan": lines,
-            "summary": lines[-1],
+            "summary": warning + lines[-1],
         }
         return Plan(plan.confirmed and not plan.is_already_restored, preview)
+
+    def _can_lose_messages(self) -> bool:
+        manifest = self._plan.manifest  # empty for a rollback
+        return bool(manifest) and has_message_storage(find_server_profile(self._ctx, manifest))
 
     def prepare(self) -> None:
         """Create the namespace if it no longer exists."""
@@ -122,7 +129,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
             # Do this before the receipt is written, because a repeated run would not get this far again.
             self.add_concerns(_store_backup_manifest_in_namespace(self._ctx, self._plan))
             summary = f"The cluster was restored from backup {backup_id}."
-            if has_message_storage(find_server_profile(self._ctx, self._plan.manifest)):
+            if self._can_lose_messages():
                 summary += " Messages that the members stored after that backup are lost."
             return Ending(DONE, summary)
 

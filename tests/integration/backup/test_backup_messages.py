@@ -104,6 +104,8 @@ def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_las
     assert read_verified_manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
     assert len(list_snapshot_contents(cluster)) == 3 and list_backup_leftovers(cluster) == []
 
+    plan = cluster.play("restore", quick=False, pc_backup_id=result["id"]).last_result("pc_restore")
+    assert plan["state"] == "planned" and "Messages" in plan["summary"]
     restore_runs.destroy_members_and_data(cluster)
     assert codes(restore_and_check(cluster, result["id"])) == []
     assert messages.count_lost() == {}
