@@ -207,7 +207,12 @@ def test_the_member_of_a_separate_cluster_is_stopped(cluster: Cluster, tmp_path:
     assert separate_volume in runbook.run("split-brain-brokers")
     assert three.get("statefulset", "broker")["spec"]["replicas"] == 0
     runbook.run("split-brain-stop")
-    wait_for_writable_members(three, 2, 3)
+    wait_until(lambda: "InvalidImageName" in json.dumps(three.get("pod", f"{NAME}-1")["status"]), seconds=120)
+    wait_until(
+        three.probe_health,
+        lambda health: health["writes_possible"] and "split_brain" not in reason_codes(health),
+        120,
+    )
 
     runbook.run("split-brain")
     assert_member_count(three, 3)
