@@ -471,8 +471,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``robustmq.placement_center.replace_member`` playbook."
     ),
     "voter_unexpected": Rule(
-        "Find out which member had this raft ID. That member was removed from the StatefulSet but not from"
-        " the raft group, so raft still counts it when calculating a majority."
+        "A member was removed from the StatefulSet but not from raft, so raft still counts it towards a"
+        ' majority. Follow "If a removed member is still a voter" in the manual (docs/docsite/rst/scale.rst).'
     ),
     "join_blocked": Rule(
         "Set ``pc_gather=true`` to move all raft leaders to one member first. This is not needed if the"

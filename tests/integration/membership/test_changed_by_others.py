@@ -11,6 +11,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.call_health import reason_codes
 from tests.integration.support.playbooks.hint_follower import follow_hint
 from tests.messages import mentions
 from tests.real.support.members import RealCluster
@@ -121,6 +122,13 @@ def test_pods_that_joined_raft_after_a_manual_scale_up_are_removed_from_raft(clu
     add_fourth_member_to_mounted_config(three)
     three.scale(4)
     wait_until(lambda: all(4 in voters for voters in three.read_voters(1).values()), seconds=120)
+    three.scale(3)
+    wait_until(lambda: not three.find("pod", f"{NAME}-4"), seconds=120)
+    wait_until(three.probe_health, lambda health: "voter_unexpected" in reason_codes(health))
+
+    # The manual's steps for a removed member that is still a voter:
+    three.scale(4)
+    kubectl("rollout", "status", "statefulset", NAME, "-n", three.namespace)
     failure = three.play("deploy").failure()
     assert failure["reason"] == "replicas_changed" and "kubectl" not in failure["hint"], failure
     run = follow_hint(three, failure, "scale", pc_gather=True)
