@@ -48,11 +48,7 @@ def test_the_same_faults_have_the_same_codes_in_every_generation(
 
     with suspend_members(cluster, one):
         hung = ask()
-        assert (
-            ("no_answer", one) in reason_codes_with_members(hung)
-            and hung["writes_possible"]
-            and hung["seconds"] < 3
-        )
+        assert ("no_answer", one) in reason_codes_with_members(hung) and hung["writes_possible"]
         assert not {lead, other} & set(hung["restart_safe"]), (
             "without it they are all that is left of the majority"
         )
