@@ -15,8 +15,9 @@ from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.phrases import Phrase
+from tests.real.support.flood import WriteFlood
 from tests.real.support.members import RealCluster
-from tests.real.support.missing_records import list_followers
+from tests.real.support.missing_records import count_missing_values, list_followers
 
 from .support import (
     KILLED_RUN_OPTIONS,
@@ -108,6 +109,9 @@ def test_leaders_are_gathered_killed_at_every_action(three: RealCluster) -> None
 def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster) -> None:
     three = deploy_generation(cluster, "v0_4")
     split_leaders(three)
-    with expect_no_lost_writes(three, pause=0.03):
+    # A copy is needed from about 16 writes per second. On a busy machine, a single client is slower.
+    with WriteFlood(three, "during", max_rate=30) as flood:
+        flood.wait_for_count(30)
         assert Phrase.GATHER_USES_COPY in run_successfully(three, "gather").output
+    wait_until(lambda: count_missing_values(three, flood), lambda missing: missing == {})
     assert len(set(three.wait_for_leaders().values())) == 1
