@@ -41,7 +41,12 @@ from ..k8s.storage.volume_specs import (
     build_pv_reservation_patch,
     build_reclaim_policy_patch,
 )
-from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
+from ..k8s.storage.volumes import (
+    ClaimRef,
+    get_claim_ref,
+    is_bound_after_pvc_deletion,
+    patch_pv_after_owner_check,
+)
 from ..operation.copy_estimates import CopyTimings
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter
@@ -482,6 +487,7 @@ class VolumeCopier:
 
         It is safe to call this again after an interruption.
         """
+        self._unbind_from_deleted_pvc(volume_name, pvc_name)
         pv = self._require_unused_cloned_volume(volume_name, pvc_name)
         if pv["spec"]["persistentVolumeReclaimPolicy"] != "Retain":
             self._patch_cloned_volume(
@@ -507,11 +513,25 @@ class VolumeCopier:
         """
         if self.kube.get("PersistentVolume", volume_name) is None:
             return
+        self._unbind_from_deleted_pvc(volume_name, pvc_name)
         pv = self._require_unused_cloned_volume(volume_name, pvc_name)
         claim_ref = pv["spec"]["claimRef"]
         patch = build_pv_deletion_patch(pv["metadata"]["resourceVersion"], str(claim_ref.get("uid", "")))
         self._patch_cloned_volume(volume_name, pvc_name, patch)
         self._delete_temporary_clone_pvc(str(claim_ref["name"]))
+
+    def _unbind_from_deleted_pvc(self, volume_name: str, pvc_name: str) -> None:
+        """Reserve the clone again if Kubernetes has bound it to the member's old, terminating PVC.
+
+        The old PVC has the same name as the new PVC. If the old PVC never had a volume, it therefore matches
+        the reservation. Kubernetes binds a PVC only once, so the second reservation lasts.
+        """
+        namespace = self.observer.namespace
+        pv = self.kube.get("PersistentVolume", volume_name)
+        pvc = self.kube.get("PersistentVolumeClaim", pvc_name, namespace)
+        if pv and pvc and is_bound_after_pvc_deletion(pv, pvc):
+            patch = build_pv_reservation_patch(pv["metadata"]["resourceVersion"], namespace, pvc_name)
+            patch_pv_after_owner_check(self.kube, volume_name, patch, lambda ref: ref.name == pvc_name)
 
     def _require_unused_cloned_volume(self, volume_name: str, pvc_name: str) -> Object:
         """Return the PersistentVolume after checking that it is an unused clone that this class created.

@@ -429,14 +429,16 @@ class VolumeReplacement(Operation[ReplaceState]):
             self.pod_blocker.create_member_pvc()
 
     def _discard_volume_being_provisioned(self, pvc: Pvc) -> Pvc:
-        """Make sure that a deleted PVC that was never bound leaves no disk, and return the current PVC."""
+        """Make sure that a deleted PVC that was never bound leaves no disk. Return the PVC to patch."""
         if pvc.volume or not pvc.terminating:
             return pvc
         for obj in self.kube.list_objects("PersistentVolumeClaim", self.observer.namespace).items:
             if obj["metadata"]["uid"] == pvc.uid and (
                 current := discard_volume_being_provisioned(self.kube, obj)
             ):
-                return views.parse_pvc(current, self.options.ordinal)
+                parsed = views.parse_pvc(current, self.options.ordinal)
+                # If the PVC has just been bound to the copy, the old resourceVersion makes the write fail.
+                return parsed if not parsed.volume or parsed.volume.endswith(pvc.uid) else pvc
         return pvc
 
     def _send_membership_change(self, action: LeaveRaftGroups | JoinRaftGroups, state: ReplaceState) -> bool:

@@ -23,7 +23,7 @@ from tests.integration.support.members.crashes import (
 )
 from tests.integration.support.playbooks.backup_runs import PASSWORD
 from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
-from tests.integration.support.playbooks.killed_runs import rerun_until_complete
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_member_versions
 from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
 from tests.phrases import Phrase
@@ -88,6 +88,23 @@ def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_p
     assert "claim_unknown" not in runbook.run("verify")
     finalizers = three.get("pvc", f"data-{NAME}-2")["metadata"]["finalizers"]
     assert ("placement-center.robustmq.io/guard" in finalizers) == is_guarded
+
+
+def test_a_recovery_continues_after_the_blocking_pvc_was_bound_to_the_copy(cluster):
+    """Kubernetes tries to bind each Pending PVC every 15 seconds, even a PVC that is terminating."""
+    three = deploy_generation(cluster, "v0_4")
+    three.write_key("before", "kept")
+    stop_all_members(three)
+    delete_member_volumes(three, 1)
+    writes = []
+    while "ReserveClonedVolume: patch PersistentVolume claimRef" not in writes:
+        writes.append(run_until_killed(three, "pc_recover", writes, confirm=NAME, **KILLED_RUN_OPTIONS))
+        assert writes[-1], f"the recovery ended without reserving a copy: {writes}"
+    copy = wait_until(lambda: three.get("pvc", f"data-{NAME}-1")["spec"].get("volumeName"))
+
+    run_successfully(three, "recover", pc_confirm=NAME)
+    assert_member_count(three, 3)
+    assert read_pv_name(three, 1) == copy and three.list_values(1, "before") == ["kept"]
 
 
 def test_all_members_run_out_of_memory(cluster: Cluster, tmp_path: pathlib.Path) -> None:

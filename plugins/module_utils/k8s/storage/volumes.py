@@ -42,6 +42,17 @@ def make_claim_ref_matcher(pvc: ClaimRef) -> t.Callable[[ClaimRef], bool]:
     return refers_to_pvc
 
 
+def is_bound_after_pvc_deletion(volume: Object, pvc: Object) -> bool:
+    """Return whether the volume is bound to a PVC that was already terminating when the volume was created.
+
+    No pod starts with a terminating PVC, so no pod has used the volume through that PVC.
+    """
+    deleted_at = pvc["metadata"].get("deletionTimestamp")
+    if not deleted_at or get_claim_ref(volume).uid != pvc["metadata"]["uid"]:
+        return False
+    return bool(volume["metadata"]["creationTimestamp"] >= deleted_at)  # RFC 3339 times in UTC sort as text
+
+
 def patch_pv_after_owner_check(
     kube: Kube, name: str, patch: Object, is_own_pvc: t.Callable[[ClaimRef], bool], dry_run: bool = False
 ) -> None:

@@ -15,6 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.stor
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.storage.volumes import (
     ClaimRef,
+    is_bound_after_pvc_deletion,
     make_claim_ref_matcher,
     patch_pv_after_owner_check,
     set_pv_reclaim_policy_to_delete,
@@ -137,3 +138,18 @@ def test_whom_a_volume_is_for(uid: str, fits: bool) -> None:
 def test_a_volume_that_only_waits_for_a_claim_is_freed_before_it_goes() -> None:
     assert "claimRef" not in build_pv_deletion_patch("1", "uid")["spec"]
     assert build_pv_deletion_patch("1", "")["spec"]["claimRef"] == {"uid": "discarded"}
+
+
+@pytest.mark.parametrize(
+    "uid, deleted_at, expected",
+    [
+        pytest.param("u1", "2026-01-01T09:59:59Z", True, id="volume created after the deletion"),
+        pytest.param("u1", "2026-01-01T10:00:01Z", False, id="older volume that may have data"),
+        pytest.param("u1", None, False, id="PVC in use"),
+        pytest.param("u2", "2026-01-01T09:59:59Z", False, id="volume of another PVC"),
+    ],
+)
+def test_only_a_volume_that_is_newer_than_the_deletion_of_its_pvc_counts_as_unused(uid, deleted_at, expected):
+    volume = {"metadata": {"creationTimestamp": "2026-01-01T10:00:00Z"}, "spec": {"claimRef": {"uid": "u1"}}}
+    pvc = {"metadata": {"uid": uid, "deletionTimestamp": deleted_at}}
+    assert is_bound_after_pvc_deletion(volume, pvc) == expected
