@@ -68,10 +68,16 @@ def is_prunable(obj: Object) -> bool:
     return bool(keys & {TRACKING_LABEL, TRACKING_ANNOTATION}) and not metadata.get("ownerReferences")
 
 
+@pytest.mark.core
+def test_the_page_has_the_rules_that_the_long_test_reads():
+    argo_rules, flux_rules = gitops.read_ignore_rules()
+    assert argo_rules and argo_rules == flux_rules
+    assert "expand" in gitops.read_playbooks_that_need_suspension()
+
+
 @pytest.mark.long
 def test_the_ignore_rules_cover_what_operations_change(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    rules, flux_rules = gitops.read_ignore_rules()
-    assert rules == flux_rules
+    rules, _flux_rules = gitops.read_ignore_rules()
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deployed = cluster.play("deploy", quick=True, pc_image=OLD, **XFS)
     assert deployed.exit_code == 0, deployed.output
