@@ -72,7 +72,7 @@ def split_leaders(cluster: Cluster) -> dict[str, int]:
         with faults.suspend_members(cluster, leader):
             wait_until(
                 lambda: probe_health(cluster.namespace, profile=cluster.profile, **HEALTH_OPTIONS),
-                lambda health: any(group["leader"] is not None for group in health["groups"]),
+                lambda health: any(group["leader"] is not None for group in health.get("groups", ())),
                 90,
             )
     raise AssertionError(f"{ATTEMPTS} elections did not end with exactly two leaders: {leaders}")
