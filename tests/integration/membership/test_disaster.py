@@ -93,7 +93,7 @@ def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_p
 def test_a_recovery_continues_after_the_blocking_pvc_was_bound_to_the_copy(cluster):
     """Kubernetes tries to bind each Pending PVC every 15 seconds, even a PVC that is terminating."""
     three = deploy_generation(cluster, "v0_4")
-    three.write_key("before", "kept")
+    old = write_past_log_retention(three)  # so that the member needs a copy
     stop_all_members(three)
     delete_member_volumes(three, 1)
     writes = []
@@ -104,7 +104,7 @@ def test_a_recovery_continues_after_the_blocking_pvc_was_bound_to_the_copy(clust
 
     run_successfully(three, "recover", pc_confirm=NAME)
     assert_member_count(three, 3)
-    assert read_pv_name(three, 1) == copy and three.list_values(1, "before") == ["kept"]
+    assert read_pv_name(three, 1) == copy and count_missing_values(three, old) == {}
 
 
 def test_all_members_run_out_of_memory(cluster: Cluster, tmp_path: pathlib.Path) -> None:
