@@ -113,5 +113,6 @@ def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster
     with WriteFlood(three, "during", max_rate=30) as flood:
         flood.wait_for_count(30)
         assert Phrase.GATHER_USES_COPY in run_successfully(three, "gather").output
+        flood.wait_for_count(len(flood.acknowledged) + 30)
     wait_until(lambda: count_missing_values(three, flood), lambda missing: missing == {})
     assert len(set(three.wait_for_leaders().values())) == 1

@@ -470,6 +470,10 @@ def test_the_plan_names_no_write_rate_limit_if_raft_snapshots_are_complete():
     assert cluster_content.format_write_rate_warning(RaftSnapshotBehavior(), 7.5) == []
 
 
+def test_the_plan_names_no_write_rate_limit_without_a_downtime():
+    assert cluster_content.format_write_rate_warning(RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), 0) == []
+
+
 FAULTS: list[dict[str, t.Any]] = [
     {"term": None},
     {"applied": None},
