@@ -104,12 +104,13 @@ def _read_longest_downtime_ms(receipt: t.Mapping[str, t.Any], group: str) -> int
     for step in _list_receipt_steps(receipt):
         if step.get("after") is None:
             continue
-        downtimes_ms.append(step.get("away_ms") or 0)
-        elections = step.get("elections") or {}
-        if group in step.get("led", ()) and elections.get(group) == 0:
-            write_gaps_ms.append(step.get("write_gap_ms") or 0)
+        if is_dict_with_value_types(step, {"away_ms": int}):
+            downtimes_ms.append(step["away_ms"])
+        has_write_gap = is_dict_with_value_types(step, {"write_gap_ms": int, "led": list, "elections": dict})
+        if has_write_gap and group in step["led"] and step["elections"].get(group) == 0:
+            write_gaps_ms.append(step["write_gap_ms"])
 
-    return int(max(write_gaps_ms) or max(downtimes_ms))
+    return max(write_gaps_ms) or max(downtimes_ms)
 
 
 def compute_downtime_limits(

@@ -4,15 +4,14 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
+from ..aliases import Object
 from ..cluster.model import Observation
 from ..errors import PcError
 from ..k8s.client import Kube
 from ..server import config_keys, toml
 from ..server.profiles import Profile
 from . import downtime_estimates, receipts_and_events
-from .downtime_estimates import RestartCosts
+from .downtime_estimates import DowntimeLimits, RestartCosts
 
 
 def read_restart_costs(
@@ -24,37 +23,49 @@ def read_restart_costs(
     cannot be read, return estimates from the server profile and the pods. The values are used only for a
     forecast, so a failed read must not fail the operation.
     """
-    initial_estimate_ms = downtime_estimates.estimate_restart_downtime_ms(
-        profile.restart_downtime_ms, [member.pod for member in observation.members]
-    )
-    default_costs = RestartCosts(
-        initial_estimate_ms,
-        profile.election_timeout_range_ms,
+    initial_estimate_ms = _estimate_downtime_ms(profile, observation)
+    receipts = _read_receipts(kube, namespace, observation)
+    return RestartCosts(
+        downtime_estimates.estimate_downtime_ms_from_receipts(
+            receipts, profile.kv_raft_group, initial_estimate_ms
+        ),
+        _read_election_timeouts_ms(kube, namespace, profile, config_map_name),
         profile.election_settle_ms,
         profile.elections_per_restart,
         profile.reconnect_seconds,
-        downtime_estimates.compute_downtime_limits(initial_estimate_ms).max_seconds,
+        downtime_estimates.compute_downtime_limits(initial_estimate_ms, receipts).max_seconds,
     )
 
+
+def read_downtime_limits(
+    kube: Kube, namespace: str, observation: Observation, profile: Profile
+) -> DowntimeLimits:
+    """Return how long a restarted member of this cluster may be down."""
+    return downtime_estimates.compute_downtime_limits(
+        _estimate_downtime_ms(profile, observation), _read_receipts(kube, namespace, observation)
+    )
+
+
+def _estimate_downtime_ms(profile: Profile, observation: Observation) -> int:
+    pods = [member.pod for member in observation.members]
+    return downtime_estimates.estimate_restart_downtime_ms(profile.restart_downtime_ms, pods)
+
+
+def _read_receipts(kube: Kube, namespace: str, observation: Observation) -> list[Object]:
+    if observation.sts is None:
+        return []
+    try:
+        return receipts_and_events.list_stored_receipts(kube, namespace, observation.sts.name)
+    except PcError:
+        return []
+
+
+def _read_election_timeouts_ms(
+    kube: Kube, namespace: str, profile: Profile, config_map_name: str
+) -> tuple[int, int]:
     try:
         config_map = kube.get("ConfigMap", config_map_name, namespace) if config_map_name else None
-        data = (config_map or {}).get("data", {})
-        config = toml.parse(data.get(profile.config_file, ""))
-        election_timeouts_ms = config_keys.read_election_timeouts_ms(profile, config)
-        receipts = (
-            receipts_and_events.list_stored_receipts(kube, namespace, observation.sts.name)
-            if observation.sts
-            else []
-        )
-        downtime_ms = downtime_estimates.estimate_downtime_ms_from_receipts(
-            receipts, profile.kv_raft_group, initial_estimate_ms
-        )
-        limits = downtime_estimates.compute_downtime_limits(initial_estimate_ms, receipts)
-        return replace(
-            default_costs,
-            downtime_ms=downtime_ms,
-            election_timeout_range_ms=election_timeouts_ms,
-            max_downtime_seconds=limits.max_seconds,
-        )
+        text = (config_map or {}).get("data", {}).get(profile.config_file, "")
+        return config_keys.read_election_timeouts_ms(profile, toml.parse(text))
     except (PcError, ValueError, TypeError):
-        return default_costs
+        return profile.election_timeout_range_ms

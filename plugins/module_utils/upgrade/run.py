@@ -14,12 +14,13 @@ from ..cluster.model import Observation, Reason
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
 from ..deploy.active_config import close_unused_engine_ports
-from ..errors import BadInput, Refused, call_or_return_failure, raise_first
+from ..errors import BadInput, raise_first
 from ..k8s.client import require_statefulset
-from ..operation import downtime_estimates, model, receipts_and_events
+from ..operation import model
 from ..operation.model import Hold, Stability
 from ..operation.receipt import Receipt
 from ..operation.reconcile import LoopResult
+from ..operation.restart_costs import read_downtime_limits
 from ..operation.run_context import WAIT_SPEC, RunContext
 from ..operation.runner import Ending, Plan, Procedure, build_stop_error, run_procedure
 from ..timing import read_timing_options
@@ -98,14 +99,8 @@ def adapt_options_to_cluster(
         options = replace(options, rest_partition=max(options.rest_partition, observation.sts.replicas))
     if not has_incomplete_snapshots(ctx.profile.raft_snapshots):
         return options
-    downtime_ms = downtime_estimates.estimate_restart_downtime_ms(
-        ctx.profile.restart_downtime_ms, [member.pod for member in observation.members]
-    )
-    receipts_or_error = call_or_return_failure(
-        Refused, receipts_and_events.list_stored_receipts, ctx.kube, ctx.namespace, ctx.name
-    )
-    receipts = [] if isinstance(receipts_or_error, Refused) else receipts_or_error
-    return replace(options, member_downtime=downtime_estimates.compute_downtime_limits(downtime_ms, receipts))
+    limits = read_downtime_limits(ctx.kube, ctx.namespace, observation, ctx.profile)
+    return replace(options, member_downtime=limits)
 
 
 def build_nothing_to_roll_back_result(ctx: ModuleContext) -> dict[str, t.Any]:

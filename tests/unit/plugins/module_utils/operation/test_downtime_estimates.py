@@ -20,7 +20,13 @@ UNKNOWN = 2200
 def step(
     led: tuple[str, ...] = (), gap: int | None = 0, elections: int | None = 0, took: int | None = 1900
 ) -> dict[str, t.Any]:
-    return {"after": {}, "led": led, "write_gap_ms": gap, "elections": {"g": elections}, "away_ms": took}
+    return {
+        "after": {},
+        "led": list(led),
+        "write_gap_ms": gap,
+        "elections": {"g": elections},
+        "away_ms": took,
+    }
 
 
 AWAY = [
@@ -40,6 +46,11 @@ AWAY = [
         1500,
     ),
     ("a receipt without steps is skipped", [{"steps": []}, *3 * [{"steps": [step(took=1700)]}]], 1700),
+    ("an edited downtime is ignored", [{"steps": [{**step(), "away_ms": "long"}]}], UNKNOWN),
+    *(
+        (f"an edited {key} is ignored", 3 * [{"steps": [{**step(("g",), 2400), key: value}]}], 1900)
+        for key, value in {"elections": ["g"], "led": 1, "write_gap_ms": "long"}.items()
+    ),
 ]
 
 
