@@ -45,6 +45,7 @@ from ..k8s.storage.volumes import (
     ClaimRef,
     get_claim_ref,
     is_bound_after_pvc_deletion,
+    make_claim_ref_matcher,
     patch_pv_after_owner_check,
 )
 from ..operation.copy_estimates import CopyTimings
@@ -531,7 +532,9 @@ class VolumeCopier:
         pvc = self.kube.get("PersistentVolumeClaim", pvc_name, namespace)
         if pv and pvc and is_bound_after_pvc_deletion(pv, pvc):
             patch = build_pv_reservation_patch(pv["metadata"]["resourceVersion"], namespace, pvc_name)
-            patch_pv_after_owner_check(self.kube, volume_name, patch, lambda ref: ref.name == pvc_name)
+            patch_pv_after_owner_check(
+                self.kube, volume_name, patch, make_claim_ref_matcher(get_claim_ref(pv))
+            )
 
     def _require_unused_cloned_volume(self, volume_name: str, pvc_name: str) -> Object:
         """Return the PersistentVolume after checking that it is an unused clone that this class created.

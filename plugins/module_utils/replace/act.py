@@ -32,7 +32,7 @@ from ..copies.verification import UNSYNCED_DISK_CODES
 from ..deploy.active_config import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_return_failure, raise_first
 from ..k8s.client import Kube, require_statefulset
-from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned
+from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned, has_newly_provisioned_volume
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.model import Stability
@@ -438,7 +438,7 @@ class VolumeReplacement(Operation[ReplaceState]):
             ):
                 parsed = views.parse_pvc(current, self.options.ordinal)
                 # If the PVC has just been bound to the copy, the old resourceVersion makes the write fail.
-                return parsed if not parsed.volume or parsed.volume.endswith(pvc.uid) else pvc
+                return parsed if not parsed.volume or has_newly_provisioned_volume(current) else pvc
         return pvc
 
     def _send_membership_change(self, action: LeaveRaftGroups | JoinRaftGroups, state: ReplaceState) -> bool:

@@ -68,11 +68,15 @@ def discard_volume_being_provisioned(kube: Kube, pvc: Object) -> Object | None:
     if not _has_requested_volume(pvc):
         return pvc
     current = _wait_for_end_of_provisioning(kube, pvc)
-    # A provisioner names a new volume after the PVC's UID. Any other volume may contain data.
-    if current and current["spec"].get("volumeName", "").endswith(current["metadata"]["uid"]):
+    if current and has_newly_provisioned_volume(current):  # any other volume may contain data
         with contextlib.suppress(Forbidden):
             set_pv_reclaim_policy_to_delete(kube, current)
     return current
+
+
+def has_newly_provisioned_volume(pvc: Object) -> bool:
+    """Return whether a PVC's volume was created for it. A provisioner names a volume after the PVC's UID."""
+    return bool(pvc["spec"].get("volumeName", "").endswith(pvc["metadata"]["uid"]))
 
 
 def _is_bound(pvc: Object) -> bool:
