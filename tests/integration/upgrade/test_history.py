@@ -34,12 +34,13 @@ def pods(cluster: Cluster) -> list[tuple[str, str]]:
 
 
 def annotations(cluster: Cluster) -> Object:
-    """Return our annotations, except the profile and the list of PVCs, which every deployment has."""
+    """Return our annotations, except those that every deployment has."""
     found: Object = cluster.get("statefulset", NAME)["metadata"].get("annotations", {})
     return {
         key.partition("/")[2]: value
         for key, value in found.items()
-        if key.startswith("placement-center.robustmq.io/") and not key.endswith(("/profile", "/claims"))
+        if key.startswith("placement-center.robustmq.io/")
+        and not key.endswith(("/profile", "/declared-fields", "/claims"))
     }
 
 
