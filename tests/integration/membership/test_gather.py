@@ -7,15 +7,11 @@ from __future__ import annotations
 import functools
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather import (
-    MAX_ELECTION_ROUNDS,
-)
 
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.elections import split_leaders
-from tests.integration.support.playbooks import playbook_runs
 from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.phrases import Phrase
@@ -110,9 +106,7 @@ def test_leaders_are_gathered_killed_at_every_action(three: RealCluster) -> None
 
 
 @pytest.mark.long
-def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster, monkeypatch) -> None:
-    # The number of rounds is random, and a round with a copy takes up to two minutes on a busy machine.
-    monkeypatch.setattr(playbook_runs, "TIMEOUT_SECONDS", 120 * MAX_ELECTION_ROUNDS)
+def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster) -> None:
     three = deploy_generation(cluster, "v0_4")
     split_leaders(three)
     # A copy is needed from about 16 writes per second. On a busy machine, a single client is slower.
