@@ -532,9 +532,8 @@ class VolumeCopier:
         pvc = self.kube.get("PersistentVolumeClaim", pvc_name, namespace)
         if pv and pvc and is_bound_after_pvc_deletion(pv, pvc):
             patch = build_pv_reservation_patch(pv["metadata"]["resourceVersion"], namespace, pvc_name)
-            patch_pv_after_owner_check(
-                self.kube, volume_name, patch, make_claim_ref_matcher(get_claim_ref(pv))
-            )
+            old_pvc = ClaimRef(namespace, pvc_name, pvc["metadata"]["uid"])
+            patch_pv_after_owner_check(self.kube, volume_name, patch, make_claim_ref_matcher(old_pvc))
 
     def _require_unused_cloned_volume(self, volume_name: str, pvc_name: str) -> Object:
         """Return the PersistentVolume after checking that it is an unused clone that this class created.
