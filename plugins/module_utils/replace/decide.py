@@ -56,6 +56,8 @@ from .steps import (
     build_initial_replacement_record,
     retain_volume_and_delete_pvc,
     retry_replacement,
+    start_next_attempt,
+    stop_after_last_attempt,
     stop_pod,
     wait_or_time_out,
 )
@@ -494,18 +496,21 @@ def _choose_action_for_missing_records(
 ) -> Action:
     """Return the next action for a member that is missing records although it has a new volume.
 
-    The member started too late to catch up from the raft log, so the replacement is retried. If the retry
-    needs a cloned volume and none can be created, the run stops and the member stays a voter.
+    The member caught up from a raft snapshot, so the replacement is retried. If the retry needs a cloned
+    volume and none can be created, the run stops and the member stays a voter. Only another clone repairs
+    the member, so the limit on clones applies to each run and not to the whole replacement.
     """
     problem = "has started with its new volume, but its records differ from those of the other members"
-    blocker = (
-        next(seed.list_reasons_cloning_is_impossible(state, options), None) if options.use_seed else None
-    )
-    if blocker:
+    if not options.use_seed:
+        return retry_replacement(member, state, options, record, problem)
+    if blocker := next(seed.list_reasons_cloning_is_impossible(state, options), None):
         return Hold.from_reasons(
             Reason(blocker.code, f"Member {member.ordinal} {problem}. {blocker.message}", member.ordinal)
         )
-    return retry_replacement(member, state, options, record, problem)
+    if state.has_reached_seed_limit(record):
+        hint = "Run the playbook again when clients write less. It then makes a new copy."
+        return stop_after_last_attempt(record, problem, hint)
+    return start_next_attempt(member, state, options, record, problem)
 
 
 def _choose_action_for_stalled_join(

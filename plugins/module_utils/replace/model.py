@@ -17,6 +17,7 @@ from ..cluster.raft import HealthLimits
 from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import model
 from ..operation.copy_estimates import CopyTimings
+from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold, Wait
 from ..timing import Timing
 from ..volumes.model import PersistentVolumeView
@@ -75,6 +76,10 @@ class ReplaceState:
     # Read only while the member is stopped and still has its old PVC. None: no member lists the shards.
     shard_placement: ShardPlacement | None = NO_SHARDS
 
+    def has_reached_seed_limit(self, record: ReplacementRecord) -> bool:
+        """Return whether this run has copied as many volumes as one run may."""
+        return record.seeds - (self.history.initial_seed_count or 0) >= MAX_SEEDS_PER_RUN
+
     @property
     def at(self) -> float | None:
         """Unix time of the observation."""
@@ -95,6 +100,7 @@ class SaveReplacementRecord:
     """
 
     record: ReplacementRecord | None
+    problem: str = field(default="", compare=False)  # for the progress line: why another attempt starts
 
 
 @dataclass(frozen=True)

@@ -172,7 +172,8 @@ def _describe_phase_change(action: SaveReplacementRecord, state: ReplaceState) -
     if record.phase == PHASE_DONE:
         return f"member is serving from its new volume; raft IDs of the voters: {voters_by_group}"
     volume_suffix = f" (PersistentVolume {record.volumes[-1]})" if record.volumes else ""
-    return f"starting to replace the member's PVC{volume_suffix}"
+    cause = f"member {action.problem}; " if action.problem else ""
+    return f"{cause}starting to replace the member's PVC{volume_suffix}"
 
 
 def _format_waiting_or_stopped_line(action: Action, has_member_line: bool) -> str:

@@ -6,6 +6,10 @@ A member that starts on a seed stays a voter. Some server versions have incomple
 member never receives the purged entries that a snapshot replaces. A member on a seed catches up from the raft
 log instead, provided that the leader's log still reaches back to the end of the seed's log.
 
+The leader chooses between the log and a snapshot by the last index that the member acknowledged. After a long
+downtime it therefore sends a snapshot, which the member installs if it is newer than the seed. The member
+has then acknowledged a recent index, so a second seed works.
+
 A seed loses no acknowledged write if all of these are true:
 
 - The replaced member had stopped before the seed was created.
@@ -25,7 +29,6 @@ from ..copies.commit_index import choose_voter_to_copy, find_members_missing_rec
 from ..errors import end_sentence
 from ..operation import raft_membership
 from ..operation.copy_estimates import can_seed_become_outdated, estimate_start_on_seed_seconds
-from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold, Wait
 from ..operation.raft_membership import RaftMembership
 from ..server.profiles import SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED
@@ -230,8 +233,7 @@ def choose_action_to_clone_volume(
     if pause_blocker is None:
         return _choose_action_to_clone_stopped_member(state, options, source)
 
-    seeds_in_this_run = record.seeds - (state.history.initial_seed_count or 0)
-    if seeds_in_this_run >= MAX_SEEDS_PER_RUN or options.file_copy_bytes is not None:
+    if state.has_reached_seed_limit(record) or options.file_copy_bytes is not None:
         return Hold.from_reasons(pause_blocker)
     return CopyVolume(source)  # the member is already stopped, and the write rate may drop in the meantime
 

@@ -73,30 +73,36 @@ def build_progress_annotation_patch(
 def retry_replacement(
     member: Member, state: ReplaceState, options: ReplaceOptions, record: ReplacementRecord, problem: str
 ) -> Action:
-    """Return the action that starts another attempt, which replaces the member's current PVC.
+    """Return the action that starts another attempt, or a Hold after the last allowed attempt.
 
-    After the last allowed attempt, return a Hold that stops the run. Attempts are limited because each
-    attempt leaves a retained volume behind.
+    Attempts are limited because each attempt leaves a retained volume behind.
 
     :param problem: what went wrong, worded to follow "Member N".
     """
     if record.rounds < model.MAX_PLAN_ATTEMPTS:
-        new_record = build_initial_replacement_record(member, state, options, record)
-        has_unused_seed = (
-            isinstance(state.seed_volume, PersistentVolumeView) and not state.seed_volume.pvc_uid
-        )
-        if not has_unused_seed:
-            return SaveReplacementRecord(new_record)
-        pvc_name = member.pvc.name if member.pvc else ""
-        return DiscardCopy(record.seed, pvc_name, new_record)
+        return start_next_attempt(member, state, options, record, problem)
+    return stop_after_last_attempt(record, problem)
 
+
+def start_next_attempt(
+    member: Member, state: ReplaceState, options: ReplaceOptions, record: ReplacementRecord, problem: str
+) -> Action:
+    """Return the action that starts another attempt, which replaces the member's current PVC."""
+    new_record = build_initial_replacement_record(member, state, options, record)
+    if isinstance(state.seed_volume, PersistentVolumeView) and not state.seed_volume.pvc_uid:
+        return DiscardCopy(record.seed, member.pvc.name if member.pvc else "", new_record)
+    return SaveReplacementRecord(new_record, problem)
+
+
+def stop_after_last_attempt(record: ReplacementRecord, problem: str, hint: str = "") -> Hold:
+    """Return the Hold that ends the run, with the volumes that the attempts have left behind."""
     message = (
-        f"Member {member.ordinal} {problem}. The replacement has already been attempted {record.rounds}"
+        f"Member {record.ordinal} {problem}. The replacement has already been attempted {record.rounds}"
         " times."
     )
     if record.volumes:
         message += f" These PersistentVolumes are retained: {', '.join(record.volumes)}."
-    return Hold.from_reasons(Reason("begun_anew", message, member.ordinal))
+    return Hold.from_reasons(Reason("begun_anew", message, record.ordinal, hint=hint))
 
 
 def retain_volume_and_delete_pvc(pvc: Pvc, state: ReplaceState) -> Action | None:

@@ -70,6 +70,7 @@ class Hollow(World):
     copy_ends: int = 0
     copies: int = 0
     late: int = 0  # seconds that the next pod takes to start
+    snapshots_to_send: int = 0  # how many more copies get a raft snapshot, however recent they are
 
     def tick(self) -> None:
         self.log += self.rate + (0 if self.pod else self.rush)
@@ -93,6 +94,8 @@ class Hollow(World):
             behind = self.log + (2 + self.late) * self.rate - self.copy_ends
             self.missing = 700 if behind >= HOLLOW.lag_threshold_entries else 0
             assert self.late or not self.missing, "the log no longer has what the copy lacks"
+            if self.snapshots_to_send:
+                self.missing, self.snapshots_to_send = 200, self.snapshots_to_send - 1
         self.pod, self.starts_at = f"p{self.made}", self.now + 2 + self.late
         self.late = 0
 
@@ -206,6 +209,12 @@ def test_one_that_starts_too_late_is_given_another_copy() -> None:
     made.late = 32
     assert ended(made) == "done" and made.missing == 0
     assert made.copies == 2 and made.volumes == 2
+
+
+def test_a_new_run_repairs_a_member_after_every_copy_of_the_first_run_lost_records() -> None:
+    made = hollow(snapshots_to_send=4)
+    assert ended(made) == "begun_anew" and made.copies == 3 and made.up(TARGET)
+    assert ended(made) == "done" and made.copies == 5 and made.missing == 0
 
 
 def test_where_two_sides_disagree_a_person_decides() -> None:

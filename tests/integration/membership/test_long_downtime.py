@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A member that has missed more writes than the raft log keeps is replaced while clients keep writing."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.support.cluster import NAME, Cluster
+from tests.integration.support.members import faults
+from tests.phrases import Phrase
+from tests.real.support.flood import WriteFlood
+from tests.real.support.missing_records import WRITES_TO_FORCE_SNAPSHOT, count_missing_values, list_followers
+
+from .support import deploy_generation, run_successfully
+
+
+@pytest.mark.long
+def test_a_second_copy_repairs_a_member_that_got_a_raft_snapshot_on_its_first(cluster: Cluster) -> None:
+    three = deploy_generation(cluster, "v0_4")
+    lost = list_followers(three)[0]
+    faults.restart_with_changed_data(three, lost, faults.corrupt_files)
+    with WriteFlood(three, "before") as before:
+        before.wait_for_count(WRITES_TO_FORCE_SNAPSHOT, 180)
+
+    # The leader takes a raft snapshot every 100 entries, so one is newer than the copy.
+    with WriteFlood(three, "during", max_rate=20) as during:
+        pod = f"{NAME}-{lost}"
+        run = run_successfully(
+            three, "replace_member", pc_ordinal=lost, pc_discard=pod, pc_discard_messages=pod
+        )
+
+    assert Phrase.RETRIES_FOR_RECORDS in run.output
+    assert count_missing_values(three, before) == count_missing_values(three, during) == {}
