@@ -25,7 +25,7 @@ from ..operation.state_annotations import StoppedMemberRecord
 from ..operation.steps import Action, Create, Delete, Done, StepState
 
 BLOCKED_LEADER_ANNOTATION = f"{names.KEY_PREFIX}held"  # on the blocker pod; records which leader it blocks
-# Election results are random. Three rounds are the average, and about 1 run in 10,000 needs more than this.
+# Election results are random. Three rounds are the average, and fewer than 1 run in 1,000 needs this many.
 MAX_ELECTION_ROUNDS = 24
 # A process picks its election timeouts once, at its start, and never wins with long ones. So every third
 # round restarts the member that leads the most groups.

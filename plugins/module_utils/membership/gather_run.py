@@ -66,7 +66,8 @@ class GatherLeadersOperation(StepwiseOperation):
         )
         if member := gather.find_leader_needing_cloned_volume(state, self.gather_options):
             self.message_loss = find_message_loss(self.observer, state.observation, member)
-        return self.run(state, "One member already leads every raft group.")
+        when = "now" if completed_rounds else "already"
+        return self.run(state, f"One member {when} leads every raft group.")
 
     def check_preconditions(self, state: StepState) -> t.Iterator[Reason]:
         """Yield the reasons why no leader can be stopped, including pod admission errors and message loss."""

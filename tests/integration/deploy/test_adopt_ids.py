@@ -18,13 +18,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl, wait_healthy
+from tests.integration.support.members.elections import QUICK_ELECTIONS
 
 IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
-ELECTIONS = {
-    "REFERENCE_HEARTBEAT_MS": "200",
-    "REFERENCE_ELECTION_MIN_MS": "1500",
-    "REFERENCE_ELECTION_MAX_MS": "3000",
-}
 GITOPS = {"app.kubernetes.io/managed-by": "Helm", "argocd.argoproj.io/instance": "mq"}
 
 
@@ -41,7 +37,7 @@ def apply_by_hand(cluster: Cluster) -> None:
         "image": IMAGE,
         "resources": QUICK_VARIABLES["pc_resources"],
         "storage_size": "1Gi",
-        "env": ELECTIONS,
+        "env": QUICK_ELECTIONS,
     }
     options["probes"] = {"preset": "tcp", "readiness": {"initialDelaySeconds": 8, "periodSeconds": 1}}
     statefulset = render.build_statefulset(where, options, where.config_map_name, {})

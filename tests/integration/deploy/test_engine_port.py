@@ -14,14 +14,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
+from tests.integration.support.members.elections import QUICK_ELECTIONS
 
 IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
-ELECTIONS = {
-    "REFERENCE_HEARTBEAT_MS": "200",
-    "REFERENCE_ELECTION_MIN_MS": "1500",
-    "REFERENCE_ELECTION_MAX_MS": "3000",
-}
-OPTIONS: Object = {"pc_image": IMAGE, "pc_env": ELECTIONS}
+OPTIONS: Object = {"pc_image": IMAGE, "pc_env": QUICK_ELECTIONS}
 
 
 def engine_ports(cluster: Cluster) -> list[int]:
@@ -46,7 +42,7 @@ def deploy_with_implicit_settings(cluster: Cluster) -> None:
     kubectl("apply", "--server-side", f"--field-manager={FIELD_MANAGER}", "-f", "-", text=text)
     members = {
         "image": IMAGE,
-        "env": ELECTIONS,
+        "env": QUICK_ELECTIONS,
         "probes": QUICK_VARIABLES["pc_probes"],
         "resources": QUICK_VARIABLES["pc_resources"],
         "storage_size": QUICK_VARIABLES["pc_storage_size"],

@@ -11,7 +11,7 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
-from tests.integration.support.members.elections import split_leaders
+from tests.integration.support.members.elections import QUICK_ELECTIONS, split_leaders
 from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.phrases import Phrase
@@ -107,12 +107,13 @@ def test_leaders_are_gathered_killed_at_every_action(three: RealCluster) -> None
 
 @pytest.mark.long
 def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "v0_4")
+    three = deploy_generation(cluster, "v0_4", pc_env=QUICK_ELECTIONS)  # the plan still expects 33 s
     split_leaders(three)
     # A copy is needed from about 16 writes per second. On a busy machine, a single client is slower.
     with WriteFlood(three, "during", max_rate=30) as flood:
         flood.wait_for_count(30)
-        assert Phrase.GATHER_USES_COPY in run_successfully(three, "gather").output
+        print(output := run_successfully(three, "gather").output)
+        assert Phrase.GATHER_USES_COPY in output and "already leads" not in output
         flood.wait_for_count(len(flood.acknowledged) + 30)
     wait_until(lambda: count_missing_values(three, flood), lambda missing: missing == {})
     assert len(set(three.wait_for_leaders().values())) == 1

@@ -19,6 +19,12 @@ from tests.integration.support.playbooks.health_cases import (
 
 ATTEMPTS = 20  # each succeeds more often than not
 HEALTH_OPTIONS: Object = {"request_timeout": 2, "min_free_percent": 0}
+# For ``pc_env``. A real server ignores these variables.
+QUICK_ELECTIONS = {
+    "REFERENCE_HEARTBEAT_MS": "200",
+    "REFERENCE_ELECTION_MIN_MS": "1500",
+    "REFERENCE_ELECTION_MAX_MS": "3000",
+}
 
 
 def make_leader(cluster: Cluster, winner: int) -> None:

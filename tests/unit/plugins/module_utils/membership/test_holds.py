@@ -71,24 +71,31 @@ def choose_held(leaders: str, rounds: int) -> str | None:
 
 
 def count_rounds(chance: random.Random) -> int:
-    """Simulate a gathering. The shortest election timeout wins, and only a restart changes a timeout."""
+    """Simulate the failure of the only leader, and return the rounds that gathering then needs.
+
+    The shortest election timeout wins, and only a restart changes a timeout. So a member that lost a raft
+    group in the first election is likely to lose it again.
+    """
     timeouts = {member: [chance.random() for _group in range(3)] for member in "123"}
-    leaders, rounds = chance.choice(["112", "121", "233", "123"]), 0
-    while held := choose_held(leaders, rounds % gather.MAIN_LEADER_RESTART_INTERVAL):
+
+    def stop(held: str, leaders: str) -> str:
         del timeouts[held]
         winners = [min(timeouts, key=lambda member, g=group: timeouts[member][g]) for group in range(3)]
-        leaders = "".join(new if old == held else old for old, new in zip(leaders, winners, strict=True))
         timeouts[held] = [chance.random() for _group in range(3)]
-        rounds += 1
+        return "".join(new if old == held else old for old, new in zip(leaders, winners, strict=True))
+
+    leaders, rounds = stop("1", "111"), 0
+    while held := choose_held(leaders, rounds % gather.MAIN_LEADER_RESTART_INTERVAL):
+        leaders, rounds = stop(held, leaders), rounds + 1
     return rounds
 
 
 def test_the_limit_on_rounds_almost_never_stops_a_gathering() -> None:
     chance = random.Random(1)
-    needed = [count_rounds(chance) for _run in range(20_000)]
+    needed = [rounds for _run in range(20_000) if (rounds := count_rounds(chance))]
     assert round(statistics.mean(needed)) == 3
-    assert round(100 * statistics.mean(rounds > 9 for rounds in needed)) == 3
-    assert statistics.mean(rounds > gather.MAX_ELECTION_ROUNDS for rounds in needed) < 1 / 3000
+    assert round(100 * statistics.mean(rounds > 9 for rounds in needed)) == 4
+    assert statistics.mean(rounds > gather.MAX_ELECTION_ROUNDS for rounds in needed) < 1 / 1000
 
 
 def test_gathering_names_the_member_and_how_long_its_groups_take_no_writes() -> None:
