@@ -9,6 +9,7 @@ a requested part failed, and 2 if a requested part, or a test in it, did not run
 """
 
 import dataclasses
+import hashlib
 import json
 import os
 import sys
@@ -23,7 +24,7 @@ from tools.resume import Record, write_atomically
 from tools.stages import FAILED, OUTPUT, PASSED, Result, Stage
 
 RESULTS = OUTPUT / "all"
-RESUMED_BY_TEST = ("integration", "nodes")  # the other parts start again from their beginning
+RESUMED_BY_TEST = ("integration", "nodes", "real")  # the other parts start again from their beginning
 BEYOND_THE_GATE = (
     "property tests with more examples and new seeds, the ansible-core matrix, the cluster tests without the"
     " mark `core`, each role alone, older Kubernetes versions, random faults, and real servers"
@@ -57,7 +58,7 @@ def run_parts(
     """Run the requested parts that have not passed yet. Return the newest result of every part."""
     results = []
     for part in parts:
-        record = Record(folder / part.name, digest, keeps_earlier)
+        record = Record(folder / part.name, _add_servers(digest, part), keeps_earlier)
         result = _read_result(record)
         may_have_new_tests = part.name in RESUMED_BY_TEST and result.is_from_earlier_files
         if part.name in requested and (result.status != PASSED or may_have_new_tests):
@@ -65,6 +66,14 @@ def run_parts(
             result = Result(part.name, why_not_run=missing) if missing else _run_part(part, record)
         results.append(result)
     return results
+
+
+def _add_servers(digest: str, part: Stage) -> str:
+    """Return the digest for a part's results. A pass on one real server must not count for another."""
+    if part.name != "real":
+        return digest
+    paths = json.dumps([os.environ.get(name, "") for name in ("SERVER", "NEXT")])
+    return f"{digest}-{hashlib.sha256(paths.encode()).hexdigest()[:8]}"
 
 
 def _read_result(record: Record) -> Result:

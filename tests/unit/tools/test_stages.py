@@ -58,6 +58,13 @@ def test_all_parts_are_resumed_until_the_files_change(folder):
     assert (folder / "ran").read_text().split() == ["good", "bad", "good"]
 
 
+def test_a_pass_on_one_real_server_does_not_count_for_another(folder, monkeypatch):
+    for server, runs in (("first", 1), ("first", 1), ("second", 2)):
+        monkeypatch.setenv("SERVER", server)
+        test_all.run_parts([Stage("real", "good")], ["real"], folder, "a")
+        assert len((folder / "ran").read_text().split()) == runs
+
+
 @pytest.fixture
 def run_by_test(folder):
     """Return a function that runs a part with the tests a, b and c. b fails if the file ``broken`` exists."""
