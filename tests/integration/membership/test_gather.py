@@ -7,11 +7,13 @@ from __future__ import annotations
 import functools
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import gather
 
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.elections import QUICK_ELECTIONS, split_leaders
+from tests.integration.support.playbooks import playbook_runs
 from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.phrases import Phrase
@@ -106,7 +108,9 @@ def test_leaders_are_gathered_killed_at_every_action(three: RealCluster) -> None
 
 
 @pytest.mark.long
-def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster) -> None:
+def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster, monkeypatch) -> None:
+    if REAL_SERVER:  # its elections cannot be shortened, so a round with two copies takes two minutes
+        monkeypatch.setattr(playbook_runs, "TIMEOUT_SECONDS", 120 * gather.MAX_ELECTION_ROUNDS)
     three = deploy_generation(cluster, "v0_4", pc_env=QUICK_ELECTIONS)  # the plan still expects 33 s
     split_leaders(three)
     # A copy is needed from about 16 writes per second. On a busy machine, a single client is slower.
