@@ -70,18 +70,23 @@ def split_leaders(cluster: Cluster) -> dict[str, int]:
         leaders = _wait_for_healthy_leaders(cluster)
         if len(set(leaders.values())) == 2:
             return leaders
-        leader = leaders["metadata_0"]
         if attempt > 1:  # a process keeps its election timeouts, so the same results would repeat
-            follower = [ordinal for ordinal in cluster.ordinals if ordinal != leader][attempt % 2]
-            kubectl("delete", "pod", f"{NAME}-{follower}", "-n", cluster.namespace)
-            _wait_for_healthy_leaders(cluster)
-        with faults.suspend_members(cluster, leader):
-            wait_until(
-                lambda: probe_health(cluster.namespace, profile=cluster.profile, **HEALTH_OPTIONS),
-                lambda health: any(group["leader"] is not None for group in health.get("groups", ())),
-                90,
-            )
+            followers = [ordinal for ordinal in cluster.ordinals if ordinal != leaders["metadata_0"]]
+            kubectl("delete", "pod", f"{NAME}-{followers[attempt % 2]}", "-n", cluster.namespace)
+            leaders = _wait_for_healthy_leaders(cluster)
+        _suspend_until_a_group_moves(cluster, leaders)
     raise AssertionError(f"{ATTEMPTS} elections did not end with exactly two leaders: {leaders}")
+
+
+def _suspend_until_a_group_moves(cluster: Cluster, leaders: dict[str, int]) -> None:
+    with faults.suspend_members(cluster, leaders["metadata_0"]):
+        wait_until(
+            lambda: probe_health(cluster.namespace, profile=cluster.profile, **HEALTH_OPTIONS),
+            lambda health: any(
+                group["leader"] not in (None, leaders[group["name"]]) for group in health.get("groups", ())
+            ),
+            90,
+        )
 
 
 def _wait_for_healthy_leaders(cluster: Cluster) -> dict[str, int]:
