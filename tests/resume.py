@@ -21,6 +21,8 @@ class Resume:
     def pytest_runtest_logreport(self, report):
         if report.failed and not self.is_worker:
             self.record.add_failure(report.nodeid, report.longreprtext)
+        if report.when == "call" and report.user_properties and not self.is_worker:
+            self.record.add_figures(report.nodeid, [str(value) for _name, value in report.user_properties])
         if not report.passed:
             self.not_passed.add(report.nodeid)
         if report.when == "teardown" and report.nodeid not in self.not_passed and not self.is_worker:

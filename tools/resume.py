@@ -49,8 +49,15 @@ class Record:
 
     def add_failure(self, test: str, report: str) -> None:
         """Save why a test failed. pytest prints that only at the end, which a killed run never reaches."""
-        with self.stem.with_suffix(".failures").open("a") as file:
-            file.write(f"=== {test} (checkout {self.digest})\n{report}\n\n")
+        self._append_section(".failures", test, report)
+
+    def add_figures(self, test: str, figures: list[str]) -> None:
+        """Save what a test measured, because a resumed run does not repeat the test."""
+        self._append_section(".figures", test, "\n".join(figures))
+
+    def _append_section(self, suffix: str, test: str, text: str) -> None:
+        with self.stem.with_suffix(suffix).open("a") as file:
+            file.write(f"=== {test} (checkout {self.digest})\n{text}\n\n")
 
     def read_passes(self) -> set[str]:
         """Return the tests that need not run again."""

@@ -71,7 +71,8 @@ def run_by_test(folder):
     (folder / "test_many.py").write_text(
         "import os, pytest\n"
         "@pytest.mark.parametrize('name', 'abc')\n"
-        "def test_it(name):\n"
+        "def test_it(name, record_property):\n"
+        "    record_property('row', f'gap of {name}')\n"
         "    print(name, file=open('ran', 'a'))\n"
         "    assert name != 'b' or not os.path.exists('broken')\n"
     )
@@ -110,6 +111,12 @@ def test_the_report_of_a_failed_test_is_saved(folder, run_by_test):
     run_by_test("1")
     saved = (folder / "integration.failures").read_text()
     assert "test_it[b]" in saved and "AssertionError" in saved and "test_it[a]" not in saved
+
+
+def test_the_figures_of_a_resumed_part_are_all_saved(folder, run_by_test):
+    run_by_test("1", "-k c]")
+    run_by_test("1")
+    assert re.findall("gap of (.)", (folder / "integration.figures").read_text()) == list("cab")
 
 
 def test_a_new_test_runs_although_its_part_has_passed_on_earlier_files(folder, run_by_test):
