@@ -177,7 +177,7 @@ def test_no_look_calls_it_healthy_while_a_member_is_dead(
 ) -> None:
     victim = max(set(cluster.ordinals) - set(cluster.wait_for_leaders().values()))
     with Looks(cluster) as looks:
-        time.sleep(0.7)
+        wait_until(lambda: any(healthy for _begin, _end, healthy in looks.seen))
         gone = faults.kill_member(cluster, victim)
         killed = time.monotonic()
         back = member_processes.read_start_time(
@@ -187,7 +187,6 @@ def test_no_look_calls_it_healthy_while_a_member_is_dead(
         whole = time.monotonic()
         time.sleep(0.7)
     row("killed", f"its process was away for {back - killed:.1f} s, whole again after {whole - killed:.1f} s")
-    assert any(healthy for begin, end, healthy in looks.seen if end < killed)
     untrue = [
         (begin - killed, end - killed)
         for begin, end, healthy in looks.seen
