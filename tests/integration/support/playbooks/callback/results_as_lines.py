@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-import time
 import typing as t
 
 from ansible.plugins.callback import CallbackBase
@@ -29,7 +28,7 @@ class CallbackModule(CallbackBase):
     def _print_result(self, result: t.Any, failed: bool) -> None:
         task = result.task if hasattr(result, "task") else result._task
         fields = dict(result.result if hasattr(result, "result") else result._result)
-        fields |= {"failed": failed, "action": task.action, "told_at": time.time()}
+        fields |= {"failed": failed, "action": task.action}
         print("RESULT " + json.dumps(fields, default=str), flush=True)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
