@@ -21,7 +21,7 @@ def test_a_second_copy_repairs_a_member_that_got_a_raft_snapshot_on_its_first(cl
     lost = list_followers(three)[0]
     faults.restart_with_changed_data(three, lost, faults.corrupt_files)
     with WriteFlood(three, "before") as before:
-        before.wait_for_count(WRITES_TO_FORCE_SNAPSHOT, 180)
+        before.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
 
     # The leader takes a raft snapshot every 100 entries, so one is newer than the copy.
     with WriteFlood(three, "during", max_rate=20) as during:

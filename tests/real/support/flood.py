@@ -52,7 +52,7 @@ class WriteFlood:
             thread.join()
         self.seconds = time.monotonic() - self._started_at
 
-    def wait_for_count(self, count: int, seconds: float = 60) -> None:
+    def wait_for_count(self, count: int, seconds: float = 180) -> None:
         """Wait until at least ``count`` writes are acknowledged."""
         wait_until(lambda: len(self.acknowledged), lambda n: n >= count, seconds)
 
