@@ -15,8 +15,10 @@ from tests.integration.support.eventually import wait_until
 
 
 def list_pod_pids(cluster: Cluster, pod: str) -> list[int]:
-    """Return the PIDs of all processes in a pod, including the sandbox process."""
-    uid = cluster.get("pod", pod)["metadata"]["uid"]
+    """Return the PIDs of all processes in a pod, including the sandbox process. A missing pod has none."""
+    if not (found := cluster.find("pod", pod)):
+        return []
+    uid = found["metadata"]["uid"]
     pids = []
     for folder in pathlib.Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
