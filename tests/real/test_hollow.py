@@ -207,7 +207,7 @@ def let_go(cluster: RealCluster, row: RecordFigure, playbook: str, module: str, 
 
     run = cluster.play_successfully(playbook, **wanted, pc_pause_writes=parse_suggested_pause(said))
     gap = run.last_result(module)["receipt"]["measured"]["write_gap_ms"] / 1000
-    row(f"{playbook} with pc_pause_writes={parse_suggested_pause(said)}", f"stopped for {gap:.1f} s")
+    row(f"{playbook} with pc_pause_writes={parse_suggested_pause(said)}", f"all waits total {gap:.1f} s")
 
 
 def test_fast_writers_hold_an_update_unless_they_may_stand_still(
