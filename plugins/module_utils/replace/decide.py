@@ -501,12 +501,12 @@ def _choose_action_for_missing_records(
     the member, so the limit on clones applies to each run and not to the whole replacement.
     """
     problem = "has started with its new volume, but its records differ from those of the other members"
-    if not options.use_seed:
-        return retry_replacement(member, state, options, record, problem)
-    if blocker := next(seed.list_reasons_cloning_is_impossible(state, options), None):
+    if options.use_seed and (blocker := next(seed.list_reasons_cloning_is_impossible(state, options), None)):
         return Hold.from_reasons(
             Reason(blocker.code, f"Member {member.ordinal} {problem}. {blocker.message}", member.ordinal)
         )
+    if not (options.use_seed and record.seed):  # the limit on clones would never end such attempts
+        return retry_replacement(member, state, options, record, problem)
     if state.has_reached_seed_limit(record):
         hint = "Run the playbook again when clients write less. It then makes a new copy."
         return stop_after_last_attempt(record, problem, hint)
