@@ -38,7 +38,7 @@ class Phrase(enum.StrEnum):
     POD_STOPPED = "deleting the pod to stop the member"
     PVC_SET_ASIDE = "starting to replace the member's PVC"
     GETS_COPY = "copying the volume of member "
-    RETRIES_FOR_RECORDS = "its records differ from those of the other members; starting to replace"
+    RETRIES_FOR_RECORDS = "its records differ from those of the other members"
     JOIN_RESUMED = "completing the member's stalled join"
     NODE_TAINTED = "adding the out-of-service taint to node "
     NEW_MEMBER_STARTS = "the new member starts"
