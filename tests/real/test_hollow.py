@@ -201,13 +201,14 @@ def let_go(cluster: RealCluster, row: RecordFigure, playbook: str, module: str, 
     """
     refused = cluster.play(playbook, **wanted)
     assert refused.exit_code, f"the writers were too slow to hold the {playbook}"
-    said = refused.failure()
-    row(playbook, said["reason"])
-    assert said["reason"] == "log_window", said["msg"]
+    refusal = refused.failure()
+    row(playbook, refusal["reason"])
+    assert refusal["reason"] == "log_window", refusal["msg"]
 
-    run = cluster.play_successfully(playbook, **wanted, pc_pause_writes=parse_suggested_pause(said))
+    pause_seconds = parse_suggested_pause(refusal)
+    run = cluster.play_successfully(playbook, **wanted, pc_pause_writes=pause_seconds)
     gap = run.last_result(module)["receipt"]["measured"]["write_gap_ms"] / 1000
-    row(f"{playbook} with pc_pause_writes={parse_suggested_pause(said)}", f"all waits total {gap:.1f} s")
+    row(f"{playbook} with pc_pause_writes={pause_seconds}", f"writes waited {gap:.1f} s in total")
 
 
 def test_fast_writers_hold_an_update_unless_they_may_stand_still(
