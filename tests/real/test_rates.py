@@ -36,20 +36,22 @@ def updated(cluster: RealCluster, image: str) -> list[str]:
 
 
 @pytest.mark.parametrize("number", range(ROUNDS))
-def test_an_update_leaves_nobody_hollow_unseen(members: RealCluster, number: int, row: RecordFigure) -> None:
+def test_missing_records_after_an_upgrade_are_reported(
+    members: RealCluster, number: int, row: RecordFigure
+) -> None:
     members.server.skip_unless_profile("v0_4", "its snapshots bring everything")
     rate = RATES[-1 - number % len(RATES)]
     image = members.server.image if number % 2 else members.server.next
 
     with WriteFlood(members, f"rate{number}-", writers=16, max_rate=rate) as flood:
         held = updated(members, image)
-    hollow = count_missing_values(members, flood)
-    row(f"{rate or 'all'} a second", f"{flood.rate:.0f} with the stops; held by {held}; hollow: {hollow}")
+    missing = count_missing_values(members, flood)
+    row(f"{rate or 'all'} a second", f"{flood.rate:.0f} with the stops; held by {held}; missing: {missing}")
 
     told = {each["member"] for each in members.probe_health()["reasons"] if each["code"] == "content_missing"}
-    assert told == set(hollow)
+    assert told == set(missing)
     assert flood.rate < TOO_FAST or held[:1] == ["log_window"], "fast writers did not hold it"
-    assert not hollow or held[-1:] not in ([], ["log_window"]), "it ended well beside a hollow member"
+    assert not missing or held[-1:] not in ([], ["log_window"]), "the upgrade ignored missing records"
 
     repair_incomplete_members(members)
     if set(held) - {"log_window"}:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hollow members of the real server, healed by the copy of a member that stops for it."""
+"""Repair members of the real server that are missing records, with a copy of a stopped member."""
 
 from __future__ import annotations
 
@@ -78,15 +78,17 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
     fresh.play_successfully("deploy")
     stops, floods = list[Stop](), list[WriteFlood]()
     for number in range(ROUNDS):
-        hollow = make_follower_miss_records(fresh, list_followers(fresh)[-(number % 2)], f"frozen{number}-")
+        incomplete = make_follower_miss_records(
+            fresh, list_followers(fresh)[-(number % 2)], f"frozen{number}-"
+        )
         found = {(reason["code"], reason["member"]) for reason in fresh.probe_health()["reasons"]}
-        assert ("content_missing", hollow.ordinal) in found
+        assert ("content_missing", incomplete.ordinal) in found
 
         with WriteFlood(fresh, f"fast{number}-", writers=4, max_rate=160) as flood:
-            stops.append(healed(fresh, hollow.ordinal, "log_window", **UNFROZEN_SNAPSHOTS))
-        floods += [hollow.flood, flood]
+            stops.append(healed(fresh, incomplete.ordinal, "log_window", **UNFROZEN_SNAPSHOTS))
+        floods += [incomplete.flood, flood]
         row(
-            f"member {hollow.ordinal} lacked {hollow.missing}",
+            f"member {incomplete.ordinal} lacked {incomplete.missing}",
             f"writes stood still for {stops[-1].seen:.1f} s, {stops[-1].told:.1f} s were told",
         )
 
@@ -101,7 +103,7 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
 
 def test_one_is_healed_where_the_storage_makes_no_snapshots(fresh: RealCluster, row: RecordFigure) -> None:
     fresh.play_successfully("deploy", **NO_SNAPSHOTS)
-    hollow = make_follower_miss_records(fresh, list_followers(fresh)[0], "frozen")
-    stop = healed(fresh, hollow.ordinal, "no_snapshot_class")
+    incomplete = make_follower_miss_records(fresh, list_followers(fresh)[0], "frozen")
+    stop = healed(fresh, incomplete.ordinal, "no_snapshot_class")
     row("writes stood still", f"for {stop.seen:.1f} s, {stop.told:.1f} s were told")
-    assert count_missing_values(fresh, hollow.flood) == {}
+    assert count_missing_values(fresh, incomplete.flood) == {}

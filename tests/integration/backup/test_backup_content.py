@@ -46,7 +46,7 @@ def write(address: str, word: str) -> None:
     line.close()
 
 
-def hollow(cluster: Cluster) -> tuple[int, int]:
+def make_follower_miss_records(cluster: Cluster) -> tuple[int, int]:
     """A follower that lacks values, though raft calls it whole; and one that has them."""
     found = find_roles(wait_healthy(cluster))
     missed, other = found[1], found[2]
@@ -78,7 +78,7 @@ def with_content(cluster: Cluster, backup: str, content: t.Any) -> None:
 @pytest.mark.long
 def test_a_copy_of_a_member_that_lacks_records_is_no_backup_and_is_not_restored(cluster: Cluster) -> None:
     deploy_cluster(cluster, pc_env=UNKNOWN)
-    missed, other = hollow(cluster)
+    missed, other = make_follower_miss_records(cluster)
     lacks = MANY - len(
         list_values(read_member_ip(cluster, missed), "missed/")
     )  # a few may have waited in its socket

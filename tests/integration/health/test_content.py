@@ -80,25 +80,25 @@ def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
     assert {m["content"] for m in first["members"]} == {None}, (
         "a log that reaches back to its beginning is whole"
     )
-    hollow, leader = frozen(cluster, first)
+    incomplete, leader = frozen(cluster, first)
 
     def whole_to_raft(found: Object) -> bool:
         members = {m["ordinal"]: m for m in found["members"]}
-        return ("content_missing", hollow) in reason_codes_with_members(found) and (
-            members[hollow]["lags"] == members[leader]["lags"]
+        return ("content_missing", incomplete) in reason_codes_with_members(found) and (
+            members[incomplete]["lags"] == members[leader]["lags"]
         )
 
     found = wait_until(ask, whole_to_raft)
 
     members = {m["ordinal"]: m for m in found["members"]}
-    assert members[hollow]["content"]["missing"] > 100 and members[leader]["content"]["missing"] == 0
-    assert found["restart_safe"] == [hollow], "nobody else may go while it is all that is left beside one"
+    assert members[incomplete]["content"]["missing"] > 100 and members[leader]["content"]["missing"] == 0
+    assert found["restart_safe"] == [incomplete], "nobody else may go while it is all that is left beside one"
     assert "content_missing" not in {code for code, _member in reason_codes_with_members(ask(content="off"))}
 
-    lost = find_member_pvc(cluster, hollow)["spec"]["volumeName"]
+    lost = find_member_pvc(cluster, incomplete)["spec"]["volumeName"]
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     with Writer(cluster) as writer:
-        healed = run_replace(cluster, hollow, **UNFROZEN_SNAPSHOTS)
+        healed = run_replace(cluster, incomplete, **UNFROZEN_SNAPSHOTS)
     cluster.env.clear()
     assert healed.exit_code == 0, healed.output
     result = healed.last_result("pc_replace_member")
@@ -110,7 +110,7 @@ def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
     assert writer.acknowledged and writer.find_lost_writes() == []
     left = kubectl("get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", LABEL, "-o", "name")
     assert left == "", "nothing of the copy's making is left"
-    assert run_replace(cluster, hollow).changed == 0, "a second run finds nothing to do"
+    assert run_replace(cluster, incomplete).changed == 0, "a second run finds nothing to do"
 
 
 @pytest.mark.long
@@ -124,28 +124,28 @@ def test_one_that_leads_without_them_is_the_odd_one_and_healed(cluster: Cluster)
     def ask(**options: t.Any) -> Object:
         return probe_health(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
-    hollow, _leader = frozen(cluster, wait_until(ask, lambda found: bool(found["healthy"])))
-    wait_until(ask, lambda found: ("content_missing", hollow) in reason_codes_with_members(found))
-    make_leader(cluster, hollow)
-    wait_until(ask, lambda found: led_by(found) == hollow and all(m["content"] for m in found["members"]))
-    other = min(set(cluster.ordinals) - {hollow})
+    incomplete, _leader = frozen(cluster, wait_until(ask, lambda found: bool(found["healthy"])))
+    wait_until(ask, lambda found: ("content_missing", incomplete) in reason_codes_with_members(found))
+    make_leader(cluster, incomplete)
+    wait_until(ask, lambda found: led_by(found) == incomplete and all(m["content"] for m in found["members"]))
+    other = min(set(cluster.ordinals) - {incomplete})
 
-    told = wait_until(ask, lambda found: ("content_missing", hollow) in reason_codes_with_members(found))
+    told = wait_until(ask, lambda found: ("content_missing", incomplete) in reason_codes_with_members(found))
     lacks = {m["ordinal"]: m["content"]["missing"] for m in told["members"]}
-    assert led_by(told) == hollow and lacks.pop(hollow) > 100 and set(lacks.values()) == {0}
+    assert led_by(told) == incomplete and lacks.pop(incomplete) > 100 and set(lacks.values()) == {0}
 
     pods = [read_pod_uid(cluster, o) for o in cluster.ordinals]
-    given_up = {"pc_discard": f"{NAME}-{other}", "pc_seed_from": hollow}
+    given_up = {"pc_discard": f"{NAME}-{other}", "pc_seed_from": incomplete}
     for failure in (
-        expect_backup_failure(cluster, pc_ordinal=hollow),
+        expect_backup_failure(cluster, pc_ordinal=incomplete),
         run_replace(cluster, other, **given_up).failure(),
         run_upgrade(cluster, pc_image=NEXT).failure(),
     ):
         assert failure["reason"] in ("content_missing", "filled_by_snapshot"), failure
     assert [read_pod_uid(cluster, o) for o in cluster.ordinals] == pods, "nobody went"
 
-    healed = run_replace(cluster, hollow, **UNFROZEN_SNAPSHOTS)
+    healed = run_replace(cluster, incomplete, **UNFROZEN_SNAPSHOTS)
     assert healed.exit_code == 0, healed.output
     whole = wait_until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
     assert [m["content"]["missing"] for m in whole["members"]] == [0, 0, 0]
-    assert get_key(read_member_ip(cluster, hollow), f"flood/{MANY - 1}") == str(MANY - 1)
+    assert get_key(read_member_ip(cluster, incomplete), f"flood/{MANY - 1}") == str(MANY - 1)

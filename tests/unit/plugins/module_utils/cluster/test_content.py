@@ -163,7 +163,7 @@ COMPARABLE = [
     ("one follows nobody", three(SNAPSHOT_EMPTY, None, leader=None), [1, 2]),
     ("two lead", three(SNAPSHOT_EMPTY, None, state="Leader"), []),
     ("the logs of a young cluster reach back to their beginning", recorded("whole"), []),
-    ("recorded: one lacks 2123 of 2511 values", recorded("hollow-follower"), [1, 2, 3]),
+    ("recorded: one lacks 2123 of 2511 values", recorded("incomplete-follower"), [1, 2, 3]),
 ]
 
 

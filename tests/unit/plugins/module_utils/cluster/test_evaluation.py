@@ -146,7 +146,7 @@ WHOLE = [
     "whole-one-copy-restored",
     "9-cold-restart",
     "17-meta-only-on-initialised-data",
-    "hollow-follower",  # by all that raft says: 2,123 of 2,511 acknowledged values are missing on member 3
+    "incomplete-follower",  # by all that raft says: 2,123 of 2,511 acknowledged values are missing on member 3
 ]
 
 
@@ -414,7 +414,7 @@ UNSEEN = [
     ("everything", SNAPSHOT_COMPLETE, three(**CUT), False),
     ("nothing", SNAPSHOT_EMPTY, three(**CUT), True),
     ("all but deletions", SNAPSHOT_KEEPS_DELETED, three(**CUT), True),
-    ("recorded: one lacks 2123 of 2511 values", SNAPSHOT_EMPTY, recorded("hollow-follower"), True),
+    ("recorded: one lacks 2123 of 2511 values", SNAPSHOT_EMPTY, recorded("incomplete-follower"), True),
     ("recorded: a young one, whose logs are whole", SNAPSHOT_EMPTY, recorded("whole"), False),
     ("nothing, and every log is whole", SNAPSHOT_EMPTY, three(), False),
     (

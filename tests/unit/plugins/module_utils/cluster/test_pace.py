@@ -25,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ..replace.test_decide import seen
 from .test_evaluation import LIMITS
 
-HOLLOW = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
+EMPTY_SNAPSHOTS = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
 
 
 def at(second: float, end: int) -> Observation:
@@ -76,10 +76,10 @@ def test_the_pace_is_that_of_the_last_seconds(
 @pytest.mark.parametrize(
     "snapshots, rate, closed",
     [
-        (HOLLOW, 399, False),
-        (HOLLOW, 400, True),
+        (EMPTY_SNAPSHOTS, 399, False),
+        (EMPTY_SNAPSHOTS, 400, True),
         (RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000), 400, True),
-        (HOLLOW, None, False),
+        (EMPTY_SNAPSHOTS, None, False),
         (DEFAULT_SNAPSHOT_BEHAVIOR, 10**6, False),
     ],
 )
@@ -94,14 +94,16 @@ def test_it_closes_where_more_is_written_than_the_log_keeps(
 
 def test_one_quiet_moment_between_bursts_lets_nobody_go_and_one_burst_holds_nothing() -> None:
     bursts = WriteRate(entries_per_second=(900.0, 0.0, 900.0, 900.0, 0.0))
-    assert check_write_rate(bursts, HOLLOW, 2, downtime_seconds=2.5) and not is_write_rate_persistently_high(
-        bursts, HOLLOW, 2.5
+    assert check_write_rate(
+        bursts, EMPTY_SNAPSHOTS, 2, downtime_seconds=2.5
+    ) and not is_write_rate_persistently_high(bursts, EMPTY_SNAPSHOTS, 2.5)
+    assert is_write_rate_persistently_high(
+        WriteRate(entries_per_second=(0.0, *(900.0,) * 5)), EMPTY_SNAPSHOTS, 2.5
     )
-    assert is_write_rate_persistently_high(WriteRate(entries_per_second=(0.0, *(900.0,) * 5)), HOLLOW, 2.5)
 
 
 def test_writers_who_wait_for_a_restart_are_as_fast_as_before_it() -> None:
     waiting = WriteRate(entries_per_second=(900.0, *(20.0,) * 10))
-    assert check_write_rate(waiting, HOLLOW, 2, downtime_seconds=2.5) and not is_write_rate_persistently_high(
-        waiting, HOLLOW, 2.5
-    )
+    assert check_write_rate(
+        waiting, EMPTY_SNAPSHOTS, 2, downtime_seconds=2.5
+    ) and not is_write_rate_persistently_high(waiting, EMPTY_SNAPSHOTS, 2.5)

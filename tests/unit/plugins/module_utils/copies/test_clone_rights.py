@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-from ..replace.test_seed import hollow
+from ..replace.test_seed import build_world
 from ..replace.test_simulation import LIMITS
 
 Object = dict[str, t.Any]
@@ -114,7 +114,7 @@ def granted(file: str, *roles: str) -> set[Right]:
 
 def copying() -> tuple[Recorded, VolumeCopier, ReplaceState]:
     """An API server with a cluster, who copies its volumes, and a look at it."""
-    seen = hollow().look()
+    seen = build_world().look()
     look = ReplaceState(seen, evaluation.evaluate_health(seen, LIMITS), None)
     volumes = [m.pvc.volume for m in seen.members if m.pvc]
     template = {"metadata": {}, "spec": {"containers": [{"name": "placement-center", "image": "pc:1"}]}}

@@ -95,7 +95,7 @@ def test_a_cluster_that_nobody_could_ask_bars() -> None:
 # Whom to copy
 
 # what is found on each member; who is copied, and who if members 1, 2, 3 are asked for
-HOLLOW: list[tuple[str, dict[int, RecordComparison], int | str, list[int | str]]] = [
+MISSING_RECORDS: list[tuple[str, dict[int, RecordComparison], int | str, list[int | str]]] = [
     ("one lacks records", {3: RecordComparison(9, 2)}, 2, [1, 2, "content_missing"]),
     ("one could not be compared", {3: RecordComparison(error="silent")}, 2, [1, 2, "content_unknown"]),
     (
@@ -113,7 +113,9 @@ HOLLOW: list[tuple[str, dict[int, RecordComparison], int | str, list[int | str]]
 ]
 
 
-@pytest.mark.parametrize("found, wanted, asked", [c[1:] for c in HOLLOW], ids=[c[0] for c in HOLLOW])
+@pytest.mark.parametrize(
+    "found, wanted, asked", [c[1:] for c in MISSING_RECORDS], ids=[c[0] for c in MISSING_RECORDS]
+)
 def test_no_copy_is_made_of_a_member_that_may_lack_records(
     found: dict[int, RecordComparison], wanted: int | str, asked: list[int | str]
 ) -> None:

@@ -52,7 +52,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 )
 
 from .test_decide import LIVE
-from .test_seed import HOLLOW, SEEDS, Hollow, hollow
+from .test_seed import EMPTY_SNAPSHOTS, SEEDS, EmptySnapshotWorld, build_world
 from .test_simulation import LIMITS, TARGET, Group
 
 
@@ -76,16 +76,16 @@ def judged(seen: Observation) -> ReplaceState:
 KEEPS = RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000)
 # who leads; whether a copy is made: None is where one can be
 CHOSEN: list[tuple[str, RaftSnapshotBehavior, int | None, tuple[int, ...], bool | None]] = [
-    ("auto", HOLLOW, 4000, (1, 1, 1), True),
-    ("auto", HOLLOW, 4000, (1, 3, 1), True),
-    ("auto", HOLLOW, None, (1, 1, 1), False),
-    ("auto", HOLLOW, None, (1, 3, 1), None),
-    ("auto", HOLLOW, None, (TARGET, TARGET, TARGET), None),
+    ("auto", EMPTY_SNAPSHOTS, 4000, (1, 1, 1), True),
+    ("auto", EMPTY_SNAPSHOTS, 4000, (1, 3, 1), True),
+    ("auto", EMPTY_SNAPSHOTS, None, (1, 1, 1), False),
+    ("auto", EMPTY_SNAPSHOTS, None, (1, 3, 1), None),
+    ("auto", EMPTY_SNAPSHOTS, None, (TARGET, TARGET, TARGET), None),
     ("auto", KEEPS, 4000, (1,), None),
     ("auto", KEEPS, None, (1,), False),
     ("auto", DEFAULT_SNAPSHOT_BEHAVIOR, 4000, (1,), False),
     ("seed", DEFAULT_SNAPSHOT_BEHAVIOR, None, (1,), True),
-    ("join", HOLLOW, 4000, (1,), False),
+    ("join", EMPTY_SNAPSHOTS, 4000, (1,), False),
 ]
 
 
@@ -97,7 +97,7 @@ def test_a_copy_is_made_where_the_others_might_not_fill_an_empty_member(
     leaders: tuple[int, ...],
     given: bool | None,
 ) -> None:
-    seen = said(Hollow([Group(leader) for leader in leaders]).look(), purged=purged)
+    seen = said(EmptySnapshotWorld([Group(leader) for leader in leaders]).look(), purged=purged)
     state = judged(replace(seen, snapshot_behavior=snapshots))
     case = t.cast(MemberToReplace, find_member_to_replace(state, SEEDS))
     assert seed.should_clone_volume(fill, case.membership, state.observation, state.health) is given
@@ -119,7 +119,7 @@ def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
     monkeypatch: pytest.MonkeyPatch, profile: str, refusals: list[Refused], much: int | None, copied: bool
 ) -> None:
     monkeypatch.setattr(act.calls, "measure_record_bytes", lambda *_who: much)
-    state = judged(replace(said(hollow().look(), purged=4000), snapshot_behavior=KEEPS))
+    state = judged(replace(said(build_world().look(), purged=4000), snapshot_behavior=KEEPS))
     asked: list[int] = []
 
     def rehearse(_look: ReplaceState, m: Member) -> list[Refused]:
@@ -134,7 +134,7 @@ def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
 
 
 def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word() -> None:
-    seen = replace(hollow(missing=0).look(), snapshot_behavior=KEEPS, content_comparisons=None)
+    seen = replace(build_world(missing=0).look(), snapshot_behavior=KEEPS, content_comparisons=None)
     assert [r.reason for r in check_preconditions(judged(seen), SEEDS, LIVE)] == ["nothing_to_replace"]
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(seen, TARGET - 1, **stands))
@@ -146,7 +146,7 @@ def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word()
 
 def test_writers_are_too_fast_sooner_where_a_returned_member_is_cut_off() -> None:
     paced = RunHistory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
-    state = replace(judged(replace(hollow().look(), snapshot_behavior=KEEPS)), history=paced)
+    state = replace(judged(replace(build_world().look(), snapshot_behavior=KEEPS)), history=paced)
     assert list(seed.list_reasons_cloning_is_impossible(state, SEEDS)) == []
     found = seed.list_reasons_cloning_is_impossible(state, replace(SEEDS, reconnect_seconds=140))
     assert [reason.code for reason in found] == ["log_window"]
@@ -154,7 +154,7 @@ def test_writers_are_too_fast_sooner_where_a_returned_member_is_cut_off() -> Non
 
 def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
     note = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, by_copy=True, seed="v0", seeds=1)
-    made = hollow(
+    made = build_world(
         missing=0, annotations=names.build_replacement_annotation_patch("1", note)["metadata"]["annotations"]
     )
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
@@ -172,7 +172,7 @@ def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
 def test_whoever_goes_on_waits_for_an_election() -> None:
     """The member that was stopped may have led; a run that is killed then is run again at once."""
     note = names.ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
-    made = hollow(
+    made = build_world(
         pod=None, annotations=names.build_replacement_annotation_patch("1", note)["metadata"]["annotations"]
     )
     state = judged(said(made.look(), state="Candidate", leader=None))

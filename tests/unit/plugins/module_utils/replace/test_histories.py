@@ -39,11 +39,11 @@ from tests.unit.examples import count_examples
 from ..cluster.test_evaluation import claim as bound
 from ..copies.test_clone_rights import AWAY, copying
 from .test_fill import judged
-from .test_seed import HOLLOW, Hollow, Seeding
+from .test_seed import EMPTY_SNAPSHOTS, EmptySnapshotWorld, Seeding
 from .test_simulation import IDS, TARGET, Group, World
 
 BATCH = 20  # entries a second, for which one value stands
-WINDOW = HOLLOW.lag_threshold_entries // BATCH
+WINDOW = EMPTY_SNAPSHOTS.lag_threshold_entries // BATCH
 ELECTION = 30  # seconds; a leader that is back sooner leads on
 
 
@@ -68,7 +68,7 @@ class Disk:
 
 
 @dataclass
-class Raft(Hollow):
+class Raft(EmptySnapshotWorld):
     """One group; the target lacks the first value."""
 
     disks: dict[int, Disk] = field(default_factory=dict)
@@ -124,7 +124,7 @@ class Raft(Hollow):
             "last_log": end,
             "applied": end,
             "snapshot": end,
-            "purged": end - HOLLOW.lag_threshold_entries,
+            "purged": end - EMPTY_SNAPSHOTS.lag_threshold_entries,
         }
         return replace(World._view(self, i, n, g), term=self.disks[i].vote[0], **ends)
 

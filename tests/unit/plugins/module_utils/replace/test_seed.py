@@ -51,13 +51,13 @@ from tests.unit.examples import count_examples
 from ..cluster.test_evaluation import claim as bound
 from .test_simulation import GOAL, IDS, LIMITS, TARGET, Group, Run, World
 
-HOLLOW = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
+EMPTY_SNAPSHOTS = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
 SEEDS = replace(GOAL, use_seed=True)
 COPYING = 12  # seconds
 
 
 @dataclass
-class Hollow(World):
+class EmptySnapshotWorld(World):
     """A cluster whose server fills members by snapshots that bring nothing."""
 
     broken: bool = False
@@ -92,7 +92,7 @@ class Hollow(World):
             self.claim = replace(bound(1), uid=f"c{self.made}", volume="seed")
             self.volumes += 1
             behind = self.log + (2 + self.late) * self.rate - self.copy_ends
-            self.missing = 700 if behind >= HOLLOW.lag_threshold_entries else 0
+            self.missing = 700 if behind >= EMPTY_SNAPSHOTS.lag_threshold_entries else 0
             assert self.late or not self.missing, "the log no longer has what the copy lacks"
             if self.snapshots_to_send:
                 self.missing, self.snapshots_to_send = 200, self.snapshots_to_send - 1
@@ -107,7 +107,7 @@ class Hollow(World):
     def look(self) -> Observation:
         held = {0: RecordComparison(900), 1: RecordComparison(900, self.missing), 2: RecordComparison(900)}
         up = {i - 1: held[i - 1] for i in IDS if self.up(i)}
-        return replace(super().look(), snapshot_behavior=HOLLOW, content_comparisons=up)
+        return replace(super().look(), snapshot_behavior=EMPTY_SNAPSHOTS, content_comparisons=up)
 
     def act(self, action: Action) -> None:
         if isinstance(action, CopyVolume):
@@ -142,14 +142,14 @@ class Seeding(Run):
     def _look(self, memory: RunHistory, wrote: bool) -> ReplaceState:
         self.goal = SEEDS
         found = super()._look(memory, wrote)
-        return replace(found, seed_volume=t.cast(Hollow, self.world).copy)
+        return replace(found, seed_volume=t.cast(EmptySnapshotWorld, self.world).copy)
 
 
-def hollow(**how: t.Any) -> Hollow:
-    return Hollow([Group(1), Group(1), Group(1)], **how)
+def build_world(**how: t.Any) -> EmptySnapshotWorld:
+    return EmptySnapshotWorld([Group(1), Group(1), Group(1)], **how)
 
 
-def ended(made: Hollow, turns: int = 400) -> str:
+def ended(made: EmptySnapshotWorld, turns: int = 400) -> str:
     run = Seeding(made)
     for _turn in range(turns):
         if run.ended:
@@ -160,7 +160,7 @@ def ended(made: Hollow, turns: int = 400) -> str:
 
 
 def test_a_member_that_lacks_records_is_given_a_copy_and_keeps_its_vote() -> None:
-    made = hollow()
+    made = build_world()
     assert ended(made) == "done"
     note = names.parse_replacement_annotation(made.annotations)
     assert made.missing == 0 and made.copies == 1 and made.volumes == 1
@@ -171,7 +171,7 @@ def test_a_member_that_lacks_records_is_given_a_copy_and_keeps_its_vote() -> Non
 
 @pytest.mark.parametrize("leaders", [(1, 3, 1), (TARGET, TARGET, TARGET), (TARGET, 1, 3)])
 def test_it_does_not_matter_who_leads(leaders: tuple[int, ...]) -> None:
-    made = Hollow([Group(leader) for leader in leaders])
+    made = EmptySnapshotWorld([Group(leader) for leader in leaders])
     assert ended(made) == "done" and made.missing == 0
 
 
@@ -183,7 +183,7 @@ def test_it_does_not_matter_who_leads(leaders: tuple[int, ...]) -> None:
 def test_killed_and_disturbed_nobody_starts_on_anything_else_and_it_ends_right(
     events: list[str], chance: t.Any
 ) -> None:
-    made = hollow()
+    made = build_world()
     run = Seeding(made)
     for what in events:
         if what == "kill" or run.ended:
@@ -201,7 +201,7 @@ def test_killed_and_disturbed_nobody_starts_on_anything_else_and_it_ends_right(
 
 
 def test_one_that_starts_too_late_is_given_another_copy() -> None:
-    made = hollow(rate=25)
+    made = build_world(rate=25)
     run = Seeding(made)
     while made.copies == 0:
         made.tick()
@@ -212,14 +212,14 @@ def test_one_that_starts_too_late_is_given_another_copy() -> None:
 
 
 def test_a_new_run_repairs_a_member_after_every_copy_of_the_first_run_lost_records() -> None:
-    made = hollow(snapshots_to_send=4)
+    made = build_world(snapshots_to_send=4)
     assert ended(made) == "begun_anew" and made.copies == 3 and made.up(TARGET)
     assert ended(made) == "done" and made.copies == 5 and made.missing == 0
 
 
 def test_where_two_sides_disagree_a_person_decides() -> None:
-    """One member may hold what its hollow leader and the target have lost."""
-    made = hollow()
+    """One member may hold what its leader and the target have lost."""
+    made = build_world()
     seen = replace(
         made.look(),
         content_comparisons={
@@ -240,8 +240,8 @@ def test_where_two_sides_disagree_a_person_decides() -> None:
 NAMED: list[tuple[str, int, RecordComparison, RecordComparison, list[str]]] = [
     ("it is whole", 2, RecordComparison(900), RecordComparison(900), []),
     ("it leads, and is whole", 0, RecordComparison(900), RecordComparison(900), []),
-    ("it is hollow itself", 2, RecordComparison(900), RecordComparison(900, 7), ["content_missing"]),
-    ("another is hollow", 0, RecordComparison(900), RecordComparison(900, 7), []),
+    ("it is missing records itself", 2, RecordComparison(900), RecordComparison(900, 7), ["content_missing"]),
+    ("another is missing records", 0, RecordComparison(900), RecordComparison(900, 7), []),
     (
         "it could not be compared",
         2,
@@ -266,7 +266,7 @@ NAMED: list[tuple[str, int, RecordComparison, RecordComparison, list[str]]] = [
 def test_a_source_is_refused_by_its_name(
     source: int, first: RecordComparison, last: RecordComparison, codes: list[str]
 ) -> None:
-    made = hollow()
+    made = build_world()
     seen = replace(made.look(), content_comparisons={0: first, 1: RecordComparison(900, 5), 2: last})
     state = ReplaceState(
         seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
@@ -293,7 +293,7 @@ def test_a_named_source_means_a_copy(fill: str, source: int | None, meant: str) 
 
 @pytest.mark.parametrize("source, copied", [(None, 2), (0, 0), (2, 2)])
 def test_whoever_is_named_is_copied(source: int | None, copied: int) -> None:
-    made = hollow()
+    made = build_world()
     made.pod = None
     seen = made.look()
     state = ReplaceState(
@@ -306,14 +306,14 @@ def test_whoever_is_named_is_copied(source: int | None, copied: int) -> None:
 
 
 def test_quick_writers_are_named_before_anybody_stops() -> None:
-    made = hollow(rate=200)
+    made = build_world(rate=200)
     assert ended(made) == "log_window"
     assert made.pod == "p0" and made.claim and not made.claim.terminating
     assert names.parse_replacement_annotation(made.annotations) is None
 
 
 def test_writers_that_grow_quicker_meanwhile_cost_three_copies_at_most() -> None:
-    made = hollow(rush=140)
+    made = build_world(rush=140)
     assert ended(made) == "log_window" and made.copies == downtime_estimates.MAX_SEEDS_PER_RUN
     note = t.cast(names.ReplacementRecord, names.parse_replacement_annotation(made.annotations))
     assert note.phase == PHASE_HELD and made.pod is None, "nobody starts on what is too old"
@@ -327,14 +327,14 @@ def test_writers_that_grow_quicker_meanwhile_cost_three_copies_at_most() -> None
     ids=["lacks records", "may be the only one that has them", "kept what was deleted"],
 )
 def test_who_holds_more_than_its_leader_may_be_the_right_one(carry: str, surplus: int, right: bool) -> None:
-    seen = hollow().look()
+    seen = build_world().look()
     held = RecordComparison(900, 0 if surplus else 5, surplus)
     seen = replace(seen, snapshot_behavior=RaftSnapshotBehavior(carry, 1000), content_comparisons={1: held})
     assert has_all_records(seen.members[1], seen) is right
 
 
 def test_limits_are_those_of_every_look() -> None:
-    made = hollow()
+    made = build_world()
     seen = made.look()
     state = ReplaceState(
         seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
@@ -343,7 +343,7 @@ def test_limits_are_those_of_every_look() -> None:
 
 
 def test_of_two_that_lack_records_the_first_is_healed_so_that_the_second_can_be() -> None:
-    class Two(Hollow):
+    class Two(EmptySnapshotWorld):
         def look(self) -> Observation:
             seen = super().look()
             return replace(
@@ -356,7 +356,7 @@ def test_of_two_that_lack_records_the_first_is_healed_so_that_the_second_can_be(
 
 
 def test_one_that_starts_too_late_is_not_stopped_again_for_a_copy_that_would_be_too_old() -> None:
-    made = hollow()
+    made = build_world()
     run = Seeding(made)
     while not made.volumes:
         made.tick()

@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import ReplaceOptions
 
-from .test_seed import hollow
+from .test_seed import build_world
 from .test_write_pause import ASKS, HELD, MAY, writing
 
 EBS = CopyTimings(snapshot_seconds=180, clone_seconds=5, attach_seconds=10)
@@ -103,13 +103,14 @@ def test_a_trial_copy_is_made_only_if_a_decision_depends_on_it(
         names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"] if record else {}
     )
     assert (
-        seed.needs_storage_measurement(writing(rate, hollow(annotations=annotations)), options) is is_needed
+        seed.needs_storage_measurement(writing(rate, build_world(annotations=annotations)), options)
+        is is_needed
     )
 
 
 def test_no_trial_copy_delays_the_end_of_a_write_pause() -> None:
     patch = names.build_replacement_annotation_patch("1", HELD._replace(source=2))
-    state = writing(0, hollow(annotations=patch["metadata"]["annotations"]))
+    state = writing(0, build_world(annotations=patch["metadata"]["annotations"]))
     paused = replace(state, blocker_pod=state.observation.members[0].pod)
     assert not seed.needs_storage_measurement(paused, FILES)
 

@@ -42,7 +42,7 @@ from ..cluster.test_evaluation import claim as bound
 from ..cluster.test_evaluation import pod as running
 from .test_decide import LIVE
 from .test_fill import judged
-from .test_seed import HOLLOW, SEEDS, Hollow, hollow
+from .test_seed import EMPTY_SNAPSHOTS, SEEDS, EmptySnapshotWorld, build_world
 from .test_simulation import IDS, TARGET, Group, Run
 
 FAST = 300  # entries a second
@@ -51,8 +51,8 @@ MAY = replace(ASKS, max_write_pause_seconds=30)
 HELD = names.ReplacementRecord(1, "c0", (), names.PHASE_HELD, by_copy=True)
 
 
-def writing(rate: float, made: Hollow | None = None, **seen: t.Any) -> ReplaceState:
-    state = judged(replace((made or hollow()).look(), **seen))
+def writing(rate: float, made: EmptySnapshotWorld | None = None, **seen: t.Any) -> ReplaceState:
+    state = judged(replace((made or build_world()).look(), **seen))
     return replace(state, history=RunHistory(Stability(write_rate=WriteRate(entries_per_second=(rate,)))))
 
 
@@ -139,7 +139,7 @@ def test_nobody_is_stopped_who_would_come_back_on_another_revision(updated: int 
     def revised(m: Member) -> Member:
         return replace(m, pod=replace(m.pod, revision="other")) if m.pod and m.ordinal == updated else m
 
-    made = hollow(pod=None)
+    made = build_world(pod=None)
     state = writing(FAST, made, members=tuple(map(revised, made.look().members)))
     action = seed.choose_action_to_clone_volume(
         state, MAY, replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,)), HELD
@@ -153,12 +153,12 @@ def test_a_note_that_names_no_other_member_makes_no_pod(source: int) -> None:
         "annotations"
     ]
     assert decide_next_replacement_action(
-        writing(0, hollow(pod=None, annotations=planted)), MAY
+        writing(0, build_world(pod=None, annotations=planted)), MAY
     ) == SaveReplacementRecord(HELD)
 
 
 @dataclass
-class Ordered(Hollow):
+class Ordered(EmptySnapshotWorld):
     """The log grows while a majority runs; the controller makes no pod above a member that does not."""
 
     source: int | None = None  # raft id of who is stopped
@@ -185,7 +185,7 @@ class Ordered(Hollow):
         elif self.source is not None and self.source_pod:
             self.down[self.source], self.source = self.now + 2, None
         if self.volumes and self.pod and self.now == self.starts_at:
-            self.missing = 700 if self.log - self.copy_ends >= HOLLOW.lag_threshold_entries else 0
+            self.missing = 700 if self.log - self.copy_ends >= EMPTY_SNAPSHOTS.lag_threshold_entries else 0
 
     def _make(self) -> None:
         if self.up(1):
@@ -307,7 +307,9 @@ def test_a_source_is_not_stopped_whose_node_was_closed_since_it_was_chosen() -> 
 
 
 def test_who_goes_on_without_consent_is_refused_before_the_member_stops() -> None:
-    begun = hollow(annotations=names.build_replacement_annotation_patch("1", HELD)["metadata"]["annotations"])
+    begun = build_world(
+        annotations=names.build_replacement_annotation_patch("1", HELD)["metadata"]["annotations"]
+    )
     refusals = checks.check_preconditions(writing(0, begun), replace(ASKS, file_copy_bytes=1), LIVE)
     assert [refused.reason for refused in refusals] == ["no_snapshot_class"]
 

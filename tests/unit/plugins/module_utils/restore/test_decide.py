@@ -216,7 +216,7 @@ def test_names_are_those_of_the_set_and_of_nobody_else() -> None:
     )
 
 
-class Hollow(World):
+class MissingRecordsWorld(World):
     """Members that lack records of the backup."""
 
     def observe(self, history: RestoreProgressTracker) -> RestoreState:
@@ -229,7 +229,7 @@ class Hollow(World):
 
 
 def test_members_that_lack_records_are_not_waited_for_and_no_client_meets_them() -> None:
-    world = Hollow()
+    world = MissingRecordsWorld()
     held = drive(world, replace(GOAL, step_timeout=100_000), [])
     assert isinstance(held, Hold) and held.reasons[0].code == "content_lost" and world.policy != POLICY_OPEN
     assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")

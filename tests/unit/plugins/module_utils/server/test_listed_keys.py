@@ -90,11 +90,11 @@ def test_a_leader_that_lacks_all_keys_of_one_beginning_is_the_odd_one() -> None:
 
 
 def test_only_the_keys_that_differ_are_read_again() -> None:
-    leader, hollow = Store("a", "b", "c"), Store("b")
-    assert differences(leader, Store("a", "b", "c"), hollow)[2] == (2, 0, "ac")
+    leader, incomplete = Store("a", "b", "c"), Store("b")
+    assert differences(leader, Store("a", "b", "c"), incomplete)[2] == (2, 0, "ac")
 
     once = len(PROFILES["v0_4"].compared_key_prefixes)
-    assert (leader.asked, hollow.asked) == (once + 3 * 2, once + 2)
+    assert (leader.asked, incomplete.asked) == (once + 3 * 2, once + 2)
 
 
 def test_a_store_that_has_only_records_of_the_servers_own_is_not_taken_for_an_empty_one() -> None:

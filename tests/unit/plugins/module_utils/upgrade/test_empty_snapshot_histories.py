@@ -100,7 +100,7 @@ DEATHS = st.frozensets(st.integers(0, 60), max_size=5)
 
 @settings(max_examples=count_examples(gate=20, thorough=40))
 @given(st.integers(0, 300), DEATHS)
-def test_nobody_gets_hollow_who_is_back_as_expected(rate: int, deaths: frozenset[int]) -> None:
+def test_a_member_that_returns_on_time_has_all_records(rate: int, deaths: frozenset[int]) -> None:
     world = Forgetful(rate, slow=3)
     end = updated(world, deaths)
     assert not world.lacks and isinstance(end, Done) == (rate * GOAL.member_downtime.max_seconds < WINDOW)
