@@ -146,7 +146,7 @@ WHOLE = [
     "whole-one-copy-restored",
     "9-cold-restart",
     "17-meta-only-on-initialised-data",
-    "incomplete-follower",  # by all that raft says: 2,123 of 2,511 acknowledged values are missing on member 3
+    "incomplete-follower",  # raft is healthy, but member 3 is missing 2,123 of 2,511 values
 ]
 
 

@@ -15,11 +15,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation, Pvc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PHASE_HELD,
+    PHASE_RELEASED,
     PHASE_SEEDED,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import replace_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
+    MAX_PLAN_ATTEMPTS,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
     ignore_unfinished_operation_problems,
 )
@@ -215,6 +219,13 @@ def test_a_new_run_repairs_a_member_after_every_copy_of_the_first_run_lost_recor
     made = build_world(snapshots_to_send=4)
     assert ended(made) == "begun_anew" and made.copies == 3 and made.up(TARGET)
     assert ended(made) == "done" and made.copies == 5 and made.missing == 0
+
+
+def test_attempts_without_a_copy_are_limited() -> None:
+    record = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, rounds=MAX_PLAN_ATTEMPTS)
+    annotations = names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"]
+    world = build_world(annotations=annotations)
+    assert ended(world) == "begun_anew" and (world.copies, world.volumes) == (0, 0)
 
 
 def test_where_two_sides_disagree_a_person_decides() -> None:
