@@ -26,7 +26,7 @@ TARGET = Target(
 MINUTES, START = 180, 60  # the length of a scenario, and the minute at which its event starts
 HOUR, DAY = 3600, 86400
 
-Values = t.Callable[[int], float | None]  # minute -> sample; None if there is none
+Values = t.Callable[[int], "float | None"]  # minute -> sample; None if there is none
 Series = dict[str, Values]
 
 
