@@ -56,7 +56,8 @@ def _describe_member_raft_state(
         return "joining", "member is joining the raft groups"
     if member.ordinal in stability.lagging_ordinals:
         lag = compute_max_lag(member, observation, health) or 0
-        return "catching up", f"member has joined and is {lag:,} log {'entry' if lag == 1 else 'entries'} behind"
+        entries = "entry" if lag == 1 else "entries"
+        return "catching up", f"member has joined and is {lag:,} log {entries} behind"
     if member.pod is None or not member.pod.ready:
         return "caught up", "member has caught up, but its pod is not Ready yet"
     return "whole", "member is Ready and caught up"
