@@ -169,9 +169,11 @@ class Transport:
         request_key = method, path.partition("?")[0]
         attempt = 0
         failure: ConnectionLost | None = None
+        denial: HttpResponse | None = None
         while True:
             attempt += 1
             previous_failure, failure = failure, None
+            previous_denial, denial = denial, None
             retry_after_seconds = 0.0
             remaining_seconds = max(0.01, deadline - time.monotonic())
             try:
@@ -187,11 +189,14 @@ class Transport:
                     else min(deadline, start + ACCESS_DENIED_RETRY_SECONDS)
                 )
                 if self._wait_if_denial_is_transient(request_key, response, denial_deadline):
-                    deadline, attempt = max(deadline, denial_deadline), 0
+                    deadline, attempt, denial = max(deadline, denial_deadline), 0, response
                     continue
             except ConnectionLost as exc:
                 # An attempt that the deadline cut short must not hide why the one before it failed.
                 is_cut_short = time.monotonic() >= deadline and remaining_seconds < SHORT_ATTEMPT_SECONDS
+                if previous_denial and is_cut_short and is_idempotent:  # a write may have been applied
+                    self._previously_allowed_requests.discard(request_key)
+                    return previous_denial
                 failure = previous_failure if previous_failure and is_cut_short else exc
                 max_attempts = rest.MAX_ATTEMPTS if is_idempotent or exc.never_sent else 1
             if attempt < max_attempts and _sleep_before_retry(attempt, deadline, retry_after_seconds):

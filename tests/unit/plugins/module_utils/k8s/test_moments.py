@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import transport
 
 from .test_login_anew import LOGIN, NO, Server, by_file, by_program, kubeconfig
-from .test_transport import GOOD, Answer, answering, ask, fails, read, write
+from .test_transport import DEADLINE, GOOD, Answer, answering, ask, fails, hangs, read, write
 
 WHO = fails(403, 'configmaps "x" is forbidden: User "u" cannot patch resource "configmaps"')
 NOBODY = fails(403, 'version is forbidden: User "system:anonymous" cannot get path "/version"')
@@ -45,7 +45,7 @@ def test_who_was_let_in_before_is_let_in_again(
 
 @pytest.mark.parametrize("refusal, reason", [(NO, "unauthorized"), (WHO, "forbidden")])
 def test_who_stays_refused_is_told_so_soon_and_then_at_once(refusal: Answer, reason: str) -> None:
-    with answering(GOOD, *[refusal] * 500) as kube:
+    with answering(GOOD, *[refusal] * 500, deadline=60) as kube:
         read(kube)
         # The first refusal is retried for a limited time, the second at most with a new login.
         for most_requests in (
@@ -56,6 +56,18 @@ def test_who_stays_refused_is_told_so_soon_and_then_at_once(refusal: Answer, rea
             with pytest.raises(PcError) as caught:
                 read(kube)
             assert caught.value.reason == reason and kube.request_count - before <= most_requests
+
+
+@pytest.mark.parametrize("act, reason", [(read, "forbidden"), (write, "unreachable")])
+def test_a_last_retry_that_times_out_does_not_hide_a_denied_read(monkeypatch, act, reason):
+    """The write may have been applied, so it must not be reported as denied."""
+    monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", DEADLINE)
+    monkeypatch.setattr(transport, "SHORT_ATTEMPT_SECONDS", DEADLINE)
+    with answering(GOOD, WHO, hangs) as kube:
+        act(kube)
+        with pytest.raises(PcError) as caught:
+            act(kube)
+    assert caught.value.reason == reason
 
 
 def test_no_write_is_repeated_beyond_its_deadline(monkeypatch: pytest.MonkeyPatch) -> None:
