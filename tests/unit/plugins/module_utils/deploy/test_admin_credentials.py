@@ -204,7 +204,7 @@ def test_the_name_of_a_copy_tells_nothing_without_the_secret_of_the_tokens(passw
         cluster_names.is_admin_secret_copy(name, "placement-center") for name in names
     )
     assert admin_credentials.build_immutable_secret_name(cluster("v0_4"), one) == names[0]
-    assert len(password) < 4 or password not in repr(one)
+    assert repr(one) == "Credentials(username='ops')"
 
 
 def facts(source: dict[str, t.Any] | None) -> plan.DeployFacts:

@@ -182,22 +182,22 @@ def test_a_gateways_words_are_told(answer: Answer, reason: str) -> None:
     assert caught.value.reason == reason and f"{kube.host}: Bad gateway" in str(caught.value)
 
 
-def busy(request: BaseHTTPRequestHandler) -> None:
+def busy(request: BaseHTTPRequestHandler, seconds: int = 1) -> None:
     request.send_response(429)
-    request.send_header("Retry-After", "1")
+    request.send_header("Retry-After", str(seconds))
     request.send_header("Content-Length", "0")
     request.end_headers()
 
 
 def test_a_busy_server_is_asked_again_when_it_wants_to_be() -> None:
-    with answering(busy, GOOD) as kube:
+    with answering(busy, GOOD, deadline=60) as kube:
         began = time.monotonic()
         assert read(kube) == {"good": True}
         assert time.monotonic() - began >= 0.9 and kube.request_count == 2
 
 
 def test_a_server_that_stays_busy_is_asked_as_often_as_there_is_time_for() -> None:
-    with answering(*[busy] * 3, GOOD) as kube:
+    with answering(*[lambda request: busy(request, seconds=4)] * 3, GOOD, deadline=8) as kube:
         assert read(kube) == {"good": True}
 
 
