@@ -64,6 +64,17 @@ def read_stat(pid: int) -> ProcessStat | None:
     return None if stat.state in "ZX" else stat
 
 
+def has_exited(pid: int) -> bool:
+    """Return whether all threads of a process have ended.
+
+    A process is a zombie as soon as its main thread ends, but its other threads keep its ports open.
+    """
+    try:
+        return read_stat(pid) is None and len(list(Path(f"/proc/{pid}/task").iterdir())) <= 1
+    except (FileNotFoundError, ProcessLookupError):
+        return True
+
+
 def find_running_pid(daemon: Daemon) -> int | None:
     """Return the daemon's PID, or None if the process that the testbed started is not running."""
     try:
@@ -102,7 +113,7 @@ def kill_daemon(daemon: Daemon) -> None:
     """Kill the daemon if it is running, and wait until it exits."""
     if pid := find_running_pid(daemon):
         os.kill(pid, signal.SIGKILL)
-        wait_for(f"{daemon.name} to exit", lambda: find_running_pid(daemon) is None, timeout_seconds=20)
+        wait_for(f"{daemon.name} to exit", lambda: has_exited(pid), timeout_seconds=20)
 
 
 def kill_all(cgroup: str = CGROUP) -> None:

@@ -5,12 +5,15 @@
 
 import json
 import os
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 from testbed import paths
-from testbed.processes import Daemon, find_running_pid, parse_stat, read_stat
+from testbed.processes import Daemon, find_running_pid, has_exited, parse_stat, read_stat
+from testbed.progress import wait_for
 
 STAT_LINE = (
     "42 (a ) (b) S 1 42 42 0 -1 4194560 100 0 0 0 7 5 0 0 20 0 1 0 98765 1000000 321 18446744073709551615"
@@ -51,3 +54,16 @@ def test_daemon_is_not_running_if_its_pid_file_is_missing_or_incomplete(
     if text is not None:
         daemon.pid_file.write_text(text)
     assert find_running_pid(daemon) is None
+
+
+def test_a_process_has_exited_only_after_its_last_thread():
+    end_main_thread = (
+        "import ctypes, sys, threading;"
+        " threading.Thread(target=sys.stdin.read).start(); ctypes.CDLL(None).pthread_exit(None)"
+    )
+    with subprocess.Popen([sys.executable, "-c", end_main_thread], stdin=subprocess.PIPE) as process:
+        wait_for("the main thread to end", lambda: read_stat(process.pid) is None, timeout_seconds=60)
+        assert not has_exited(process.pid)
+        process.kill()
+        wait_for("the last thread to end", lambda: has_exited(process.pid), timeout_seconds=60)
+    assert has_exited(process.pid)
