@@ -62,3 +62,4 @@ class Phrase(enum.StrEnum):
     NEEDS_ANOTHER_NODE = "needs another node "
     CAN_MOVE_TO = "can move to "
     NEEDS_ELECTION = "for a new leader"
+    PAUSE_DOES_NOT_HELP = "Pausing writes does not help"

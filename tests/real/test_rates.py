@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Updates of RobustMQ 0.4 under writers of three speeds: nobody who lacks a value is called healthy."""
+"""Upgrade RobustMQ 0.4 at three write rates. A member with missing records must never count as healthy."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import pytest
 
 from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.integration.support.playbooks.upgrade_runs import read_member_versions
+from tests.phrases import Phrase
 from tests.real.support.flood import WriteFlood
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values, repair_incomplete_members
@@ -19,10 +20,11 @@ from .conftest import RecordFigure
 ROUNDS = int(os.environ.get("ROUNDS", "10"))
 TOO_FAST = 250  # writes a second; on a busy machine no writer gets there
 RATES = (50, 200, None)  # writes a second; None: as many as the server takes
+NO_PAUSE = "too fast for a pause"  # the upgrade can only finish at a lower write rate
 
 
 def updated(cluster: RealCluster, image: str) -> list[str]:
-    """One update, with the pause where it asks for one; returns the codes with which runs have ended."""
+    """Upgrade, and repeat with a write pause if the error suggests one. Return why each run stopped."""
     wanted = {"pc_image": image, "pc_allow_downgrade": True, "pc_wait_patience": 3}
     run = cluster.play("upgrade", **wanted)
     if not run.exit_code:
@@ -31,6 +33,8 @@ def updated(cluster: RealCluster, image: str) -> list[str]:
     refusal = run.failure()
     if refusal["reason"] != "log_window":
         return [refusal["reason"]]
+    if Phrase.PAUSE_DOES_NOT_HELP in refusal["msg"]:
+        return ["log_window", NO_PAUSE]
     run = cluster.play("upgrade", **wanted, pc_pause_writes=parse_suggested_pause(refusal))
     return ["log_window", *([run.failure()["reason"]] if run.exit_code else [])]
 
@@ -51,7 +55,7 @@ def test_missing_records_after_an_upgrade_are_reported(
     told = {each["member"] for each in members.probe_health()["reasons"] if each["code"] == "content_missing"}
     assert told == set(missing)
     assert flood.rate < TOO_FAST or held[:1] == ["log_window"], "fast writers did not hold it"
-    assert not missing or held[-1:] not in ([], ["log_window"]), "the upgrade ignored missing records"
+    assert not missing or set(held) - {"log_window", NO_PAUSE}, "the upgrade ignored missing records"
 
     repair_incomplete_members(members)
     if set(held) - {"log_window"}:

@@ -134,15 +134,18 @@ def _check_member_can_catch_up(
     sentences = [end_sentence(reason.message)]
     if will_move:
         sentences.append(f"The member moves to another node. {policy.node_changes.costs.basis}")
-    if companion and pause_would_help:
+    if not pause_would_help:
+        sentences.append("Pausing writes does not help at this rate: the member would still miss too much.")
+    elif companion:
         sentences.append(
             f"The restart is safe if writes are paused for up to {pause_seconds} s. To allow that, set"
             f" ``pc_pause_writes={pause_seconds}``."
         )
-    elif pause_would_help and will_move:
+    else:
+        volumes = ", and volumes that are not ReadWriteOncePod" if will_move else ""
         sentences.append(
             f"A write pause needs exactly {REQUIRED_MEMBER_COUNT} members, one of which keeps its node and"
-            " its revision, and volumes that are not ReadWriteOncePod."
+            f" its revision{volumes}."
         )
     reason = Reason(reason.code, " ".join(sentences), reason.member)
     return (

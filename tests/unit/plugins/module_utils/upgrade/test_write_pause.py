@@ -134,6 +134,18 @@ def test_the_refusal_names_the_seconds_that_let_it_go(seen: Observation, goal: t
     assert isinstance(decided(seen, FAST, allowed), ReplacePod)
 
 
+@pytest.mark.parametrize(
+    "seen, rate, explanation",
+    [
+        (look("aaa"), TOO_FAST, "Pausing writes does not help at this rate"),
+        (look("aaa", 0, spec=BY_HAND), FAST, "keeps its node and its revision."),
+    ],
+)
+def test_an_error_that_suggests_no_pause_says_why(seen: Observation, rate: float, explanation: str) -> None:
+    message = decided(seen, rate, MAY).reasons[0].message
+    assert explanation in message and "pc_pause_writes" not in message
+
+
 @pytest.mark.parametrize("waited, kind", [(899.0, Wait), (900.0, Hold)])
 def test_writers_that_come_in_bursts_are_not_waited_for_for_ever(waited: float, kind: type) -> None:
     seen = dataclasses.replace(look("aaa"), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
