@@ -12,7 +12,7 @@ import typing as t
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.playbooks import backup_runs, releases
 from tests.integration.support.playbooks.restore_runs import run_restore
-from tools.bench.upgrade import report_result
+from tools.bench.report import report_result
 
 MAX_TIME_RATIOS = {"backup": 1.5, "restore": 1.2}
 

@@ -14,7 +14,7 @@ from testbed import topology
 from tests.integration.support.background import PeakMemory
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs
-from tools.bench.upgrade import report_result
+from tools.bench.report import report_result
 
 COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no raft group
 DATA_MIB = 1024

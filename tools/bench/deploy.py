@@ -16,7 +16,7 @@ import typing as t
 
 from tests.integration.support.cluster import Cluster
 from tools.bench import baseline
-from tools.bench.upgrade import report_result
+from tools.bench.report import report_ratio
 
 KUBECTL_NAMESPACE = "bench-kubectl"
 PROBES = {"preset": "basic", "readiness": {"initialDelaySeconds": 5, "periodSeconds": 2}}
@@ -120,15 +120,3 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
             delete_namespace(KUBECTL_NAMESPACE)
     medians = statistics.median(playbook_seconds), statistics.median(kubectl_seconds)
     yield report_ratio("deploy", *medians, "kubectl apply and rollout status", MAX_TIME_RATIO)
-
-
-def report_ratio(
-    name: str, seconds: float, baseline_seconds: float, baseline_name: str, limit: float
-) -> bool:
-    """Print the ratio of two times, and return whether it is within its limit."""
-    ratio = seconds / baseline_seconds
-    return report_result(
-        f"{name}: {ratio:.2f}x of {baseline_name} (limit {limit}x;"
-        f" {seconds:.2f} s and {baseline_seconds:.2f} s)",
-        ratio <= limit,
-    )

@@ -22,6 +22,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.integration.support.services.slow_storage import apply_storage_class
+from tools.bench.report import report_ratio
 from tools.bench.upgrade import PodWatcher
 
 NAMESPACE = STORAGE_CLASS = "bench-drain"
@@ -119,12 +120,10 @@ def main() -> None:
     ours, theirs = (
         downtime + statistics.median(times.overhead for times in runs) for runs in zip(*pairs, strict=True)
     )
-    is_too_slow = ours / theirs > MAX_TIME_RATIO
-    print(
-        f"drain: {ours / theirs:.2f}x of kubectl drain and the member's catch-up (limit {MAX_TIME_RATIO}x;"
-        f" here {ours:.1f} s and {theirs:.1f} s){'  TOO SLOW' if is_too_slow else ''}"
+    is_within_limit = report_ratio(
+        "drain", ours, theirs, "kubectl drain and the member's catch-up", MAX_TIME_RATIO
     )
-    sys.exit(is_too_slow)
+    sys.exit(not is_within_limit)
 
 
 if __name__ == "__main__":

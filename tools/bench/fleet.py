@@ -18,7 +18,7 @@ import typing as t
 from tests.integration.support.background import Background, PeakMemory
 from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet
 from tools.bench.process_cost import Cost, measure_command
-from tools.bench.upgrade import report_result
+from tools.bench.report import report_result
 
 CLUSTER_COUNT = 25  # their pods leave no capacity for other tests on the node
 MAX_TIME_RATIO = 12

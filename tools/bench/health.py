@@ -18,8 +18,8 @@ from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tools.bench import baseline, large_cluster
-from tools.bench.deploy import delete_namespace, deploy_with_playbook, report_ratio, run_command
-from tools.bench.upgrade import report_result
+from tools.bench.deploy import delete_namespace, deploy_with_playbook, run_command
+from tools.bench.report import report_ratio, report_result
 
 SEVEN_NAMESPACE = "bench-seven"
 HEALTH_MODULE = "robustmq.placement_center.pc_health"

@@ -12,7 +12,7 @@ import sys
 import typing as t
 
 from tools.bench.process_cost import Cost, measure_command
-from tools.bench.upgrade import report_result
+from tools.bench.report import report_result
 
 MIN_CPU_RATIO = 1.5  # with a smaller gain, a reader of our own would not be worth keeping
 # Every module imports these, whichever reader it uses.

@@ -10,7 +10,7 @@ import typing as t
 
 from tests.integration.support.access.large_cluster_proxy import ClusterSize, large_cluster_proxy
 from tools.bench.process_cost import Cost, measure_command
-from tools.bench.upgrade import report_result
+from tools.bench.report import report_result
 
 SMALL_NODE_COUNT, LARGE_NODE_COUNT, OBJECT_FACTOR = 4, 5000, 10
 MAX_TIME_RATIO = 2.0

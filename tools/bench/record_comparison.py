@@ -14,7 +14,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.raw_grpc import MemberConnection
 from tests.integration.support.playbooks.call_health import probe_health
 from tests.integration.support.playbooks.health_cases import read_member_ip
-from tools.bench.upgrade import report_result
+from tools.bench.report import report_result
 
 RECORD_COUNT, WRITER_COUNT, ROUNDS = 25_000, 32, 7
 MAX_ADDED_SECONDS = 0.5

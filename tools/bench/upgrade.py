@@ -14,6 +14,7 @@ import typing as t
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.client_writer import FAST_PAUSE_SECONDS, Writer
 from tests.integration.support.members.faults import set_fault
+from tools.bench.report import report_result
 
 IMAGES = ("robustmq/placement-center:0.4.0", "robustmq/placement-center:0.4.1")
 REAL_RAFT_TIMEOUTS = {
@@ -273,9 +274,3 @@ def benchmark_upgrade_cost(namespace: str, rounds: int) -> t.Iterator[bool]:
 
 def _format_durations(runs: list[UpgradeMeasurement]) -> str:
     return "/".join(f"{run.seconds:.1f}" for run in runs) + " s"
-
-
-def report_result(line: str, is_within_limit: bool) -> bool:
-    """Print a result line, marked MISSED if it is outside its limit, and return ``is_within_limit``."""
-    print(f"{line}{'' if is_within_limit else '  MISSED'}", flush=True)
-    return is_within_limit
