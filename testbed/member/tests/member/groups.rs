@@ -86,10 +86,14 @@ fn wiped_member_cannot_rejoin_when_groups_have_different_leaders() {
         (exited && rejected).then_some(())
     });
     assert!(join_failed.is_some(), "log: {}", cluster.log(third));
-    cluster.start(third);
-    let (status, _) =
-        poll_until(Duration::from_secs(10), || crate::common::get(cluster.http(third), "/api/health/ready")).unwrap();
-    assert_eq!(status, 200);
+    // A member that exited before any group replicated to it is still empty, so its next join fails too.
+    let status = poll_until(Duration::from_secs(10), || {
+        if cluster.exit_code(third, Duration::ZERO).is_some() {
+            cluster.start(third);
+        }
+        crate::common::get(cluster.http(third), "/api/health/ready").map(|(status, _)| status)
+    });
+    assert_eq!(status, Some(200), "log: {}", cluster.log(third));
 }
 
 #[test]
