@@ -18,7 +18,7 @@ import typing as t
 from tests.integration.support.background import Background, PeakMemory
 from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet
 from tools.bench.process_cost import Cost, measure_command
-from tools.bench.report import report_result
+from tools.bench.report import report_ratio, report_result
 
 CLUSTER_COUNT = 25  # their pods leave no capacity for other tests on the node
 MAX_TIME_RATIO = 12
@@ -39,11 +39,7 @@ def measure(rounds: int) -> t.Iterator[bool]:
                 all_seconds = min(_time_playbook(fleet, "status", "all") for _ in range(rounds))
         finally:
             fleet.remove()
-    yield report_result(
-        f"status of {CLUSTER_COUNT} clusters: {all_seconds / one_seconds:.1f}x of one"
-        f" (limit {MAX_TIME_RATIO}x; {all_seconds:.1f} s)",
-        all_seconds <= MAX_TIME_RATIO * one_seconds,
-    )
+    yield report_ratio(f"status of {CLUSTER_COUNT} clusters", all_seconds, one_seconds, "one", MAX_TIME_RATIO)
     yield report_result(
         f"status of {CLUSTER_COUNT} clusters: {peak.mib:.0f} MiB per process (limit {MEMORY_LIMIT_MIB})",
         peak.mib < MEMORY_LIMIT_MIB,
