@@ -12,7 +12,7 @@ import typing as t
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.playbooks import backup_runs, releases
 from tests.integration.support.playbooks.restore_runs import run_restore
-from tools.bench.report import report_result
+from tools.bench.report import report_ratio
 
 MAX_TIME_RATIOS = {"backup": 1.5, "restore": 1.2}
 
@@ -37,11 +37,8 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         current_seconds, earlier_seconds = (
             statistics.median(times[operation] for times in side) for side in zip(*pairs, strict=True)
         )
-        yield report_result(
-            f"{operation} of all volumes: {current_seconds / earlier_seconds:.2f}x of one volume"
-            f" (limit {limit}x; {current_seconds:.1f} s and"
-            f" {earlier_seconds:.1f} s)",
-            current_seconds <= limit * earlier_seconds,
+        yield report_ratio(
+            f"{operation} of all volumes", current_seconds, earlier_seconds, "one volume", limit
         )
 
 

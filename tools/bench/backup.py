@@ -14,7 +14,7 @@ from testbed import topology
 from tests.integration.support.background import PeakMemory
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs
-from tools.bench.report import report_result
+from tools.bench.report import report_ratio, report_result
 
 COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no raft group
 DATA_MIB = 1024
@@ -38,11 +38,8 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         for round_number in range(rounds)
     ]
     ours, plain = (statistics.median(times) for times in zip(*pairs, strict=True))
-    yield report_result(
-        f"snapshot of 1 GiB until it is ready: {ours / plain:.2f}x of a plain VolumeSnapshot"
-        f" (limit {MAX_SNAPSHOT_TIME_RATIO}x;"
-        f" {ours:.2f} s and {plain:.2f} s)",
-        ours <= MAX_SNAPSHOT_TIME_RATIO * plain,
+    yield report_ratio(
+        "snapshot of 1 GiB until it is ready", ours, plain, "a plain VolumeSnapshot", MAX_SNAPSHOT_TIME_RATIO
     )
     with PeakMemory(*MODULE_PROCESS_PATTERNS, field="VmHWM") as filled_peak:
         speeds = [
