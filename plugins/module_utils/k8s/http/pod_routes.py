@@ -151,6 +151,15 @@ class PodRouter:
                 self.routes.record_failure(key, request.port, problem)
         return self._send_read(request, deadline) if request.retry else self._send_write(request, deadline)
 
+    def get_forwarder(self) -> PortForwarder:
+        """Return the object that opens port-forwards. The first call creates it."""
+        with self._forwarder_lock:
+            if self._forwarder is None:
+                from . import port_forward  # imported late: a run whose proxy works never needs it
+
+                self._forwarder = port_forward.PortForwarder(self._transport)
+            return self._forwarder
+
     def _send_write(self, request: PodRequest, deadline: float) -> HttpResponse:
         try:
             return self._send_through_proxy(request)
@@ -241,13 +250,8 @@ class PodRouter:
     def _send_through_port_forward(self, request: PodRequest) -> HttpResponse:
         if reason := self.routes.unavailable_by_namespace.get(request.namespace):
             raise PortForwardUnavailable(reason)
-        with self._forwarder_lock:
-            if self._forwarder is None:
-                from . import port_forward  # imported late: a run whose proxy works never needs it
-
-                self._forwarder = port_forward.PortForwarder(self._transport)
         try:
-            return self._forwarder.send(request)
+            return self.get_forwarder().send(request)
         except PortForwardUnavailable as exc:
             if exc.is_permanent:
                 self.routes.unavailable_by_namespace[request.namespace] = str(exc)

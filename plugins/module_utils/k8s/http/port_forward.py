@@ -15,6 +15,7 @@ import http.client
 import io
 import os
 import selectors
+import ssl
 import threading
 import time
 import typing as t
@@ -79,6 +80,18 @@ class _UpgradedSocket:
         self._socket.sendall(data)
         return len(data)
 
+    def fileno(self) -> int:
+        """Return the file descriptor, for a selector."""
+        return int(self._socket.fileno())
+
+    def has_buffered_input(self) -> bool:
+        """Return whether bytes can be read at once. A selector does not notice bytes in a buffer."""
+        self._socket.settimeout(0)
+        try:
+            return bool(self._reader.peek(1))
+        except (BlockingIOError, ssl.SSLWantReadError):
+            return False
+
     def has_input(self) -> bool:
         """Return whether the server has sent something, or has closed the connection."""
         with selectors.DefaultSelector() as selector:
@@ -90,7 +103,7 @@ class _UpgradedSocket:
         self._response.close()
 
 
-class _Tunnel:
+class Tunnel:
     """One TCP connection to a port of a pod, with the socket methods that ``http.client`` calls."""
 
     def __init__(self, response: UpgradedResponse) -> None:
@@ -116,27 +129,37 @@ class _Tunnel:
         :raises TimeoutError: the deadline has passed.
         """
         while not self._unread:
-            try:
-                opcode, message = self._websocket.recv_data()
-            except websocket.WebSocketTimeoutException as exc:
-                raise TimeoutError("timed out") from exc
-            except websocket.WebSocketException:
+            payload = self.read_message()
+            if payload is None:
                 return b""
-            if opcode == websocket.ABNF.OPCODE_CLOSE:
-                return b""
-            if not message or message[0] not in self._bytes_to_skip:
-                continue
-            channel, payload = message[0], message[1:]
-            skipped = min(self._bytes_to_skip[channel], len(payload))
-            self._bytes_to_skip[channel] -= skipped
-            if channel == DATA_CHANNEL:
-                self._unread = payload[skipped:]
-            elif payload[skipped:]:
-                # The end of the text has the cause. The beginning only repeats the pod's identifiers.
-                text = payload[skipped:].decode(errors="replace")
-                raise _ForwardingFailed(format_safe_excerpt(text.rpartition('": ')[2]))
+            self._unread = payload
         chunk, self._unread = self._unread[:size], self._unread[size:]
         return chunk
+
+    def read_message(self) -> bytes | None:
+        """Return the pod's bytes in the next WebSocket message, if any; None if the connection has ended.
+
+        The errors are those of ``read``.
+        """
+        try:
+            opcode, message = self._websocket.recv_data(control_frame=True)
+        except websocket.WebSocketTimeoutException as exc:
+            raise TimeoutError("timed out") from exc
+        except websocket.WebSocketException:
+            return None
+        if opcode == websocket.ABNF.OPCODE_CLOSE:
+            return None
+        is_control = opcode in (websocket.ABNF.OPCODE_PING, websocket.ABNF.OPCODE_PONG)
+        if is_control or not message or message[0] not in self._bytes_to_skip:
+            return b""
+        channel, payload = message[0], message[1:]
+        skipped = min(self._bytes_to_skip[channel], len(payload))
+        self._bytes_to_skip[channel] -= skipped
+        if channel == ERROR_CHANNEL and payload[skipped:]:
+            # The end of the text has the cause. The beginning only repeats the pod's identifiers.
+            text = payload[skipped:].decode(errors="replace")
+            raise _ForwardingFailed(format_safe_excerpt(text.rpartition('": ')[2]))
+        return bytes(payload[skipped:])
 
     def makefile(self, _mode: str) -> io.BufferedReader:
         """Return a reader for one HTTP response. Closing the reader leaves the tunnel open."""
@@ -153,7 +176,7 @@ class _Tunnel:
 class _TunnelReader(io.RawIOBase):
     """A file-like view of the bytes that a tunnel receives."""
 
-    def __init__(self, tunnel: _Tunnel) -> None:
+    def __init__(self, tunnel: Tunnel) -> None:
         super().__init__()
         self._tunnel = tunnel
 
@@ -174,7 +197,7 @@ class PortForwarder:
     def __init__(self, transport: Transport) -> None:
         self._transport = transport
         self._lock = threading.Lock()
-        self._idle_tunnels: dict[tuple[str, str, int], list[_Tunnel]] = {}
+        self._idle_tunnels: dict[tuple[str, str, int], list[Tunnel]] = {}
         self._slots: dict[tuple[str, str, int], threading.Semaphore] = {}
         weakref.finalize(self, _close_tunnels, self._idle_tunnels.values())
 
@@ -197,7 +220,7 @@ class PortForwarder:
 
     def _exchange(self, request: PodRequest, deadline: float) -> HttpResponse:
         idle_tunnel = self._take_idle_tunnel(request)
-        tunnel = idle_tunnel or self._open_tunnel(request, deadline)
+        tunnel = idle_tunnel or self.open_tunnel(request.namespace, request.pod, request.port, deadline)
         try:
             try:
                 response = _start_request(tunnel, request, deadline)
@@ -206,7 +229,7 @@ class PortForwarder:
                 if idle_tunnel is None or not request.retry:
                     raise
                 tunnel.socket.close()
-                tunnel = self._open_tunnel(request, deadline)
+                tunnel = self.open_tunnel(request.namespace, request.pod, request.port, deadline)
                 response = _start_request(tunnel, request, deadline)
             body, is_complete = _read_body(response, request)
         except BaseException as exc:
@@ -219,7 +242,7 @@ class PortForwarder:
             tunnel.socket.close()
         return HttpResponse(response.status, dict(response.getheaders()), body)
 
-    def _take_idle_tunnel(self, request: PodRequest) -> _Tunnel | None:
+    def _take_idle_tunnel(self, request: PodRequest) -> Tunnel | None:
         with self._lock:
             tunnels = self._idle_tunnels.get((request.namespace, request.pod, request.port), [])
             while tunnels:
@@ -229,7 +252,7 @@ class PortForwarder:
                 tunnel.socket.close()
         return None
 
-    def _keep_tunnel(self, request: PodRequest, tunnel: _Tunnel) -> bool:
+    def _keep_tunnel(self, request: PodRequest, tunnel: Tunnel) -> bool:
         """Store a tunnel for the next request. Return False if enough tunnels are stored already."""
         with self._lock:
             tunnels = self._idle_tunnels.setdefault((request.namespace, request.pod, request.port), [])
@@ -239,10 +262,14 @@ class PortForwarder:
             tunnels.append(tunnel)
             return True
 
-    def _open_tunnel(self, request: PodRequest, deadline: float) -> _Tunnel:
+    def open_tunnel(self, namespace: str, pod: str, port: int, deadline: float) -> Tunnel:
+        """Return a new connection to the pod's port.
+
+        :raises PortForwardUnavailable: no port-forward could be opened.
+        """
         if not HAS_WEBSOCKET_CLIENT:
             raise PortForwardUnavailable("the Python package websocket-client is not installed", True)
-        query = {"ports": str(request.port)}
+        query = {"ports": str(port)}
         headers = {
             "Connection": "Upgrade",
             "Upgrade": "websocket",
@@ -253,7 +280,7 @@ class PortForwarder:
         try:
             response = self._transport.send_with_retries(
                 "GET",
-                rest.build_api_path("Pod", request.namespace, request.pod, query, "portforward"),
+                rest.build_api_path("Pod", namespace, pod, query, "portforward"),
                 None,
                 headers,
                 is_idempotent=False,  # a kubelet's errors do not end within the time for retries
@@ -263,7 +290,7 @@ class PortForwarder:
         except ConnectionLost as exc:
             raise PortForwardUnavailable(str(exc)) from exc
         if isinstance(response, UpgradedResponse):
-            return _Tunnel(response)
+            return Tunnel(response)
 
         if response.status == 403:
             raise PortForwardUnavailable(
@@ -274,13 +301,13 @@ class PortForwarder:
         raise PortForwardUnavailable(f"the API server answered with HTTP {response.status} ({detail})")
 
 
-def _close_tunnels(tunnel_lists: t.Iterable[list[_Tunnel]]) -> None:
+def _close_tunnels(tunnel_lists: t.Iterable[list[Tunnel]]) -> None:
     for tunnels in list(tunnel_lists):
         for tunnel in list(tunnels):
             tunnel.socket.close()
 
 
-def _start_request(tunnel: _Tunnel, request: PodRequest, deadline: float) -> http.client.HTTPResponse:
+def _start_request(tunnel: Tunnel, request: PodRequest, deadline: float) -> http.client.HTTPResponse:
     """Send the request, and return the response as soon as its headers have arrived."""
     tunnel.socket.deadline = deadline
     connection = http.client.HTTPConnection("localhost", request.port)

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
+import socket
 import struct
 import threading
 import time
@@ -19,6 +21,9 @@ import websocket
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import port_forward
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.socket_relay import (
+    forward_unix_socket,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls
 
 TIMEOUT_SECONDS = 2.0
@@ -277,3 +282,19 @@ def test_a_missing_library_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     with serve(Scene("rejects")) as kube, pytest.raises(Unreachable, match="refused"):
         read(kube)
     assert "websocket-client" in kube.pod_router.routes.inconclusive[POD, 1]
+
+
+def test_a_unix_socket_relays_frames_that_arrive_together_and_then_the_close() -> None:
+    with (
+        serve(Scene(forward="answers once")) as kube,
+        forward_unix_socket(kube, *POD, 1) as path,
+        socket.socket(socket.AF_UNIX) as client,
+        client.makefile("rb") as reader,
+    ):
+        client.settimeout(10)
+        client.connect(path)
+        client.sendall(b"first")
+        assert reader.read(len(OK)) == OK
+        assert not os.path.exists(path)
+        client.sendall(b"second")
+        assert reader.read() == b""
