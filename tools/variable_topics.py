@@ -28,7 +28,7 @@ TOPICS = {
     ),
     "Upgrade, rollback and restart": (
         "canary order in_place bring_image image_timeout allow_downgrade allow_unknown_version write_probe"
-        " max_write_gap_ms pause_writes guard paused revision unfinished_only"
+        " mqtt_secret max_write_gap_ms pause_writes guard paused revision unfinished_only"
     ),
     "Members and nodes": "ordinal node cordon gather fence backup_first",
     "Backup": (
@@ -62,6 +62,7 @@ DEFAULT_TEXTS = {
     "pc_backup_service_account": "the members' ServiceAccount",
     "pc_backup_id": "``latest`` for ``drill``; unset for ``restore``",
     "pc_clients": "the pods with the label ``app: robustmq`` in the cluster's namespace",
+    "pc_mqtt_secret": "the credentials that the broker's pod references",
     "pc_context": "the kubeconfig's current context",
     "pc_grace_period": (
         "``60`` for the profile ``contract`` and ``30`` for the others; ``upgrade`` keeps the current value"

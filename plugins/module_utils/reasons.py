@@ -872,6 +872,14 @@ RULES: t.Mapping[str, Rule] = {
         "Wait for the member to catch up. If the test record stays missing, roll back by running the"
         " ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different backup."
     ),
+    "clients_stalled": Rule(
+        "Check the broker's pod and its log, then run the operation again. To continue although MQTT messages"
+        " do not flow, set ``pc_write_probe`` to false. A rollback does not need a working broker."
+    ),
+    "clients_not_measured": Rule(
+        "The probe needs a running broker, the Python package paho-mqtt, and the permissions in"
+        " ``docs/permissions/client-probe.yml``. To use other MQTT credentials, set ``pc_mqtt_secret``."
+    ),
     "clients_not_kept_away": Rule(
         "Before the next restore, fix the cause that the message names. If the API server's addresses could"
         " not be read, grant the permissions in ``docs/permissions/api-server.yml``. If the members have no"

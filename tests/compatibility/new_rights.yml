@@ -119,6 +119,8 @@ optional:
     without: Only the monitoring playbook needs these rights, and no earlier release has that playbook.
   - rights: ["port-forward: *"]
     without: Members are reached only through the pod proxy, as before. If that is blocked, the error names this right (k8s/http/pod_routes.py).
+  - rights: ["client-probe: *"]
+    without: A rolling update runs as before, and warns that MQTT clients are not measured (upgrade/client_gate.py).
   - rights: ["volume-move: *"]
     without: A volume move is not measured. The run warns and assumes a downtime of 60 seconds (upgrade/moves/move_preparation.py).
   - rights: ["restore-lost: *"]

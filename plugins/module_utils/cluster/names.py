@@ -31,6 +31,8 @@ KEY_PREFIX = "placement-center.robustmq.io/"
 # Hash of the staged pod template once all members have passed their health check on it. STATE_ANNOTATION
 # cannot show this, because a later run that stops overwrites it.
 FINISHED_ANNOTATION = f"{KEY_PREFIX}finished"
+# Identifies the unfinished update before whose first restart MQTT messages flowed.
+CLIENTS_FLOWED_ANNOTATION = f"{KEY_PREFIX}clients-flowed"
 # What is being restarted, and the UIDs of its pods before the restart.
 RESTARTING_ANNOTATION = f"{KEY_PREFIX}restarting"
 SCALING_ANNOTATION, HIBERNATION_ANNOTATION, FENCED_ANNOTATION = (
