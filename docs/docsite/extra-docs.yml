@@ -14,6 +14,7 @@ sections:
       - architecture
       - glossary
       - gates
+      - client_probe
       - content
       - message_shards
       - node_addresses

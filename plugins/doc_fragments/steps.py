@@ -13,9 +13,20 @@ class ModuleDocFragment:
 options:
   write_probe:
     description: Whether to send test writes through the raft leader while members restart, and read them back
-      at the end. The writes use a single key, C(placement-center-canary).
+      at the end. The writes use a single key, C(placement-center-canary). If a RobustMQ 0.4 broker is
+      registered, the module also sends MQTT messages through the broker. If those messages flowed before the
+      first restart, they must flow again after each member, except in a rollback.
     type: bool
     default: true
+  mqtt_secret:
+    description:
+      - Name of a Secret in the broker's namespace, with the MQTT credentials for O(write_probe) in the keys
+        C(username) and C(password). If empty, the module uses the credentials that the broker's pod
+        references.
+      - The credentials are sent only to a pod that has the labels in the Secret's optional key C(labels), by
+        default C(app=robustmq,component=broker).
+    type: str
+    default: ""
   max_write_gap_ms:
     description: Longest acceptable interruption of writes, in milliseconds. After a longer interruption, the
       operation stops before it restarts the next member. V(0) means no limit.

@@ -98,6 +98,15 @@ receipt:
         group, as estimated when the first member was restarted.
       type: dict
     measured: {description: The measured values that correspond to RV(receipt.forecast)., type: dict}
+    clients:
+      description:
+        - What the MQTT test client observed. Empty unless the profile is V(v0_4). If C(measured) is false,
+          C(reason) says why.
+        - Otherwise it has the longest C(publish_gap_ms) and C(delivery_delay_ms), which each step has too.
+          C(flowing) says whether messages flowed at the end.
+        - It also has the C(broker), the C(members) that store a test topic, the numbers of C(acknowledged)
+          and C(refused) messages, their C(interval_ms), and the unmeasured time C(excused_ms).
+      type: dict
     writer:
       description:
         - Results of the write probe. They include the number of acknowledged writes, the longest gap between

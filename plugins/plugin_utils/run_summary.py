@@ -186,6 +186,8 @@ def _describe_duration_and_data_impact(result: Result, is_plan: bool) -> list[Su
         rows.append(SummaryRow("Duration", f"{seconds:.1f} s"))
     if gap_ms is not None:
         rows.append(SummaryRow("Write gap", f"{gap_ms:.0f} ms at most"))
+    if receipt.get("clients"):
+        rows.append(SummaryRow("Clients", _format_client_impact(receipt["clients"])))
     if lost_writes is not None:
         rows.append(SummaryRow("Data lost", f"{lost_writes or 'none'} of the acknowledged test writes"))
     if result.get("lost"):
@@ -200,6 +202,13 @@ def _describe_duration_and_data_impact(result: Result, is_plan: bool) -> list[Su
             SummaryRow("Would keep" if is_plan else "Kept", f"volumes {', '.join(map(str, volumes))}")
         )
     return [*rows, SummaryRow("Receipt", result.get("receipt_path") or "")]
+
+
+def _format_client_impact(clients: Result) -> str:
+    if not clients["measured"]:
+        return f"not measured. {clients['reason']}"
+    figures = f"publish gap {clients['publish_gap_ms']} ms, delivery delay {clients['delivery_delay_ms']} ms"
+    return f"{figures} at most" if clients["flowing"] else f"{figures} so far; messages do not flow yet"
 
 
 def _format_lost_raft_entries(groups: t.Iterable[Result]) -> str:

@@ -74,6 +74,8 @@ class MemberRestartRecord:
     lag_series: LagSeries = ()  # the member's lag in log entries over time
     leader_changes: tuple[RaftLeaderChange, ...] = ()  # the initial leaders, then every change
     write_latency_ms: t.Mapping[str, float] | None = None
+    publish_gap_ms: int | None = None  # None if MQTT clients were not measured
+    delivery_delay_ms: int | None = None
 
     def record_phase_reached(self, phase: str, at: float) -> MemberRestartRecord:
         """Return a copy that records when the member's restart reached ``phase``.
@@ -133,6 +135,7 @@ class Receipt:
     members: tuple[int, ...] = ()  # all ordinals, including members that were not restarted
     facts: t.Mapping[str, t.Any] = field(default_factory=dict)  # for operations without per-member steps
     clients_feel: str = ""  # effects of a leader's restart on clients that the write probe does not measure
+    clients: t.Mapping[str, t.Any] = field(default_factory=dict)  # the client probe's summary
 
 
 def collect_raft_group_statuses(observation: Observation, health: Health) -> dict[str, RaftGroupStatus]:
@@ -229,7 +232,11 @@ def _sum_known_counts(counts: t.Iterable[int | None]) -> int | None:
 
 def convert_receipt_to_dict(receipt: Receipt) -> dict[str, t.Any]:
     """Return the receipt as JSON-compatible data, with secrets redacted."""
-    has_client_warning = receipt.clients_feel and any(step.led_groups for step in receipt.steps)
+    has_client_warning = (
+        receipt.clients_feel
+        and not receipt.clients.get("measured")
+        and any(step.led_groups for step in receipt.steps)
+    )
     data = asdict(receipt)
     del data["clients_feel"]
     data |= {
@@ -305,6 +312,8 @@ def _convert_step_to_dict(step: MemberRestartRecord) -> dict[str, t.Any]:
             {**asdict(change), "at": round(change.at - step.started_at, 1)} for change in step.leader_changes
         ],
         "write_latency_ms": step.write_latency_ms,
+        "publish_gap_ms": step.publish_gap_ms,
+        "delivery_delay_ms": step.delivery_delay_ms,
     }
 
 

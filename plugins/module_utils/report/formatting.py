@@ -172,6 +172,9 @@ def list_key_metrics(operation: OperationReport) -> list[tuple[str, str]]:
     metrics.append(
         ("Members restarted", f"{operation.completed_member_count} of {len(operation.member_ordinals)}")
     )
+    for label, key in (("MQTT publish gap", "publish_gap_ms"), ("MQTT delivery delay", "delivery_delay_ms")):
+        if key in operation.client_probe_stats:
+            metrics.append((label, format_milliseconds(operation.client_probe_stats[key])))
     if "longest_gap_ms" in operation.write_probe_stats:
         metrics.append(
             ("Longest write gap", format_milliseconds(operation.write_probe_stats["longest_gap_ms"]))

@@ -84,6 +84,8 @@ class MemberRestart:
     downtime_ms: float | None = None
     write_gap_ms: float | None = None
     write_latency_ms: t.Mapping[str, float] = field(default_factory=dict)
+    publish_gap_ms: float | None = None
+    delivery_delay_ms: float | None = None
 
     @property
     def is_done(self) -> bool:
@@ -124,6 +126,7 @@ class OperationReport:
     notes: tuple[str, ...] = ()
     # The member, cluster or backup that the operation acted on. Empty if it went member by member.
     target_name: str = ""
+    client_probe_stats: t.Mapping[str, float] = field(default_factory=dict)
 
     @property
     def timeline_end_seconds(self) -> float:
@@ -171,6 +174,8 @@ def parse_receipt(value: t.Any) -> OperationReport | None:
 
     write_probe = parse_dict(receipt.get("writer"))
     facts = parse_dict(receipt.get("facts"))
+    clients = parse_dict(receipt.get("clients"))
+    notes = [*map(parse_text, parse_list(receipt.get("notes"))), _build_note_on_clients(clients)]
     probe_stats = parse_number_dict(write_probe)
     return OperationReport(
         id=operation_id,
@@ -193,8 +198,18 @@ def parse_receipt(value: t.Any) -> OperationReport | None:
         pvcs=_parse_pvc_expansions(facts),
         target_name=parse_text(facts.get("member") or facts.get("cluster"))
         or parse_text(parse_dict(facts.get("backup")).get("id")),
-        notes=tuple(filter(None, map(parse_text, parse_list(receipt.get("notes"))))),
+        notes=tuple(filter(None, notes)),
+        client_probe_stats=parse_number_dict(clients),
     )
+
+
+def _build_note_on_clients(clients: ReadOnlyDict) -> str:
+    """Return why the figures for MQTT clients are missing or incomplete, or "" if there is no such note."""
+    if clients.get("measured") is False:
+        return f"MQTT clients were not measured. {parse_text(clients.get('reason'))}".strip()
+    if clients.get("flowing") is False:
+        return "MQTT messages did not flow when the operation ended, so clients waited longer than shown."
+    return ""
 
 
 def _collect_member_ordinals(
@@ -262,6 +277,8 @@ def _parse_member_restart(
         downtime_ms=parse_number(raw_step.get("away_ms")),
         write_gap_ms=parse_number(raw_step.get("write_gap_ms")),
         write_latency_ms=parse_number_dict(raw_step.get("write_latency_ms")),
+        publish_gap_ms=parse_number(raw_step.get("publish_gap_ms")),
+        delivery_delay_ms=parse_number(raw_step.get("delivery_delay_ms")),
     )
 
 

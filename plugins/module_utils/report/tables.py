@@ -43,6 +43,8 @@ def build_operation_tables(operation: OperationReport) -> list[Table]:
     tables = []
     if operation.steps:
         tables += [_build_members_table(operation), _build_phases_table(operation)]
+    if any(step.publish_gap_ms is not None for step in operation.steps):
+        tables.append(_build_clients_table(operation))
     if operation.pvcs:
         tables.append(_build_pvc_table(operation))
     if operation.leadership_periods:
@@ -72,6 +74,18 @@ def build_operation_tables(operation: OperationReport) -> list[Table]:
             Table("Forecast and measured values", ("Metric", "Forecast", "Measured"), tuple(forecast_rows))
         )
     return tables
+
+
+def _build_clients_table(operation: OperationReport) -> Table:
+    rows = tuple(
+        (
+            f"{operation.cluster_name}-{step.ordinal}",
+            formatting.format_milliseconds(step.publish_gap_ms),
+            formatting.format_milliseconds(step.delivery_delay_ms),
+        )
+        for step in operation.steps
+    )
+    return Table("MQTT clients", ("Restarted member", "Longest publish gap", "Longest delivery delay"), rows)
 
 
 def _build_pvc_table(operation: OperationReport) -> Table:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read-only calls that ask a member about message shards."""
+"""Read-only calls that ask a member about message shards and brokers."""
 
 from __future__ import annotations
 
@@ -18,13 +18,30 @@ def read_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[
     """Return the cluster's message shards as listed by one member, or None if the request fails.
 
     The member answers from its local data, so the caller should choose a member that has all raft records.
+    The client probe's topics are omitted, so that no loss check or backup counts them.
     """
+    listed = read_all_shards(kube, namespace, pod, profile)
+    return None if listed is None else [shard for shard in listed if shard.topic not in shards.PROBE_TOPICS]
+
+
+def read_all_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[Shard] | None:
+    """Return the same as ``read_shards``, but with the client probe's topics."""
     if not shards.has_message_storage(profile):
         return []
     try:
         segments = _call_streaming_method(kube, namespace, pod, profile, shards.LIST_SEGMENTS)
         return shards.decode_shards(
             segments, _call_streaming_method(kube, namespace, pod, profile, shards.LIST_SHARDS)
+        )
+    except (Forbidden, Unreachable, MalformedReply):
+        return None
+
+
+def read_broker_hosts(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[str] | None:
+    """Return the hosts that brokers have registered, as listed by one member; None if the request fails."""
+    try:
+        return shards.decode_broker_hosts(
+            _call_streaming_method(kube, namespace, pod, profile, shards.LIST_NODES)
         )
     except (Forbidden, Unreachable, MalformedReply):
         return None

@@ -27,6 +27,10 @@ LIST_SHARDS = protocol.GrpcCall(f"{_ENGINE_SERVICE}/ListShard", protocol.encode_
 LIST_SEGMENTS = protocol.GrpcCall(
     f"{_ENGINE_SERVICE}/ListSegment", protocol.encode_frame(protocol.encode_uint_field(4, _ALL_SEGMENTS))
 )
+LIST_NODES = protocol.GrpcCall("/meta.service.common.MetaServiceService/NodeList", protocol.encode_frame(b""))
+
+# All topics that the client probe may ever create. Their messages have no value.
+PROBE_TOPICS = tuple(f"$placement-center-probe/{number}" for number in range(48))
 
 MAX_TOPICS_SHOWN = 10
 MAX_TOPIC_LENGTH = 80
@@ -164,6 +168,23 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
     return sorted(shards)
 
 
+def decode_broker_hosts(messages: t.Iterable[bytes]) -> list[str]:
+    """Decode a ``NodeList`` reply into the untrusted host names of the nodes with the role ``broker``.
+
+    :raises MalformedReply: the reply is not a list of nodes.
+    """
+    hosts = []
+    for _number, record in (field for message in messages for field in _iter_protobuf_fields(message)):
+        if not isinstance(record, bytes):
+            raise MalformedReply("The member's reply contains no node record.")
+        reader = _ByteReader(record)
+        roles = [reader.read_string() for _index in range(reader.read_integer(8))]
+        if "broker" in roles:
+            reader.read_string()  # the gRPC address, which the MQTT address follows
+            hosts.append(reader.read_string().rpartition(":")[0].strip("[]"))
+    return hosts
+
+
 class _ByteReader:
     """Reads bytes from front to back, and raises MalformedReply instead of reading past the end."""
 
@@ -203,15 +224,17 @@ class _ByteReader:
 
 def _decode_protobuf_fields(message: bytes) -> dict[int, int | bytes]:
     """Decode a protobuf message into a dict of field number -> value (an integer or bytes)."""
+    return dict(_iter_protobuf_fields(message))
+
+
+def _iter_protobuf_fields(message: bytes) -> t.Iterator[tuple[int, int | bytes]]:
     reader = _ByteReader(message)
-    fields: dict[int, int | bytes] = {}
     while not reader.is_at_end():
         number, wire_type = divmod(reader.read_varint(), 8)
         if wire_type not in (0, 2):
             raise MalformedReply(f"The member's reply has the unexpected protobuf wire type {wire_type}.")
         value = reader.read_varint()
-        fields[number] = reader.read_bytes(value) if wire_type == 2 else value
-    return fields
+        yield number, reader.read_bytes(value) if wire_type == 2 else value
 
 
 def _extract_bincode_record(message: bytes) -> bytes:

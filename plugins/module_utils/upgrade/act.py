@@ -12,7 +12,13 @@ from dataclasses import dataclass, field, replace
 from ..aliases import Object
 from ..cluster import evaluation, members
 from ..cluster.model import Observation, Reason, StatefulSetView
-from ..cluster.names import FINISHED_ANNOTATION, REASON_ANNOTATION, STAGED_ANNOTATION, STATE_ANNOTATION
+from ..cluster.names import (
+    CLIENTS_FLOWED_ANNOTATION,
+    FINISHED_ANNOTATION,
+    REASON_ANNOTATION,
+    STAGED_ANNOTATION,
+    STATE_ANNOTATION,
+)
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..cluster.views import parse_statefulset
@@ -23,6 +29,8 @@ from ..operation.lease import LeaseHolder
 from ..operation.model import Hold, Stability, Wait
 from ..operation.reconcile import Iteration, LoopListener, Operation, ProgressLogger
 from . import candidates, template
+from .client_gate import ClientGate
+from .client_rules import NO_CLIENT_WAIT
 from .decide import (
     Action,
     Done,
@@ -76,6 +84,7 @@ class RollingUpdate(Operation[UpgradeState]):
     first_observation: Observation | None = None  # the observation from which the options were derived
     move_control: MoveControl | None = None  # only needed if members can change their node
     initial_stability: Stability = field(default_factory=Stability)  # from observations before the loop
+    client_gate: ClientGate | None = None
     has_restarted_member: bool = False
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     final_action_types = (Done, ReachedTarget)
@@ -92,9 +101,13 @@ class RollingUpdate(Operation[UpgradeState]):
         if previous:
             stability = previous.state.stability
             did_write = previous.did_write
-        stability = update_stability_and_progress(stability, observation, health, self.options, did_write)
+        gate = self.client_gate
+        clients = gate.check(observation, health, self.options) if gate else NO_CLIENT_WAIT
+        stability = update_stability_and_progress(
+            stability, observation, health, self.options, did_write, clients
+        )
         stop_reasons = self.recorder.list_stop_reasons()
-        return UpgradeState(observation, health, stability, stop_reasons, self.has_restarted_member)
+        return UpgradeState(observation, health, stability, stop_reasons, self.has_restarted_member, clients)
 
     def handle_failed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
         """Reset the counters of healthy time to zero after the cluster could not be observed.
@@ -402,9 +415,13 @@ class RollingUpdate(Operation[UpgradeState]):
         self, resource_version: str, state: str, reason_code: str = "", finished_digest: str = ""
     ) -> Object:
         restart_annotation = "" if state == "done" else self.restart_annotation
-        return template.build_state_annotation_patch(
+        patch = template.build_state_annotation_patch(
             resource_version, state, reason_code, finished_digest, restart_annotation
         )
+        if self.client_gate:
+            marker = "" if state == "done" else self.client_gate.flow_marker
+            patch["metadata"]["annotations"][CLIENTS_FLOWED_ANNOTATION] = marker or None
+        return patch
 
     def _patch_statefulset(self, patch: Object) -> None:
         self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)

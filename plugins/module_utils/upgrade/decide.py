@@ -25,6 +25,7 @@ from ..operation.model import Hold, Stability, Wait
 from ..reasons import get_rule
 from ..timing import Timing
 from . import candidates
+from .client_rules import NO_CLIENT_WAIT, ClientCheck
 from .moves.node_changes import NO_NODE_CHANGES, NodeChanges
 from .write_pause import (
     CatchUpPolicy,
@@ -54,6 +55,7 @@ class UpgradeOptions(Timing):
     node_changes: NodeChanges = NO_NODE_CHANGES
     final_stable_seconds: float | None = None  # replaces ``stable_seconds`` after the last member
     has_write_probe: bool = False
+    probes_clients: bool = True  # whether the write probe also sends MQTT messages
 
     @property
     def probe_writes_per_second(self) -> float:
@@ -77,6 +79,7 @@ class UpgradeState:
     stability: Stability
     write_gap_reasons: tuple[Reason, ...] = ()  # the write probe's reasons to stop before the next member
     is_probe_running: bool = False  # the write probe starts with the first restart
+    clients: ClientCheck = NO_CLIENT_WAIT
 
     @property
     def at(self) -> float | None:
@@ -293,12 +296,11 @@ def _choose_action_between_restarts(
     if stability.healthy_seconds < options.stable_seconds:
         return _wait_until_stable(state, options, stability.healthy_seconds)
 
+    if client_wait := _wait_for_clients(state, options):
+        return (_check_next_restart_allowed(state, sts) if next_member else None) or client_wait
+
     if not outdated:
-        if options.rest_partition is None or (
-            sts.strategy == "RollingUpdate" and sts.partition == options.rest_partition
-        ):
-            return Done()
-        return RestoreStrategy(options.rest_partition)
+        return _choose_final_action(options, sts)
     if next_member is None:
         return ReachedTarget()
     if options.is_rollback:
@@ -306,6 +308,34 @@ def _choose_action_between_restarts(
             state.observation, stability, next_member, outdated, options.member_downtime.max_seconds
         )
     return _check_next_restart_allowed(state, sts) or _replace_pod_if_safe(state, options, sts, next_member)
+
+
+def _choose_final_action(options: UpgradeOptions, sts: StatefulSetView) -> Done | RestoreStrategy:
+    if options.rest_partition is None or (
+        sts.strategy == "RollingUpdate" and sts.partition == options.rest_partition
+    ):
+        return Done()
+    return RestoreStrategy(options.rest_partition)
+
+
+def has_member_to_restart(observation: Observation, options: UpgradeOptions) -> bool:
+    """Return whether this run will restart another member if the cluster stays healthy."""
+    sts = observation.sts
+    if sts is None or not sts.generation_observed or sts.annotations.get(PAUSED_ANNOTATION) == "true":
+        return False
+    outdated = members.list_outdated_members(observation, sts)
+    limit = options.max_updated_members
+    return bool(outdated) and (limit is None or len(observation.members) - len(outdated) < limit)
+
+
+def _wait_for_clients(state: UpgradeState, options: UpgradeOptions) -> Wait | Hold | None:
+    """Return a Wait until MQTT messages flow, a Hold after the step timeout, or None to continue."""
+    reason = state.clients.wait_reason
+    if reason is None:
+        return None
+    if state.clients.is_required and state.stability.stall.stalled_seconds >= options.step_timeout:
+        return Hold.from_reasons(reason)
+    return Wait((reason,))
 
 
 def _check_next_restart_allowed(state: UpgradeState, sts: StatefulSetView) -> Hold | None:
@@ -517,6 +547,7 @@ def update_stability_and_progress(
     health: Health,
     options: UpgradeOptions,
     did_write: bool = False,
+    clients: ClientCheck = NO_CLIENT_WAIT,
 ) -> Stability:
     """Return ``previous``, updated with this observation.
 
@@ -526,12 +557,16 @@ def update_stability_and_progress(
     """
     current = model.update_stability(previous, observation, health)
     return model.record_operation_progress(
-        previous, current, _list_reached_milestones(observation, health, current, options), did_write
+        previous, current, _list_reached_milestones(observation, health, current, options, clients), did_write
     )
 
 
 def _list_reached_milestones(
-    observation: Observation, health: Health, stability: Stability, options: UpgradeOptions
+    observation: Observation,
+    health: Health,
+    stability: Stability,
+    options: UpgradeOptions,
+    clients: ClientCheck,
 ) -> t.Iterator[model.ProgressFact]:
     """Yield the milestones that the update has reached, such as "the cluster is healthy".
 
@@ -548,6 +583,8 @@ def _list_reached_milestones(
         yield "observed", updated_count
     if health.healthy and not stability.lagging_ordinals:
         yield "healthy", updated_count
+        if clients.wait_reason is None:
+            yield "clients", updated_count
         if stability.healthy_seconds >= options.stable_seconds:
             yield "stable", updated_count
 

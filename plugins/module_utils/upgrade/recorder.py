@@ -18,6 +18,7 @@ from ..operation.run_context import RunContext
 from ..operation.write_probe import INTERVAL_SECONDS, WriteProbe
 from ..volumes.data_annotations import build_pvc_annotations_from_members
 from ..volumes.pvc_writes import write_data_annotations
+from .client_gate import ClientGate
 from .decide import Action, ReplacePod, UpgradeOptions, UpgradeState
 from .forecast import estimate_paused_moves_gap_ms, estimate_remaining_restart_disruption
 from .progress import update_member_restart_records
@@ -29,9 +30,10 @@ class UpgradeRecorder:
     It also runs the write probe, which sends test writes to measure how long writes are blocked.
     """
 
-    def __init__(self, run: RunContext) -> None:
+    def __init__(self, run: RunContext, client_gate: ClientGate) -> None:
         ctx = self._ctx = run.ctx
         self._run = run
+        self._client_gate = client_gate
         self._options = UpgradeOptions()
         self._write_probe: WriteProbe | None = None
         self._warnings: list[Reason] = []
@@ -59,7 +61,7 @@ class UpgradeRecorder:
             return {}
         return {
             **receipt.convert_receipt_to_dict(self._receipt),
-            "concerns": [warning.message for warning in self._warnings],
+            "concerns": [warning.message for warning in (*self._client_gate.warnings, *self._warnings)],
         }
 
     @property
@@ -75,6 +77,7 @@ class UpgradeRecorder:
     def on_iteration(self, state: UpgradeState, action: Action) -> None:
         """Add the latest observation and the chosen action to the receipt (operation record)."""
         if isinstance(action, ReplacePod):
+            self._record_client_figures()
             self._record_member_restart(state, action)
 
         steps = update_member_restart_records(
@@ -87,6 +90,13 @@ class UpgradeRecorder:
             steps = (*steps[:-1], last_step)
         self._receipt = replace(self._receipt, steps=steps, requests=self._ctx.kube.request_count)
 
+    def _record_client_figures(self) -> None:
+        """Add what MQTT clients have seen since the latest restart began to that restart's step."""
+        if steps := self._receipt.steps:
+            gap_ms, delay_ms = self._client_gate.measure_restart()
+            last_step = replace(steps[-1], publish_gap_ms=gap_ms, delivery_delay_ms=delay_ms)
+            self._receipt = replace(self._receipt, steps=(*steps[:-1], last_step))
+
     def _record_member_restart(self, state: UpgradeState, action: ReplacePod) -> None:
         """Emit a Kubernetes Event for a member's restart, and start measuring how long it blocks writes."""
         steps = self._receipt.steps
@@ -96,6 +106,8 @@ class UpgradeRecorder:
         is_same_member = bool(steps) and steps[-1].ordinal == action.ordinal
         if self._write_probe and not (is_same_member and action.uid):
             self._write_probe.start_measurement_window()
+        if not is_same_member:
+            self._client_gate.record_restart()
         self._emit_event(
             state.observation, "Normal", "step", f"Restarting member {action.ordinal}: {action.reason}."
         )
@@ -138,7 +150,9 @@ class UpgradeRecorder:
 
     def record_update_end(self, state: str, code: str, ended_at: float) -> Receipt:
         """Record how the operation ended, and return the final receipt (operation record)."""
-        self._receipt = replace(self._receipt, ended=ended_at, state=state, reason=code)
+        self._record_client_figures()
+        clients = self._client_gate.build_summary() if self._options.probes_clients else {}
+        self._receipt = replace(self._receipt, ended=ended_at, state=state, reason=code, clients=clients)
         return self._receipt
 
     def add_warnings(self, concerns: t.Iterable[Reason]) -> None:

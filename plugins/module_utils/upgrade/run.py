@@ -26,6 +26,7 @@ from ..operation.runner import Ending, Plan, Procedure, build_stop_error, run_pr
 from ..timing import read_timing_options
 from . import stage
 from .act import RollingUpdate
+from .client_gate import ClientGate
 from .decide import (
     NEXT_ACTION_NAMES,
     ReplacePod,
@@ -44,6 +45,7 @@ ROLLOUT_SPEC: dict[str, t.Any] = {
     **WAIT_SPEC,
     "min_free_percent": {"type": "int", "default": 0},
     "write_probe": {"type": "bool", "default": True},
+    "mqtt_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
     "max_write_gap_ms": {"type": "int", "default": 0},
     "pause_writes": {"type": "int", "default": 0},
     "rest_partition": {"type": "int", "default": 0},
@@ -179,7 +181,8 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._restart_plan = restart_plan
         measure = ctx.params["min_free_percent"] > 0
         self._observer = replace(self.run.observer, measure=measure, restart_pod_uids=restart_plan.pod_uids)
-        self._recorder = UpgradeRecorder(self.run)
+        self._client_gate = ClientGate(self.run, restart_plan.annotation)
+        self._recorder = UpgradeRecorder(self.run, self._client_gate)
         self.watchers = [self._recorder]
         self.initial_stability = Stability()
         self._move_control = MoveControl(self.run)
@@ -250,6 +253,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             observation,
             self._move_control,
             self.initial_stability,
+            self._client_gate,
         )
         return self._rolling_update
 
@@ -269,6 +273,8 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             self.clean_up()
         self._recorder.annotate_pvcs(ended)
         self._lost_writes = self._recorder.check_for_lost_test_writes()
+        if self._rolling_update.options.is_rollback and not isinstance(ended.action, Hold):
+            self._client_gate.measure_final_stall()
 
         observation = ended.state.observation
         changes = self._rolling_update.options.node_changes
@@ -343,6 +349,7 @@ def restart_one_member(ctx: ModuleContext, ordinal: int) -> None:
     options = replace(
         build_upgrade_options(ctx, True, None),
         rest_partition=None,
+        probes_clients=False,  # the restart may be part of a repair
         required_template_digest=observation.sts.template_hash if observation.sts else "",
     )
     run_rollout(

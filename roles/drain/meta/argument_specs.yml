@@ -47,8 +47,11 @@ argument_specs:
       drain_min_free_percent:
         description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
         type: raw
+      drain_mqtt_secret:
+        description: Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's own.
+        type: str
       drain_write_probe:
-        description: Send test writes to the leader during the operation, and read them back at the end.
+        description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
         type: bool
         default: true
       drain_pause_writes:

@@ -17,6 +17,7 @@
         max_lag: "{{ drain_max_lag | default(omit) }}"
         min_free_percent: "{{ drain_min_free_percent | default(omit) }}"
         write_probe: "{{ drain_write_probe }}"
+        mqtt_secret: "{{ drain_mqtt_secret | default(omit) }}"
         pause_writes: "{{ drain_pause_writes | default(omit) }}"
         receipt_dest: "{{ drain_receipt_dest | default(omit) }}"
       register: drain_result

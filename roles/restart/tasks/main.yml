@@ -15,6 +15,7 @@
         max_lag: "{{ restart_max_lag | default(omit) }}"
         min_free_percent: "{{ restart_min_free_percent | default(omit) }}"
         write_probe: "{{ restart_write_probe }}"
+        mqtt_secret: "{{ restart_mqtt_secret | default(omit) }}"
         pause_writes: "{{ restart_pause_writes | default(omit) }}"
         receipt_dest: "{{ restart_receipt_dest | default(omit) }}"
       register: restart_result

@@ -118,8 +118,11 @@ argument_specs:
       upgrade_signing_key_file:
         description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
         type: str
+      upgrade_mqtt_secret:
+        description: Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's own.
+        type: str
       upgrade_write_probe:
-        description: Send test writes to the leader during the operation, and read them back at the end.
+        description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
         type: bool
         default: true
       upgrade_max_write_gap_ms:

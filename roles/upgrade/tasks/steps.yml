@@ -17,6 +17,7 @@
         max_lag: "{{ upgrade_max_lag | default(omit) }}"
         min_free_percent: "{{ upgrade_min_free_percent }}"
         write_probe: "{{ upgrade_write_probe }}"
+        mqtt_secret: "{{ upgrade_mqtt_secret | default(omit) }}"
         pause_writes: "{{ upgrade_pause_writes | default(omit) }}"
         receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"
         max_write_gap_ms: "{{ upgrade_max_write_gap_ms | default(omit) }}"
@@ -53,6 +54,7 @@
             max_lag: "{{ upgrade_max_lag | default(omit) }}"
             min_free_percent: "{{ upgrade_min_free_percent }}"
             write_probe: "{{ upgrade_write_probe }}"
+            mqtt_secret: "{{ upgrade_mqtt_secret | default(omit) }}"
             pause_writes: "{{ upgrade_pause_writes | default(omit) }}"
             receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"
           register: upgrade_rolled_back

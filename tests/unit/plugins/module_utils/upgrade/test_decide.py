@@ -29,6 +29,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     compute_effective_step_timeout,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.client_rules import (
+    ClientCheck,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     NEXT_ACTION_NAMES,
     Action,
@@ -544,3 +547,25 @@ def test_writes_that_gain_nothing_come_to_an_end(gain: StallTracker, wanted: tup
 @pytest.mark.parametrize("asked, cut_off, given", [(900.0, 140, 900.0), (60.0, 140, 150.0), (60.0, 0, 60.0)])
 def test_a_step_has_time_for_a_member_that_is_cut_off(asked: float, cut_off: int, given: float) -> None:
     assert compute_effective_step_timeout(asked, cut_off, GOAL.stable_seconds) == given
+
+
+CLIENTS_STALLED = ClientCheck(Reason("clients_stalled", "No message arrives."), is_required=True)
+
+
+@pytest.mark.parametrize(
+    "observed, clients, step_timeout, expected",
+    [
+        (look("aab", 2), ClientCheck(), 900, ReplacePod),
+        (look("aab", 2), CLIENTS_STALLED, 900, Wait),
+        (look("bbb", 0), CLIENTS_STALLED, 900, Wait),
+        (look("aab", 2), CLIENTS_STALLED, 0, Hold),
+        (look("aaa"), ClientCheck(Reason("starting", "The probe starts.")), 0, Wait),
+        (look("aab", 2, spec={"annotations": {PAUSED_ANNOTATION: "true"}}), CLIENTS_STALLED, 900, Hold),
+        (look("aaa", m2=DEAD), CLIENTS_STALLED, 900, ReplacePod),
+    ],
+)
+def test_stalled_clients_delay_everything_but_a_repair_or_pause(
+    observed: Observation, clients: ClientCheck, step_timeout: int, expected: type
+) -> None:
+    options = dataclasses.replace(GOAL, stable_seconds=0, step_timeout=step_timeout)
+    assert isinstance(at_once(observed, options, clients=clients), expected)

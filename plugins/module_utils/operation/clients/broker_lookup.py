@@ -1,0 +1,78 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the registered brokers and the shards from the members, and a broker's pod from the API server."""
+
+from __future__ import annotations
+
+import base64
+import functools
+import typing as t
+from dataclasses import dataclass
+
+from ...aliases import Object
+from ...k8s.client import Kube
+from ...redact import format_safe_excerpt
+from ...server import shard_calls
+from ...server.profiles import Profile
+from ...server.shards import Shard
+from . import broker_pod
+from .model import BrokerLogin, NoBrokerRegistered, ProbeFailure, ProbeUnusable
+
+MAX_BROKERS_TRIED = 8
+T = t.TypeVar("T")
+
+
+@dataclass
+class BrokerLookup:
+    """The reader of everything that the probe needs before it can send messages."""
+
+    kube: Kube
+    namespace: str
+    profile: Profile
+    secret_name: str
+    member_pods: t.Sequence[str] = ()  # the members to ask, best first
+
+    def find_broker(self) -> BrokerLogin:
+        """Return the first registered broker that runs and has credentials.
+
+        :raises ProbeFailure: there is no such broker.
+        """
+        hosts = self._ask_members(shard_calls.read_broker_hosts, "registered brokers")
+        failures: list[ProbeFailure] = []
+        for host in sorted(hosts)[:MAX_BROKERS_TRIED]:
+            try:
+                return self._read_login(host)
+            except ProbeFailure as failure:
+                failures.append(failure)
+        # A broker that is down comes first: an unusable registration must not hide the outage.
+        failures.sort(key=lambda failure: isinstance(failure, ProbeUnusable))
+        raise failures[0] if failures else NoBrokerRegistered("No broker is registered.")
+
+    def read_shards(self) -> list[Shard]:
+        """Return all shards, including those of the probe's topics."""
+        return self._ask_members(shard_calls.read_all_shards, "message shards")
+
+    def _ask_members(self, read: t.Callable[[Kube, str, str, Profile], T | None], subject: str) -> T:
+        for pod in self.member_pods:
+            answer = read(self.kube, self.namespace, pod, self.profile)
+            if answer is not None:
+                return answer
+        raise ProbeFailure(f"No member could list the {subject}.")
+
+    def _read_login(self, host: str) -> BrokerLogin:
+        namespace = broker_pod.get_namespace_of_host(host, self.namespace)
+        pod = broker_pod.find_pod(host, self.kube.list_objects("Pod", namespace).items)
+        if pod is None:
+            raise ProbeFailure(
+                f"No running pod in namespace {namespace} has the broker's registered address"
+                f" {format_safe_excerpt(host)}."
+            )
+
+        @functools.cache
+        def read_data(kind: str, name: str) -> dict[str, str]:
+            data: Object = (self.kube.get(kind, name, namespace) or {}).get("data") or {}
+            if kind != "Secret":
+                return data
+            return {key: base64.b64decode(value).decode(errors="replace") for key, value in data.items()}
+
+        return broker_pod.build_login(pod, read_data, self.namespace, self.secret_name)

@@ -1,0 +1,182 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The background client that publishes to a topic on each member, and subscribes to those topics."""
+
+from __future__ import annotations
+
+import json
+import secrets
+import threading
+import time
+import typing as t
+
+from ...errors import Forbidden, PcError, end_sentence
+from ...server.shards import PROBE_TOPICS
+from . import topics
+from .broker_lookup import BrokerLookup
+from .message_log import Message, MessageLog
+from .model import ProbeDisconnected, ProbeFailure, ProbeStatus, ProbeUnusable
+
+if t.TYPE_CHECKING:
+    from .mqtt_connection import MqttConnection
+
+RECONNECT_SECONDS = 1.0
+TOPIC_CREATION_PAUSE_SECONDS = 0.1  # each new topic takes three raft writes
+# A topic has one message in flight. The broker queues a request, and may drop it after another 30 s.
+ACKNOWLEDGEMENT_TIMEOUT_SECONDS = 45.0
+PROCESS_PAUSE_THRESHOLD_SECONDS = 1.0
+STOP_TIMEOUT_SECONDS = 2.0
+
+
+class ClientProbe:
+    """An MQTT client that runs from ``start`` until ``stop``. Times are ``time.monotonic`` values."""
+
+    def __init__(
+        self, lookup: BrokerLookup, ordinal_by_id: t.Mapping[int, int], interval_seconds: float
+    ) -> None:
+        self.lookup = lookup
+        self._ordinal_by_id = ordinal_by_id
+        # An earlier run's id would bring that run's offsets, which are too high if a volume was replaced.
+        self._client_id = f"placement-center-probe-{secrets.token_hex(4)}"
+        self._log = MessageLog(interval_seconds)
+        self._undelivered: dict[tuple[str, bytes], Message] = {}
+        self._topics: topics.TopicLeaders = {}
+        self._broker = ""
+        self._failure: ProbeFailure | None = None
+        self._progress_at = self._polled_at = time.monotonic()
+        self._lock = threading.Lock()
+        self._stop_event = threading.Event()
+        self._thread = threading.Thread(target=self._run_until_stopped, name="client-probe", daemon=True)
+
+    def start(self) -> None:
+        """Start the background thread."""
+        self._thread.start()
+
+    def stop(self) -> None:
+        """Disconnect from the broker."""
+        if not self._stop_event.is_set():
+            self._stop_event.set()
+            self._thread.join(STOP_TIMEOUT_SECONDS)
+
+    def get_status(self, since: float) -> ProbeStatus:
+        """Return whether messages that were sent after ``since`` flow through all of the probe's topics."""
+        now, failure = time.monotonic(), self._failure
+        with self._lock:
+            stalled = [
+                topic
+                for topic, leaders in self._topics.items()
+                if not self._log.is_flowing(topic, len(leaders), since, now)
+            ]
+            problem = "" if self._topics else "The probe has not yet sent a message through a broker."
+        if stalled:
+            problem = (
+                f"The broker in pod {self._broker} has not delivered the test messages that are stored on"
+                f" member {', '.join(map(str, self._list_ordinals(stalled)))}."
+            )
+        return ProbeStatus(str(failure or problem), failure, now - self._progress_at)
+
+    def measure(self, since: float) -> dict[str, t.Any]:
+        """Return the measurements from ``since`` until now, with the keys of the receipt."""
+        with self._lock:
+            figures = self._log.measure(since, time.monotonic())
+        return {**figures, "broker": self._broker, "members": self._list_ordinals(self._topics)}
+
+    def _list_ordinals(self, topic_names: t.Iterable[str]) -> list[int]:
+        nodes = {node for topic in topic_names for node in self._topics[topic]}
+        return sorted(ordinal for node, ordinal in self._ordinal_by_id.items() if node in nodes)
+
+    def _run_until_stopped(self) -> None:
+        while not self._stop_event.is_set():
+            try:
+                self._run_connection()
+            except ProbeFailure as failure:
+                self._failure = failure
+            except PcError as error:
+                failure_class = ProbeUnusable if isinstance(error, Forbidden) else ProbeDisconnected
+                self._failure = failure_class(end_sentence(str(error)))
+            except Exception as error:  # paho raises many types for a malformed packet, and may quote it
+                self._failure = ProbeFailure(f"The MQTT client failed with {type(error).__name__}.")
+            self._stop_event.wait(RECONNECT_SECONDS)
+            with self._lock:
+                self._advance_clock(is_excluded=isinstance(self._failure, ProbeDisconnected))
+        self.lookup.kube.close()
+
+    def _advance_clock(self, is_excluded: bool) -> float:
+        """Return the time, and exclude the time since the last call from the measurements if requested."""
+        previous, self._polled_at = self._polled_at, time.monotonic()
+        if is_excluded:
+            self._log.excluded_intervals.append((previous, self._polled_at))
+        return self._polled_at
+
+    def _run_connection(self) -> None:
+        try:
+            login = self.lookup.find_broker()
+        except ProbeFailure as failure:
+            if self.lookup.kube.is_reachable(self.lookup.kube.request_timeout):
+                raise
+            raise ProbeDisconnected("The probe cannot reach the API server.") from failure
+        from . import mqtt_connection  # imported late: a cluster without a broker needs no MQTT library
+
+        self._broker = f"{login.namespace}/{login.pod}"
+        with mqtt_connection.MqttConnection(login, self._client_id) as connection:
+            connection.connect(self.lookup.kube)
+            chosen = self._topics or self._create_topics(connection)
+            connection.subscribe(chosen)
+            with self._lock:
+                self._advance_clock(is_excluded=isinstance(self._failure, ProbeDisconnected))
+                self._topics, self._failure = chosen, None
+            self._exchange_messages(connection)
+
+    def _create_topics(self, connection: MqttConnection) -> topics.TopicLeaders:
+        """Create the missing topics, and return the topics to use."""
+        shards = self.lookup.read_shards()
+        created = set()
+        for _attempt in PROBE_TOPICS:
+            topic = topics.choose_topic_to_create(shards, self._ordinal_by_id)
+            if topic is None or self._stop_event.is_set():
+                break
+            if topic not in created:
+                connection.wait_for_success(connection.publish(topic, b"{}"), "first message to a topic")
+                created.add(topic)
+            self._stop_event.wait(TOPIC_CREATION_PAUSE_SECONDS)
+            shards = self.lookup.read_shards()
+            if any(shard.topic == topic for shard in shards):
+                self._progress_at = time.monotonic()
+        if chosen := topics.choose_topics(shards, self._ordinal_by_id):
+            return chosen
+        raise ProbeFailure("No member has an available shard of the probe's topics.")
+
+    def _exchange_messages(self, connection: MqttConnection) -> None:
+        in_flight: dict[int, Message] = {}
+        latest: dict[str, Message] = {}
+        while not self._stop_event.is_set():
+            connection.poll()
+            with self._lock:
+                now = self._advance_clock(
+                    is_excluded=time.monotonic() - self._polled_at > PROCESS_PAUSE_THRESHOLD_SECONDS
+                )
+                self._record_answers(connection, in_flight, now)
+                for topic in self._topics:
+                    if topic in latest and not self._is_next_message_due(latest[topic], now):
+                        continue
+                    messages = self._log.messages.setdefault(topic, [])
+                    payload = json.dumps({"probe": secrets.token_hex(8)}).encode()
+                    latest[topic] = self._undelivered[topic, payload] = Message(now)
+                    messages.append(latest[topic])
+                    in_flight[connection.publish(topic, payload)] = latest[topic]
+
+    def _is_next_message_due(self, previous: Message, now: float) -> bool:
+        is_answered = previous.is_refused or previous.acknowledged_at is not None
+        wait_seconds = self._log.interval_seconds if is_answered else ACKNOWLEDGEMENT_TIMEOUT_SECONDS
+        return now - previous.sent_at >= wait_seconds
+
+    def _record_answers(self, connection: MqttConnection, in_flight: dict[int, Message], now: float) -> None:
+        for packet in list(in_flight):
+            is_accepted = connection.take_answer(packet, "message")
+            if is_accepted:
+                in_flight.pop(packet).acknowledged_at = now
+            elif is_accepted is not None:
+                in_flight.pop(packet).is_refused = True
+        while connection.deliveries:
+            if message := self._undelivered.pop(connection.deliveries.pop(), None):
+                message.delivered_at = now
