@@ -56,7 +56,9 @@ class MqttConnection(contextlib.ExitStack):
         client.on_connect = lambda _client, _data, _flags, code, _more: self._record(_CONNECT_ID, [code])
         client.on_publish = lambda _client, _data, packet, code, _more: self._record(packet, [code])
         client.on_subscribe = lambda _client, _data, packet, codes, _more: self._record(packet, codes)
-        client.on_message = lambda _client, _data, item: self.deliveries.append((item.topic, item.payload))
+        client.on_message = lambda _client, _data, item: self.deliveries.append(
+            (item.topic, bytes(item.payload))
+        )
 
     def connect(self, kube: Kube) -> None:
         """Open the port-forward and log in."""
