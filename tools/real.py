@@ -22,7 +22,11 @@ from tools.environment import ROOT
 from tools.real_images import ServerFile
 
 TIMEOUT_EXIT_CODE = 124  # pytest never uses this exit code
-TEST_FOLDERS = ("tests/real", "tests/integration/membership")
+TEST_FOLDERS = (
+    "tests/real",
+    "tests/integration/membership",
+    "tests/integration/upgrade/test_client_probe.py",
+)
 NO_SERVER_MESSAGE = "real: No tests ran, because SERVER is not set. Run: make real SERVER=PATH [NEXT=PATH]"
 
 
