@@ -19,7 +19,7 @@ TOPICS = {
     "Scheduling, labels and image pulls": (
         "spread node_selector tolerations priority_class pull_secrets labels annotations"
     ),
-    "Network": "network_policy clients http_clients api_server_cidrs cluster_domain",
+    "Network": "member_services network_policy clients http_clients api_server_cidrs cluster_domain",
     "Adoption, protection and deletion": (
         "adopt force protect protect_users guard_claims confirm destroy_claims"
     ),

@@ -17,6 +17,7 @@ sections:
       - content
       - message_shards
       - node_addresses
+      - member_services
       - nodes
       - network
       - profiles

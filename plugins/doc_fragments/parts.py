@@ -142,8 +142,16 @@ options:
           - Kubernetes lifecycle handler (C(preStop)) that runs before a member receives its stop signal. An
             empty dictionary means no handler.
           - If unset, O(profile=v0_1) gets a handler that sends SIGINT from a shell, because that server
-            ignores SIGTERM. The other profiles need no handler.
+            ignores SIGTERM. With member Services, the handler sleeps for 2 seconds. Otherwise there is none.
         type: dict
+      member_services:
+        description:
+          - Give each member a ClusterIP Service, to which its DNS name resolves, so that a restart does not
+            stall MQTT clients. Only for O(profile=v0_4). A change restarts the members one at a time.
+          - If unset, an existing cluster keeps its addresses. A new cluster gets the Services, or a warning
+            that says why it cannot have them.
+        type: bool
+        version_added: 0.3.0
       spread:
         description:
           - What the scheduler does if it cannot spread the members across nodes (C(whenUnsatisfiable)).

@@ -160,6 +160,10 @@ RULES: t.Mapping[str, Rule] = {
         blocks_backup=True,
     ),
     "service_missing": Rule("Run the ``deploy`` playbook to recreate the Service.", is_stuck=True),
+    "service_name_taken": Rule(
+        "Rename or delete the other Service. To deploy without member Services instead, set"
+        " ``pc_member_services`` to false."
+    ),
     "set_foreign": Rule(
         "Run the ``deploy`` playbook with ``pc_adopt=true`` to take over the StatefulSet without restarting"
         " any pod. All other playbooks work without this step."
@@ -203,6 +207,10 @@ RULES: t.Mapping[str, Rule] = {
         "Run the ``backup`` playbook regularly. Configure the brokers to create new topics with two or more"
         " replicas; existing topics keep their number of replicas."
     ),
+    "restart_stalls_clients": Rule(
+        "Run the ``deploy`` playbook with ``pc_member_services=true``, which restarts the members one at a"
+        " time. The account needs the Role in docs/permissions/member-services.yml. Brokers need no change."
+    ),
     "restart_unsafe": Rule(
         "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. That turns off shard"
         " failover, so that a restarting member is not removed from its shards. Run the ``deploy`` playbook,"
@@ -216,7 +224,8 @@ RULES: t.Mapping[str, Rule] = {
     "log_window": Rule(
         "If the message suggests a value for ``pc_pause_writes``, set that variable to let the playbook"
         " pause writes for that many seconds. Otherwise reduce the write rate, or try again at a quieter"
-        " time."
+        " time. If the message mentions DNS caches, member Services raise the limit on RobustMQ 0.4: see the"
+        ' documentation page "Member Services".'
     ),
     "member_held": Rule(
         "If no member replacement is running, finish the interrupted one now: run the ``replace_member``"

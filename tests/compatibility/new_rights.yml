@@ -119,6 +119,10 @@ optional:
     without: Only the monitoring playbook needs these rights, and no earlier release has that playbook.
   - rights: ["port-forward: *"]
     without: Members are reached only through the pod proxy, as before. If that is blocked, the error names this right (k8s/http/pod_routes.py).
+  - rights: ["member-services: *"]
+    without: >-
+      New and restored clusters use the pods' addresses, as before, with a warning (deploy/member_services_run.py). On a cluster with member
+      Services, a stopping member stays in its Service, with a warning (operation/service_removal.py).
   - rights: ["volume-move: *"]
     without: A volume move is not measured. The run warns and assumes a downtime of 60 seconds (upgrade/moves/move_preparation.py).
   - rights: ["restore-lost: *"]

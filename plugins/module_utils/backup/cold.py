@@ -88,6 +88,7 @@ class StoppedMemberLagMonitor:
             [member.pod for member in observation.members],
         )
         self._restart_seconds = downtime_estimates.compute_downtime_limits(expected_downtime).max_seconds
+        self._restart_seconds += observation.snapshot_behavior.dns_cache_seconds
         reason = check_write_rate(
             self.write_rate, self._raft_snapshot_settings, ordinal, MIN_COPY_SECONDS + self._restart_seconds
         )

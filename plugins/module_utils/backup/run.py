@@ -277,7 +277,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
 def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     """Run the ``pc_backup`` module, and record how the backup ended for ``status``."""
     options = parse_options(ctx.params)
-    with RunContext(ctx, "backup") as run:
+    with RunContext(ctx, "backup", stops_members=options.source == "cold") as run:
         return run_and_record_result(run, lambda: _clean_up_and_back_up(run, options))
 
 

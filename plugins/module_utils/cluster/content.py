@@ -24,6 +24,7 @@ from ..server.profiles import (
     RaftSnapshotBehavior,
 )
 from ..untrusted import parse_json_object
+from .member_addresses import DNS_CACHE_SECONDS, MemberAddresses
 from .model import Health, Member, Observation, Reason
 from .names import KEY_PREFIX
 from .raft import compute_lag, get_leader_status_by_group, is_following_leader
@@ -382,11 +383,12 @@ def format_write_rate_warning(snapshots: RaftSnapshotBehavior, downtime_seconds:
         return []
     _defect, effect = description
     entries = snapshots.lag_threshold_entries
+    downtime_seconds += snapshots.dns_cache_seconds
     return [
         (
             f"Keep writes below {int(entries / downtime_seconds)} per second. A restart may take up to"
             f" {downtime_seconds:.1f} s, and a member that misses {entries} log entries catches up from an"
-            f" incomplete raft snapshot: it then shows lag 0 but {effect}."
+            f" incomplete raft snapshot: it then shows lag 0 but {effect}.{_describe_dns_cache(snapshots)}"
         )
     ]
 
@@ -439,6 +441,22 @@ def has_incomplete_snapshots(snapshots: RaftSnapshotBehavior) -> bool:
     return snapshots.completeness != SNAPSHOT_COMPLETE
 
 
+def add_dns_cache(snapshots: RaftSnapshotBehavior, addresses: MemberAddresses) -> RaftSnapshotBehavior:
+    """Return the snapshot behavior with the DNS cache time that every write rate limit must include."""
+    if addresses.are_stable or not has_incomplete_snapshots(snapshots):
+        return snapshots
+    return snapshots._replace(dns_cache_seconds=DNS_CACHE_SECONDS)
+
+
+def _describe_dns_cache(snapshots: RaftSnapshotBehavior) -> str:
+    seconds = snapshots.dns_cache_seconds
+    return (
+        f" The time includes {seconds} s in which DNS caches may keep the old pod's address."
+        if seconds
+        else ""
+    )
+
+
 def check_write_rate(
     write_rate: WriteRate, snapshots: RaftSnapshotBehavior, ordinal: int, downtime_seconds: float
 ) -> Reason | None:
@@ -452,6 +470,7 @@ def check_write_rate(
     if not has_incomplete_snapshots(snapshots) or not write_rate.entries_per_second:
         return None
     rate = max(write_rate.entries_per_second)
+    downtime_seconds += snapshots.dns_cache_seconds
     if rate * downtime_seconds < snapshots.lag_threshold_entries:
         return None
 
@@ -460,7 +479,7 @@ def check_write_rate(
         f" {rate * downtime_seconds:.0f} entries in {downtime_seconds:.0f} s of downtime, but the raft log"
         f" keeps only {snapshots.lag_threshold_entries} entries, so the member could not catch up from it."
     )
-    return Reason("log_window", text, ordinal)
+    return Reason("log_window", text + _describe_dns_cache(snapshots), ordinal)
 
 
 def is_write_rate_persistently_high(
@@ -470,7 +489,7 @@ def is_write_rate_persistently_high(
     latest = write_rate.entries_per_second[-SUSTAINED_RATE_SAMPLES:]
     if len(latest) < SUSTAINED_RATE_SAMPLES:
         return False
-    missed_entries = min(latest) * downtime_seconds
+    missed_entries = min(latest) * (downtime_seconds + snapshots.dns_cache_seconds)
     return missed_entries >= snapshots.lag_threshold_entries
 
 
@@ -491,6 +510,7 @@ def would_fall_behind_log_retention(
     if not has_incomplete_snapshots(observation.snapshot_behavior):
         return False
 
+    start_seconds += observation.snapshot_behavior.dns_cache_seconds
     expected_entries = max(write_rate.entries_per_second, default=0.0) * start_seconds
     for group, leader_view in get_leader_status_by_group(observation, health).items():
         last_index = member_log_indexes.get(group)

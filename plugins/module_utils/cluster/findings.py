@@ -15,6 +15,7 @@ from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
 from ..server.profiles import PROFILES, Profile
 from ..server.versions import parse_image_tag
 from . import names, pvc_findings
+from .member_addresses import format_service_name
 from .members import check_unfinished_operations
 from .model import Event, Member, Observation, Pod, Reason, StatefulSetView
 from .views import RECENT_EVENT_SECONDS, parse_timestamp
@@ -255,7 +256,9 @@ def _check_services(observation: Observation, sts: StatefulSetView) -> t.Iterato
     }
 
     services = [(sts.name, is_managed, "clients cannot reach the cluster through it")]
-    if sts.service_name and (uses_dns_names or is_managed):
+    if observation.addresses.uses_services:
+        yield from _check_member_services(observation, sts)
+    elif sts.service_name and (uses_dns_names or is_managed):
         services.append((sts.service_name, True, "the members have no DNS names"))
     for service, is_required, consequence in services:
         if service in observation.ready_endpoints:
@@ -264,6 +267,40 @@ def _check_services(observation: Observation, sts: StatefulSetView) -> t.Iterato
                 yield Reason("not_in_service", f"Service {service} routes to no member, so {consequence}.")
         elif is_required:
             yield Reason("service_missing", f"Service {service} does not exist, so {consequence}.")
+
+
+def list_client_stall_warnings(observation: Observation, profile: Profile) -> list[Reason]:
+    """Return a warning if brokers would dial a dead address when a member restarts."""
+    if not profile.advertised_address_key or observation.ready_endpoints is None:
+        return []
+    pods = [member.pod for member in observation.members if member.pod]
+    if not observation.addresses.are_stable:
+        text = "Each restart gives a member a new address, which can stall MQTT clients for 30 to 90 s."
+    elif undelayed := [pod.name for pod in pods if not pod.stop_delay_seconds]:
+        text = (
+            "These pods have no preStop sleep in which to leave their Services, so the restart of each"
+            f" can stall MQTT clients for 30 to 60 s: {', '.join(undelayed)}."
+        )
+    else:
+        return []
+    return [Reason("restart_stalls_clients", text)]
+
+
+def _check_member_services(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
+    """Check that each member's DNS name leads to its Service, and that Service to its pod."""
+    if misrouted_pods := observation.addresses.misrouted_pods:
+        text = (
+            f"These pods' DNS names do not resolve to their member Services: {', '.join(misrouted_pods)}."
+            " A Service was deleted or recreated, or a deployment was interrupted."
+        )
+        yield Reason("service_missing", text)
+        return
+    for member in observation.members:
+        pod, service = member.pod, format_service_name(sts.name, member.ordinal)
+        routed_uids = (observation.ready_endpoints or {}).get(service, ())
+        if pod and pod.ready and not pod.terminating and pod.uid not in routed_uids:
+            text = f"Service {service} does not route to pod {pod.name}, so its peers cannot connect to it."
+            yield Reason("not_in_service", text, member.ordinal)
 
 
 def _check_pod(member: Member, events: t.Iterable[Event]) -> t.Iterator[Reason]:

@@ -14,6 +14,7 @@ from ..errors import Refused
 from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, RaftSnapshotBehavior
+from .member_addresses import MemberAddresses
 from .names import DEFAULT_PVC_TEMPLATE, format_pvc_name
 
 
@@ -43,6 +44,7 @@ class Pod:
     # Time from container start until Ready. None if the probes run too rarely to measure it.
     seconds_to_ready: int | None = None
     ready_since: float | None = None  # Unix seconds; None unless the pod is Ready
+    stop_delay_seconds: int = 0  # how long a sleep in the preStop handler keeps the server running
 
 
 class VolumeUsage(t.NamedTuple):
@@ -225,6 +227,7 @@ class Observation:
     ready_endpoints: t.Mapping[str, frozenset[str]] | None = None
     # Service -> UIDs of the pods that it selects but sends no traffic to
     unready_endpoints: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
+    addresses: MemberAddresses = field(default_factory=MemberAddresses)
     events: tuple[Event, ...] = ()
     pvcs_readable: bool = True
     read_errors: tuple[Reason, ...] = ()  # failed requests to the Kubernetes API

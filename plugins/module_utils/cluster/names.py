@@ -53,6 +53,7 @@ BOOTSTRAP_ANNOTATION = f"{KEY_PREFIX}bootstrap"  # during the first start: the f
 FIRST_ORDINAL_ANNOTATION = f"{KEY_PREFIX}first-ordinal"
 # On a PVC: the UID of its first pod. No server ran on the volume before that pod.
 FIRST_POD_ANNOTATION = f"{KEY_PREFIX}first-pod"
+POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 POD_INDEX_LABEL = "apps.kubernetes.io/pod-index"  # Kubernetes' label with a pod's ordinal
 
 

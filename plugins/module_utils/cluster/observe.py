@@ -251,6 +251,9 @@ class Observer:
         if statefulset and all(error.code == "forbidden" for error in read_errors):
             blocked_proxy = diagnose_silent_members(self.kube, statefulset, members, nodes)
 
+        related_fields = related.build_observation_fields(
+            {self.name, *pod_names, *ordinals_by_pvc}, statefulset
+        )
         return Observation(
             timestamp=self.kube.now(),
             duration_ms=0,
@@ -269,10 +272,10 @@ class Observer:
             pvcs_readable=raw_pvcs is not None,
             read_errors=read_errors,
             profile=self.profile.name,
-            snapshot_behavior=self.profile.raft_snapshots,
+            snapshot_behavior=content.add_dns_cache(self.profile.raft_snapshots, related_fields["addresses"]),
             content_comparisons=self._compare_records_if_needed(pool, members),
             blocked_proxy=blocked_proxy,
-            **related.build_observation_fields({self.name, *pod_names, *ordinals_by_pvc}, statefulset),
+            **related_fields,
         )
 
     def _find_unschedulable_members(

@@ -21,6 +21,7 @@ from ..k8s.pod_diagnosis import CRASH_LOOP_BACKOFF
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from . import scheduling
 from . import views as cluster_views
+from .member_addresses import parse_statefulset_addresses
 from .model import Node, Pod, Reason, VolumeUsage
 from .views import parse_timestamp
 
@@ -133,6 +134,7 @@ class RelatedObjectReader:
             if slices is None
             else cluster_views.parse_endpoint_slices(slices, ready=True),
             "unready_endpoints": cluster_views.parse_endpoint_slices(slices or [], ready=False),
+            "addresses": parse_statefulset_addresses(slices or [], statefulset),
             "events": cluster_views.parse_recent_events(events, object_names, self._now()),
         }
 

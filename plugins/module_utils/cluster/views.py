@@ -198,7 +198,16 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         ),
         seconds_to_ready=_compute_seconds_to_ready(container, container_status, conditions.get("Ready", {})),
         ready_since=parse_timestamp(conditions["Ready"].get("lastTransitionTime", "")) if ready else None,
+        stop_delay_seconds=_parse_stop_delay_seconds(container),
     )
+
+
+def _parse_stop_delay_seconds(container: Object) -> int:
+    """Return how long the container's preStop handler sleeps; 0 if it has none or does something else."""
+    handler = (container.get("lifecycle") or {}).get("preStop") or {}
+    command = " ".join((handler.get("exec") or {}).get("command") or ())
+    match = re.fullmatch(r"sleep ([0-9]{1,4})", command)
+    return int(match[1] if match else (handler.get("sleep") or {}).get("seconds", 0))
 
 
 def _compute_seconds_to_ready(container: Object, status: Object, ready_condition: Object) -> int | None:

@@ -15,7 +15,7 @@ from ..k8s.client import Kube
 from ..server import defaults
 from ..server.defaults import ENGINE_PORT_KEY
 from ..server.profiles import Profile
-from . import broker_access, network, preserved_settings
+from . import broker_access, member_dns, network, preserved_settings
 from .preserved_settings import ActiveConfigs, MemberConfig
 
 
@@ -119,6 +119,7 @@ class TemplateChange:
         :param pending_config_maps: ConfigMaps that are written together with the template.
         """
         self._kube, self._profile, self._statefulset_metadata = kube, profile, statefulset["metadata"]
+        self._statefulset = statefulset
         configs = read_active_configs(kube, profile, statefulset).configs
         desired = read_member_configs(
             kube,
@@ -141,7 +142,7 @@ class TemplateChange:
         )
 
     def open_engine_port(self, dry_run: bool) -> list[str]:
-        """Open the storage engine's new port in the NetworkPolicy, before any member listens on that port.
+        """Open the storage engine's new port in the NetworkPolicy and the Services, before it is used.
 
         Return a warning if this account is not allowed to update the policy; otherwise an empty list.
         """
@@ -149,6 +150,7 @@ class TemplateChange:
         current_ports = {settings[ENGINE_PORT_KEY] for settings in self._current_settings if settings}
         if port is None or current_ports <= {port}:
             return []
+        member_dns.add_engine_port(self._kube, self._statefulset, port, dry_run)
         try:
             _update_policy_engine_ports(
                 self._kube,

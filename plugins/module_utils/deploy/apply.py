@@ -210,7 +210,8 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
     if not sts_options:
         return objects
 
-    objects += network.build_services(cluster)
+    objects += facts.addresses.services
+    objects += network.build_services(cluster, has_member_services=bool(facts.addresses.services))
     if sts_options["disruption_budget"]:
         objects.append(render.build_pdb(cluster))
     if sts_options["network_policy"]:
@@ -242,9 +243,10 @@ def _build_desired_statefulset(
 ) -> Object:
     config_map_name, files = config_plan.resolve_mounted_config(cluster, params, facts)
     secret_name = admin_credentials.get_secret_name_for_template(cluster, facts.admin_secret, files)
-    desired = render.build_statefulset(
-        cluster, params["statefulset"], config_map_name, files, generation, secret_name
-    )
+    options = params["statefulset"]
+    if options["pre_stop"] is None:
+        options = {**options, "pre_stop": facts.addresses.pre_stop}
+    desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)
     constraints = plan.choose_spread_constraints(cluster, desired, params["storage"], facts)
     desired["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
         constraints, params["statefulset"]["spread"]

@@ -39,7 +39,7 @@ from ..volumes import data_annotations, protection
 from ..volumes.data_annotations import DataAnnotation
 from ..volumes.pvc_writes import delete_pvc, set_pvc_retention_to_retain, write_data_annotations
 from ..wait import Clock, Waiter, wait_until_stable
-from . import active_config, preserved_settings
+from . import active_config, member_dns, preserved_settings
 
 KINDS_DELETED_LAST = ("NetworkPolicy", protection.POLICY_KIND, protection.BINDING_KIND)
 PVC_POLL_SECONDS = 0.3  # interval between checks while waiting for PVCs to be deleted
@@ -109,6 +109,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     labels = {**labels, names.COPY_OF_LABEL: name}  # the label of the pods that run on a volume copy
     unrelated = [obj for obj in objects if has_non_matching_pod_selector(obj, labels)]
     objects = [obj for obj in objects if obj not in unrelated]
+    objects += member_dns.read_own_services(kube, namespace, name)
     unrelated_descriptions = tuple(
         f"{obj['kind']} {obj['metadata']['name']} (it selects other pods)" for obj in unrelated
     )

@@ -29,25 +29,37 @@ def build_container_ports(profile: Profile) -> list[Object]:
     ]
 
 
-def build_services(cluster: ClusterSpec) -> list[Object]:
+def build_service_ports(profile: Profile) -> list[Object]:
+    """Return the Service ports for the container's ports."""
+    return [
+        {"name": port["name"], "port": port["containerPort"], "targetPort": port["name"], "protocol": "TCP"}
+        for port in build_container_ports(profile)
+    ]
+
+
+def build_service(cluster: ClusterSpec, name: str, spec: Object) -> Object:
+    """Return a Service with the cluster's labels."""
+    meta = {"name": name, "namespace": cluster.namespace, "labels": cluster.labels}
+    return copy.deepcopy({"apiVersion": "v1", "kind": "Service", "metadata": meta, "spec": spec})
+
+
+def build_services(cluster: ClusterSpec, has_member_services: bool = False) -> list[Object]:
     """Return the headless Service and the client Service.
 
     The headless Service includes members that are not Ready, because peers must find a starting member. The
     client Service routes only to Ready members. Its type is left unset, so that users can change it, for
     example to LoadBalancer.
+
+    :param has_member_services: the DNS names lead to those Services, so the headless Service selects no pods.
     """
-    ports = [
-        {"name": port["name"], "port": port["containerPort"], "targetPort": port["name"], "protocol": "TCP"}
-        for port in build_container_ports(cluster.profile)
-    ]
-    shared = {"selector": cluster.labels, "ports": ports}
+    shared = {"selector": cluster.labels, "ports": build_service_ports(cluster.profile)}
     headless = {"clusterIP": "None", "publishNotReadyAddresses": True, **shared}
-    services = []
-    for name, spec in ((cluster.headless_service_name, headless), (cluster.name, shared)):
-        meta = {"name": name, "namespace": cluster.namespace, "labels": cluster.labels}
-        service = {"apiVersion": "v1", "kind": "Service", "metadata": meta, "spec": spec}
-        services.append(copy.deepcopy(service))
-    return services
+    if has_member_services:
+        del headless["selector"]
+    return [
+        build_service(cluster, cluster.headless_service_name, headless),
+        build_service(cluster, cluster.name, shared),
+    ]
 
 
 def is_egress_restricted(policies: t.Iterable[Object], cluster: ClusterSpec) -> bool:

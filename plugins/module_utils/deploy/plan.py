@@ -31,6 +31,7 @@ from ..volumes import data_annotations
 from ..volumes.data_annotations import DataAnnotation
 from . import existing_objects, field_ownership
 from .admin_credentials import AdminSecret
+from .member_services import AddressPlan
 from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
 from .storage import leftover_volumes, storage_class
@@ -72,6 +73,7 @@ class DeployFacts:
     network_policies: tuple[Object, ...] = ()  # NetworkPolicies of the namespace
     admin_secret: AdminSecret | None = None  # None if the server has no administrator account
     active_configs: ActiveConfigs = NO_ACTIVE_CONFIGS  # of the StatefulSet and its pods, or the orphaned pods
+    addresses: AddressPlan = field(default_factory=AddressPlan)
 
     def list_member_pvcs(self, cluster: ClusterSpec) -> list[Object]:
         """Return the member PVCs that exist."""

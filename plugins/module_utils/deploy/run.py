@@ -32,6 +32,7 @@ from . import (
     existing_objects,
     field_ownership,
     manual_scaling,
+    member_services_run,
     plan,
     prune,
     redacted_diff,
@@ -166,6 +167,8 @@ def _dry_run_in_new_namespace(
     if sts_options := ctx.params["statefulset"]:
         namespace = wait_for_uid_range(ctx.kube, ctx.kube.get("Namespace", ctx.namespace))
         existing_objects.set_default_openshift_user(sts_options, namespace, None)
+        facts = replace(facts, addresses=member_services_run.plan_addresses(ctx, cluster, facts))
+        deploy_plan.facts = replace(deploy_plan.facts, addresses=facts.addresses)
         desired = apply.build_desired_objects(cluster, ctx.params, facts)
         objects = [obj for obj in desired if "namespace" in obj["metadata"]]
     return apply.dry_run_objects(ctx.kube, cluster, objects, facts, deploy_plan.force_conflicts)
@@ -187,6 +190,7 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     for obj in deploy_plan.disabled_objects:
         ctx.kube.delete(obj)
     cluster, facts, sts_options = deploy_plan.cluster, deploy_plan.facts, ctx.params["statefulset"]
+    member_services_run.apply_addresses(ctx, cluster, facts)
     if (
         sts_options
         and facts.needs_bootstrap
@@ -286,9 +290,11 @@ def _finish_deployment_and_build_result(
         }
         for change in changes
     ]
+    address_actions = member_services_run.list_actions(cluster, facts.addresses)
     return {
         "changed": bool(
             revive_actions
+            or address_actions
             or pruned
             or pvc_record_result.changed
             or annotated_pvcs
@@ -305,6 +311,7 @@ def _finish_deployment_and_build_result(
         "unrecorded": sorted({*pvc_record_result.unrecorded_pvcs, *unannotated_pvcs}),
         "actions": [
             *actions,
+            *address_actions,
             *revive_actions,
             *pruned,
             *pvc_record.build_result_entries_for_updated_record(ctx.name, pvc_record_result),
@@ -317,6 +324,7 @@ def _finish_deployment_and_build_result(
         "warnings": [
             *(warn_if_kubernetes_too_old(_read_kubernetes_version(ctx)) if sts_options else ()),
             *render.list_option_warnings(cluster, params),
+            *facts.addresses.warnings,
             *storage_class.list_parameter_warnings(facts.storage_class if params["storage"] else None),
             *convergence.format_leftover_warnings(ctx.name, deploy_plan.leftover_fields, bool(staged_change)),
             *apply.list_default_credentials_warnings(cluster, params, facts),
@@ -429,6 +437,7 @@ def _check_preconditions_and_dry_run(
         scaling = manual_scaling.detect_manual_scaling(ctx, statefulset, list(facts.pvcs.values()))
         if scaling and (params["statefulset"] or cluster.replicas != scaling.member_count):
             raise scaling.reason.to_error()
+    facts = replace(facts, addresses=member_services_run.plan_addresses(ctx, cluster, facts))
     objects = apply.build_desired_objects(cluster, params, facts)
     require_driver = bool(params["storage"] and params["storage"]["require_driver"])
     refusals = [

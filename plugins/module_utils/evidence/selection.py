@@ -77,6 +77,8 @@ def belongs_to_cluster(kind: str, obj: Object, cluster: ClusterIdentity) -> bool
     if kind == "NetworkPolicy":
         return matches_selector(spec.get("podSelector"), cluster.pod_labels)
     if kind == "Service":
+        if re.fullmatch(rf"{re.escape(cluster.name)}-(headless|member-\d+)", meta["name"]):
+            return True  # with member Services, these have no selector or select a single pod
         return bool(spec.get("selector")) and matches_selector(
             {"matchLabels": spec["selector"]}, cluster.pod_labels
         )

@@ -42,6 +42,13 @@ PVC_GUARD_PERMISSION = Permission("patch", "persistentvolumeclaims")
 ADMIN_SECRET_PERMISSIONS = (Permission("get", "secrets"), Permission("create", "secrets"))
 
 
+# Needed to create the member Services and to point the members' DNS names at them.
+MEMBER_DNS_PERMISSIONS = (
+    *(Permission(verb, kind) for kind in ("services", "endpoints") for verb in ("get", "create", "patch")),
+    Permission("delete", "endpointslices", "discovery.k8s.io"),
+)
+
+
 HISTORY_PERMISSIONS = (Permission("list", "controllerrevisions", "apps"),)
 
 

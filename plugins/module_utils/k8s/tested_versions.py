@@ -9,6 +9,12 @@ import re
 OLDEST_TESTED, NEWEST_TESTED = (1, 29), (1, 37)
 
 
+def parse_kubernetes_version(git_version: str) -> tuple[int, int] | None:
+    """Return the major and minor number of the API server's version; None if it cannot be parsed."""
+    match = re.match(r"v?(\d+)\.(\d+)", git_version)
+    return (int(match[1]), int(match[2])) if match else None
+
+
 def warn_if_kubernetes_too_old(git_version: str) -> list[str]:
     """Return a warning if Kubernetes is older than every version that the collection is tested on.
 
@@ -16,8 +22,8 @@ def warn_if_kubernetes_too_old(git_version: str) -> list[str]:
 
     :param git_version: the version that the API server reports, for example ``v1.28.15-eks-d96d92f``.
     """
-    match = re.match(r"v?(\d+)\.(\d+)", git_version)
-    if not match or (int(match[1]), int(match[2])) >= OLDEST_TESTED:
+    version = parse_kubernetes_version(git_version)
+    if version is None or version >= OLDEST_TESTED:
         return []
     oldest, newest = (f"{major}.{minor}" for major, minor in (OLDEST_TESTED, NEWEST_TESTED))
     warning = (

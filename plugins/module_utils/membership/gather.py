@@ -316,6 +316,7 @@ def _start_election_round(state: StepState, options: GatherLeadersOptions, leade
             seconds_without_writes
             + state.observation.snapshot_behavior.lag_threshold_entries / max(write_rates)
             - content.MEMBER_START_SECONDS
+            - state.observation.snapshot_behavior.dns_cache_seconds
         )
         deadline_seconds = min(deadline_seconds, math.ceil(max_blocked_seconds))
 

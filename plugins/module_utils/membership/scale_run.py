@@ -18,6 +18,7 @@ from ..copies.seed_options import build_volume_copier, parse_discard_messages_op
 from ..copies.snapshot_clone import VolumeCopier
 from ..copies.storage_speed import StorageSpeed
 from ..deploy import admission_checks
+from ..deploy.address_repair import AddressRepair
 from ..deploy.manual_scaling import detect_manual_scaling
 from ..deploy.settings import require_odd_replicas
 from ..errors import Conflict, FieldConflict, end_sentence, raise_first, retry_on_conflict
@@ -64,6 +65,7 @@ class ScaleOperation(StepwiseOperation):
         self.scale_options = ScaleOptions(replicas)
         self.shard_state = ShardState(discard_messages_ordinals=parse_discard_messages_option(ctx))
         self.message_loss = MessageLoss()
+        self._address_repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, replicas, ctx.profile)
 
     def execute(self) -> Object:
         """Run the operation and return the result of ``pc_scale``, which lists the retained volumes."""
@@ -184,6 +186,10 @@ class ScaleOperation(StepwiseOperation):
         self.scale_options = self.scale_options._replace(copy_timings=speed.measure(state))
         return True
 
+    def prepare_writes(self, state: StepState) -> None:
+        """Create the Services that new members need."""
+        self._address_repair.apply(state.statefulset, self.run_context.log)
+
     def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
         """Read the server's ConfigMap, and the PersistentVolumes of the member that is joining or leaving."""
         kube = self.ctx.kube
@@ -199,6 +205,7 @@ class ScaleOperation(StepwiseOperation):
         reasons = [
             *self._check_config_ownership(state),
             *scale.check_preconditions(state, self.scale_options),
+            *(Reason(error.reason, str(error), hint=error.hint) for error in self._address_repair.check()),
         ]
         new_member_count = len(scale.list_ordinals_to_add(state, self.scale_options))
         if new_member_count and state.sts.has_pvc_template and not scale.read_scaling_progress(state):

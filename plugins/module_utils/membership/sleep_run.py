@@ -9,6 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.model import Reason
 from ..context import ModuleContext
+from ..deploy.address_repair import AddressRepair
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
@@ -57,6 +58,13 @@ class WakeOperation(StepwiseOperation):
     def execute(self) -> Object:
         """Wake the cluster and return the result of ``pc_hibernate``."""
         return self.run(self.observe_initial_state(), f"{self.ctx.name} is awake.")
+
+    def prepare_writes(self, state: StepState) -> None:
+        """Repair the members' DNS names, which are missing if another tool has restored the namespace."""
+        ctx = self.ctx
+        if hibernation := sleep.find_active_hibernation(state):
+            repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, len(hibernation.ordinals), ctx.profile)
+            repair.apply(state.statefulset, self.run_context.log)
 
     def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
         """Read the NetworkPolicy, which blocks clients while the members start."""

@@ -8,11 +8,10 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Pod
-from ..cluster.names import POD_INDEX_LABEL, format_pvc_name
+from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, format_pvc_name
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..server.profiles import Profile, find_server_container
 
-POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 REVISION_LABEL = "controller-revision-hash"
 ALL_NODES_TOPOLOGY_KEY = "kubernetes.io/os"  # has the same value on every node that can run a member
 BLOCKER_CONTAINER_NAME = "hold"

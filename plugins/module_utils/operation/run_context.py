@@ -17,7 +17,7 @@ from ..errors import Refused, raise_first
 from ..k8s.client import Kube
 from ..timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC
 from ..wait import Waiter
-from . import disruption_budget
+from . import disruption_budget, service_removal
 from .lease import STALE_LEASE_WAIT_SECONDS, Lease, check_for_unfinished_restore
 from .lease_rules import find_reason_to_abort
 
@@ -46,6 +46,7 @@ class RunContext(contextlib.ExitStack):
         blocks_evictions: bool = False,
         lease_scope: str = "",
         lease_wait_seconds: float = STALE_LEASE_WAIT_SECONDS,
+        stops_members: bool = False,
     ) -> None:
         """Prepare a run. Nothing is read or written yet.
 
@@ -53,12 +54,14 @@ class RunContext(contextlib.ExitStack):
         :param blocks_evictions: set the PodDisruptionBudget to 0 while the Lease is held.
         :param lease_scope: lock this name instead of the cluster's, for work that may overlap an operation.
         :param lease_wait_seconds: how long to wait for another run's Lease that is no longer renewed.
+        :param stops_members: take terminating pods out of their Services. ``blocks_evictions`` implies this.
         """
         super().__init__()
         self.ctx = ctx
         self.operation = operation
         self.log: Log = ctx.progress.log
         self._blocks_evictions = blocks_evictions
+        self._stops_members = stops_members or blocks_evictions
         self._lease_scope = lease_scope or ctx.name
         self._lease_wait_seconds = lease_wait_seconds
         self._lease: Lease | None = None
@@ -109,6 +112,8 @@ class RunContext(contextlib.ExitStack):
                     self.kube, namespace, name, self.log, lambda: self.has_lease
                 )
             )
+        if self._stops_members:
+            self.enter_context(service_removal.remove_terminating_pods_from_services(self.ctx))
 
     def annotate_lease_on_release(self, annotations: t.Mapping[str, str]) -> None:
         """Add annotations to the Lease when it is released. Do nothing if this run has not taken it."""

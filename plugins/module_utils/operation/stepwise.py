@@ -164,6 +164,9 @@ class StepwiseOperation(Operation[StepState]):
         """
         return False
 
+    def prepare_writes(self, state: StepState) -> None:
+        """Create what the steps depend on. The runner calls this method once it has the Lease."""
+
     # Running the operation
 
     def observe_initial_state(self) -> StepState:
@@ -386,6 +389,7 @@ class _StepwiseProcedure(Procedure[StepState]):
 
     def start(self) -> StepwiseOperation:
         """Return the stepwise operation for the loop to run."""
+        self._stepwise_operation.prepare_writes(self._initial_state)
         return self._stepwise_operation
 
     def describe_end(self, loop_result: LoopResult[StepState]) -> Ending:

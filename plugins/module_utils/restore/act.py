@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import names
+from ..deploy.address_repair import AddressRepair
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube
@@ -54,6 +55,7 @@ class RestoreExecutor:
     planned_journal: RestoreJournal  # the journal to write if the restore has not started yet
     api_server_cidrs: tuple[ApiServerSource, ...]
     manifest: Object
+    address_repair: AddressRepair
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 
     def act(self, action: model.Action, state: RestoreState) -> bool:
@@ -269,6 +271,8 @@ class RestoreExecutor:
                 usual_first_ordinal = self.observer.cluster_observer.profile.first_ordinal
                 patch["metadata"]["annotations"][names.FIRST_ORDINAL_ANNOTATION] = str(usual_first_ordinal)
         if action.replicas:
+            statefulset = t.cast(Object, self.observer.raw_objects.statefulset)
+            self.address_repair.apply(statefulset, self.volume_restorer.log)
             patch["metadata"]["annotations"] |= model.build_known_good_pvcs_annotation(
                 state, _get_journal(state)
             )
@@ -295,6 +299,8 @@ class RestoreExecutor:
             for line in describe_security_context_change(saved_object, fitted):
                 self.volume_restorer.log(line)
             saved_object = fitted
+        if saved_object["kind"] == "Service":
+            saved_object = self.address_repair.adapt_saved_service(saved_object, self.volume_restorer.log)
         self.kube.create(
             manifest_objects.prepare_object_to_be_recreated(saved_object, journal, self.api_server_cidrs)
         )

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..backup import manifests
-from ..cluster.names import KEY_PREFIX, find_data_pvc_template
+from ..cluster.names import KEY_PREFIX, POD_NAME_LABEL, find_data_pvc_template
 from ..copies import isolation
 from ..errors import Refused
 from ..k8s.objects import DISABLED_DNS_SETTINGS
@@ -118,7 +118,6 @@ def build_label_patch_for_original_volume(
 
 DRILL_LABEL = f"{KEY_PREFIX}drill"  # on every object of a drill; the value is the tested cluster's namespace
 SCRATCH_NAMESPACE_SUFFIX = "drill"  # ends the name of a namespace that a drill creates
-POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 
 
 @dataclass(frozen=True)

@@ -16,6 +16,7 @@ from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
 from ..deploy import admin_secret, settings
+from ..deploy.address_repair import AddressRepair
 from ..errors import BadInput, Refused, raise_first
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.openshift import fit_statefulset_to_namespace
@@ -145,6 +146,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         manifest = admin_secret.add_missing_secrets_to_backup_manifest(
             ctx.kube, cluster_spec, manifest_with_services, target.statefulset, params["admin_secret"]
         )
+        refusals += AddressRepair(ctx.kube, ctx.namespace, ctx.name, journal.replicas, profile).check()
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
     if statefulset and target.statefulset is None:
         fitted = fit_statefulset_to_namespace(ctx.kube, statefulset, ctx.namespace)

@@ -14,6 +14,7 @@ from ..backup.store import BackupStore
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
+from ..deploy.address_repair import AddressRepair
 from ..errors import Conflict, PcError, Refused, end_sentence
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import LoopResult
@@ -182,7 +183,10 @@ def _build_restore_operation(run: RunContext, plan: RestorePlan) -> RestoreOpera
         can_isolate_clients=api_server_cidrs is not None or bool(journal.policy),
         **read_timing_options(params),
     )
-    executor = RestoreExecutor(kube, observer, volume_restorer, journal, api_server_cidrs or (), manifest)
+    repair = AddressRepair(kube, ctx.namespace, ctx.name, journal.replicas, observer.cluster_observer.profile)
+    executor = RestoreExecutor(
+        kube, observer, volume_restorer, journal, api_server_cidrs or (), manifest, repair
+    )
     return RestoreOperation(
         observer, executor, options, rollback_on_failure=params["on_failure"] == "rollback"
     )

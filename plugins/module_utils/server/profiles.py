@@ -29,6 +29,8 @@ class RaftSnapshotBehavior(t.NamedTuple):
 
     completeness: str = SNAPSHOT_COMPLETE
     lag_threshold_entries: int = 0
+    # Set in an observation: how long a member keeps falling behind after its start, if its address changes.
+    dns_cache_seconds: int = 0
 
 
 DEFAULT_SNAPSHOT_BEHAVIOR = RaftSnapshotBehavior()

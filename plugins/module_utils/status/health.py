@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ..cluster import evaluation, report, shard_loss
 from ..cluster.custom_checks import CustomChecks
-from ..cluster.findings import tolerate_missing_volume_stats
+from ..cluster.findings import list_client_stall_warnings, tolerate_missing_volume_stats
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.observe import COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF, Observer
 from ..cluster.policy_reader import check_network_policy
@@ -158,6 +158,7 @@ def _explain_and_report(
         config = read_pod_template_config(ctx.kube, observer.profile, statefulset)
         broker = read_broker_connection_info(ctx.kube, observer.profile, statefulset["metadata"], config)
         warnings += node_address.list_unsafe_restart_warnings(observer.profile, config, bool(single_copies))
+        warnings += list_client_stall_warnings(observation, observer.profile)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
     notes = [broker["summary"]] if broker else []
     details = {

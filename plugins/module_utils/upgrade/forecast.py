@@ -134,7 +134,7 @@ def build_rollout_plan(
     The plan lists the members in restart order. It also has the expected disruption for each possible order,
     and notes for the user.
 
-    :param client_impact_warning: a note on how a restart affects clients, from the server profile.
+    :param client_impact_warning: a note on how a restart stalls clients; empty if it does not.
     :param restart_ordinals: the members to restart. None means all members.
     """
     leader_by_group = _get_leader_ordinals(observation, health)

@@ -19,6 +19,7 @@ from ..operation.downtime_estimates import RestartCosts
 from ..operation.model import MAX_COUNTED_GAP_SECONDS, Stability
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import RunContext
+from ..operation.service_removal import forecast_client_stall
 from ..progress import Progress
 from . import checks, forecast, restart, stage
 from .decide import UpgradeOptions
@@ -240,7 +241,13 @@ def _build_plan(
     image = observation.sts.image if observation.sts else ""
     ordinals = restart_plan.list_pending_ordinals(observation)
     return forecast.build_rollout_plan(
-        observation, initial.health, image, "leader_last", costs, ctx.profile.client_impact_warning, ordinals
+        observation,
+        initial.health,
+        image,
+        "leader_last",
+        costs,
+        forecast_client_stall(ctx, observation),
+        ordinals,
     )
 
 

@@ -21,6 +21,7 @@ from ..operation.downtime_estimates import RestartCosts
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import run_with_lease
+from ..operation.service_removal import forecast_client_stall
 from ..progress import Progress
 from . import checks, member_settings, repair, resize_run, stage
 from . import template as upgrade_template
@@ -126,7 +127,7 @@ def _build_plan(
     ctx: ModuleContext, observation: Observation, health: Health, image: str, costs: RestartCosts
 ) -> dict[str, t.Any]:
     """Return the plan of the update. If members have crashed, the plan starts with their repair."""
-    warning = ctx.profile.client_impact_warning
+    warning = forecast_client_stall(ctx, observation)
     if not checks.must_repair_first(observation, health):
         return build_rollout_plan(observation, health, image, ctx.params["order"], costs, warning)
     # The order leader_last uses the strategy OnDelete, which lets any member get the new template first.

@@ -60,8 +60,13 @@ argument_specs:
       statefulset_pre_stop:
         description: >-
           The container's preStop lifecycle handler. C({}) means no handler. By default, the profile C(v0_1) sends SIGINT because that server ignores
-          SIGTERM, and the others have no handler.
+          SIGTERM. With member Services, the handler sleeps for 2 seconds. Otherwise there is none.
         type: dict
+      statefulset_member_services:
+        description: >-
+          Give each member of the profile C(v0_4) a Service with a fixed address, so that a restart does not stall MQTT clients. By default, a new
+          cluster gets these Services, and an existing cluster stays as it is. A change restarts the members one at a time.
+        type: bool
       statefulset_spread:
         description: >-
           What the scheduler does if the members cannot be spread over nodes. Use V(ScheduleAnyway) or V(DoNotSchedule). V(auto) decides from the nodes at the

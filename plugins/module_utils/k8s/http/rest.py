@@ -37,6 +37,7 @@ API_RESOURCE_BY_KIND: dict[str, tuple[str, str, bool]] = {
     "CSIDriver": ("apis/storage.k8s.io/v1", "csidrivers", False),
     "DaemonSet": ("apis/apps/v1", "daemonsets", False),  # always listed across all namespaces
     "Deployment": ("apis/apps/v1", "deployments", True),
+    "Endpoints": ("api/v1", "endpoints", True),
     "EndpointSlice": ("apis/discovery.k8s.io/v1", "endpointslices", True),
     "Event": ("api/v1", "events", True),
     "Job": ("apis/batch/v1", "jobs", True),

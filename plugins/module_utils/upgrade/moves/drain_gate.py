@@ -73,7 +73,8 @@ def wait_until_write_rate_allows_drain(
 def _needs_more_samples(stability: Stability, observation: Observation, options: UpgradeOptions) -> bool:
     """Return whether the write rate is so near its limit that a short lull may have hidden a higher rate."""
     samples = stability.write_rate.entries_per_second
-    missed_entries = max(samples) * options.node_changes.costs.limits.max_seconds
+    seconds = options.node_changes.costs.limits.max_seconds + observation.snapshot_behavior.dns_cache_seconds
+    missed_entries = max(samples) * seconds
     is_near_limit = (
         missed_entries >= NEAR_LIMIT_FRACTION * observation.snapshot_behavior.lag_threshold_entries
     )

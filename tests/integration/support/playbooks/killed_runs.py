@@ -40,6 +40,12 @@ from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object,
 ROOT = pathlib.Path(__file__).parents[4]
 QUIET_OPTIONS: Object = {"receipt_dest": "", "progress_file": "/dev/stderr"}  # a failure shows stderr
 WRITE_VERBS = ("apply", "create", "patch", "delete")
+# Module -> the kinds after whose writes it is killed. The other modules are killed after each action.
+KILL_KINDS = {
+    "pc_apply": ("Service", "Endpoints", "EndpointSlice"),
+    "pc_partition_step": ("Pod",),
+    "pc_restart": ("Pod",),
+}
 
 
 def run_replace_until_killed(
@@ -80,7 +86,7 @@ def run_until_killed(cluster: Cluster, module: str, kill_points: t.Iterable[str]
 
 
 @contextlib.contextmanager
-def kill_after_new_write(kill_points: t.Container[str]) -> t.Iterator[None]:
+def kill_after_new_write(kill_points: t.Container[str], kinds: t.Container[str] = ()) -> t.Iterator[None]:
     """Kill this process with SIGKILL once the API server accepts a write that is not in ``kill_points``."""
     original_act, original_step, original_request = (
         VolumeReplacement.act,
@@ -117,6 +123,8 @@ def kill_after_new_write(kill_points: t.Container[str]) -> t.Iterator[None]:
         verb, kind = description.split()[:2]
         body = rest[0] if rest and rest[0] else {}
         is_dry_run = "dryRun=" in path or "dryRun" in body
+        if kind in kinds and verb in WRITE_VERBS and not is_dry_run:
+            kill_if_new(description)
         if current_action[0] and verb in WRITE_VERBS and kind != "Lease" and not is_dry_run:
             fields = " ".join(body.get("spec", ())) if verb == "patch" else ""
             if kind == "Pod":  # a member's pod, the pod that blocks it, or a pod that opens a copy
@@ -148,7 +156,7 @@ def main(name: str, params_json: str, *kill_points: str) -> None:
     with mock.patch.object(module, "run") as run_mock:
         module.main()
     work = run_mock.call_args.args[0]
-    with kill_after_new_write(kill_points):
+    with kill_after_new_write(kill_points, KILL_KINDS.get(name, ())):
         try:
             work(ctx)
         except PcError as exc:
