@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Every target creates what it needs: the Python environment, the testbed's binaries and the test cluster.
+# Every target creates what it needs: Debian packages, the Python environment, the testbed's binaries and the test cluster.
 
 PYTHON ?= python3
 INSIDE := $(PYTHON) -m tools.environment run

@@ -1,13 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Install or unpack the Debian packages that the testbed needs."""
+"""Install or unpack Debian packages. No other file runs apt-get."""
 
 import contextlib
 import fcntl
+import os
 import shutil
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from testbed import paths
@@ -21,6 +22,13 @@ UNPACKED_PROGRAMS = {
     "prometheus-alertmanager": "prometheus-alertmanager",
     "prometheus-pushgateway": "prometheus-pushgateway",
 }
+# apt-get fails while another apt-get is running, and stages and tests run in parallel.
+_APT_LOCK = "apt"
+# The timeout is for an installation outside this project, such as a new machine's automatic updates.
+_INSTALL_COMMAND = (
+    *("env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install"),
+    *("-qq", "--no-install-recommends", "-oDPkg::Lock::Timeout=600"),
+)
 
 
 def parse_package_list(text: str) -> dict[str, str]:
@@ -32,27 +40,33 @@ def parse_package_list(text: str) -> dict[str, str]:
     return {row[0]: row[1] for row in rows if row}
 
 
-def install_missing() -> None:
-    """Install the packages whose commands are missing."""
-    required = parse_package_list((paths.TESTBED_DIR / "debian-packages.txt").read_text())
-    missing = sorted(package for package, program in required.items() if shutil.which(program) is None)
-    if not missing:
-        return
-    if shutil.which("apt-get") is None:
-        raise CommandError(f"apt-get is not available. Install these packages manually: {' '.join(missing)}")
-    log_progress(f"installing Debian packages: {' '.join(missing)}")
+def install_missing(*packages: str) -> None:
+    """Install those packages of debian-packages.txt whose commands are missing.
+
+    :param packages: the packages to check; without any, all are checked.
+    """
+    commands = parse_package_list((paths.TESTBED_DIR / "debian-packages.txt").read_text())
+    with lock_cache(_APT_LOCK):  # a command can exist before another process has finished installing it
+        missing = [package for package in packages or commands if shutil.which(commands[package]) is None]
+        if missing:
+            _run_apt_install(missing)
+
+
+def install(packages: Sequence[str]) -> None:
+    """Install the packages, which need not be in debian-packages.txt."""
+    with lock_cache(_APT_LOCK):
+        _run_apt_install(packages)
+
+
+def _run_apt_install(packages: Sequence[str]) -> None:
+    names = " ".join(packages)
+    if os.geteuid() != 0 or shutil.which("apt-get") is None:
+        raise CommandError(
+            f"Cannot install packages without root and apt-get. Install these yourself: {names}"
+        )
+    log_progress(f"installing Debian packages: {names}")
     run_command(["apt-get", "update", "-qq"])
-    run_command(
-        [
-            "env",
-            "DEBIAN_FRONTEND=noninteractive",
-            "apt-get",
-            "install",
-            "-qq",
-            "--no-install-recommends",
-            *missing,
-        ]
-    )
+    run_command([*_INSTALL_COMMAND, *packages])
 
 
 @contextlib.contextmanager
@@ -67,8 +81,10 @@ def lock_cache(name: str) -> Iterator[None]:
 def ensure_unpacked(package: str) -> Path:
     """Return the cache folder with the files of a Debian package. Download the package if necessary."""
     root = paths.CACHE_DIR / "debian" / package
-    with lock_cache("debian"):
-        if root.exists():
+    if root.exists():
+        return root
+    with lock_cache(_APT_LOCK):
+        if root.exists():  # another process unpacked the package in the meantime
             return root
         if shutil.which("apt-get") is None:
             raise CommandError(f"Cannot download the Debian package {package}: apt-get is not available.")

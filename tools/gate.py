@@ -23,7 +23,7 @@ Lane = tuple[Stage, ...]
 
 # The lanes of a phase run at the same time. A phase starts only if the one before has passed.
 PHASES: tuple[tuple[Lane, ...], ...] = (
-    ((Stage("env"),),),  # alone, because it may install Debian packages
+    ((Stage("env"),),),  # alone, because it may install Python
     ((Stage("unit"), Stage("testbed-checks")), (Stage("lint"),)),
     ((Stage("up"),),),
     ((Stage("integration", "integration CORE=1"),),),

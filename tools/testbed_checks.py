@@ -12,8 +12,9 @@ import shutil
 import subprocess
 import sys
 
-from testbed import paths
+from testbed import packages, paths
 from testbed.artifacts import compute_content_key
+from testbed.progress import CommandError
 from tools.environment import ROOT, list_checkout_files
 from tools.progress import ToolError, log_progress
 
@@ -49,6 +50,7 @@ def main() -> None:
     ):
         log_progress("the Go and Rust sources and toolchains are unchanged since these checks passed")
         return
+    packages.install_missing()  # the tests format and mount volumes, and send signals with `kill`
     environment = os.environ | {"CARGO_TARGET_DIR": str(paths.CACHE_DIR / "cargo-target")}
     for name, command, folder in CHECKS:
         log_progress(name)
@@ -84,5 +86,5 @@ def hash_inputs() -> str:
 if __name__ == "__main__":
     try:
         main()
-    except ToolError as problem:
+    except (CommandError, ToolError) as problem:
         sys.exit(f"testbed-checks: {problem}")

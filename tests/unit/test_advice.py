@@ -24,6 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
+from testbed import packages
 from tools import reason_page, reference
 from tools.role_options import ROLES, list_module_calls, load_yaml, read_module_options, read_role_options
 
@@ -247,6 +248,7 @@ def test_the_suggested_command_removes_windows_line_endings(tmp_path: pathlib.Pa
 
 @pytest.mark.parametrize("code", ["jwt_secret_weak", "admin_published"])
 def test_the_suggested_command_generates_an_accepted_secret(code: str) -> None:
+    packages.install_missing("openssl")
     value = base64.b64encode(run_shell(find_command(code, "openssl")).encode()).decode()
     login = admin_credentials.parse_credentials(
         {"metadata": {"name": "admin"}, "data": dict.fromkeys(admin_credentials.SECRET_KEYS, value)}
