@@ -10,7 +10,7 @@ import shutil
 import socket
 from pathlib import Path
 
-from testbed import cgroups, network, paths
+from testbed import cgroups, network, packages, paths
 from testbed.processes import kill_all, run_command
 from testbed.progress import CommandError
 
@@ -34,6 +34,7 @@ def _unescape_mount_point(point: str) -> str:
 
 def tear_down() -> None:
     """Remove the testbed's processes, mounts, loop devices, network, cgroups and files."""
+    packages.install_missing("iproute2", "mount", "nftables")
     kill_all()
     _unfreeze_volumes()
     unmount_below(paths.STATE_DIR)
