@@ -67,6 +67,8 @@ def read_interface(root: pathlib.Path) -> Interface:
         ],
         "reason codes": _list_reason_codes(root),
         "labels and annotations": list(list_metadata_keys(root)),
+        "metrics": _list_metrics(root),
+        "alerts": _list_alerts(root),
         "rights": list(_list_permissions(root)),
     }
     interface: Interface = {section: {name: {} for name in names} for section, names in sections.items()}
@@ -183,6 +185,29 @@ def _list_reason_codes(root: pathlib.Path) -> list[str]:
     return [code for code in re.findall(r"(?m)^``([a-z0-9_]+)``$", page) if code in literals]
 
 
+def _list_metrics(root: pathlib.Path) -> list[str]:
+    """Return the names of the metrics of ``status``; empty for a release without metrics."""
+    path = root / "plugins/module_utils/status/metrics.py"
+    if not path.exists():
+        return []
+    (descriptions,) = (
+        node.value
+        for node in ast.parse(path.read_text()).body
+        if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "DESCRIPTIONS"
+    )
+    prefix = read_constants(path)["PREFIX"]
+    return [prefix + name for name in ast.literal_eval(descriptions)]
+
+
+def _list_alerts(root: pathlib.Path) -> list[str]:
+    """Return the names of the Prometheus alerts; empty for a release without alerts."""
+    path = root / "plugins/module_utils/monitoring/rules.py"
+    if not path.exists():
+        return []
+    prefix = read_constants(path)["ALERT_PREFIX"]
+    return [prefix + name for name in re.findall(r'\bAlert\(\s*"(\w+)"', path.read_text())]
+
+
 def list_metadata_keys(root: pathlib.Path) -> Iterator[str]:
     """Yield the labels, annotations and finalizers that have the collection's prefix."""
     for path in root.glob("plugins/module_utils/**/*.py"):
@@ -212,6 +237,8 @@ def format_interface(interface: Interface) -> str:
     """Return JSON with one name on each line, so that two releases can be compared with diff."""
     sections = []
     for section, names in sorted(interface.items()):
+        if not names:
+            continue
         lines = ",\n".join(f"  {json.dumps(name)}: {json.dumps(names[name])}" for name in sorted(names))
         sections.append(f" {json.dumps(section)}: {{\n{lines}\n }}")
     return "{\n" + ",\n".join(sections) + "\n}\n"

@@ -10,6 +10,7 @@ import pathlib
 import pytest
 import yaml
 
+from tests.integration.support.playbooks.releases import VERSION_BY_COMMIT
 from tools.environment import ROOT
 from tools.interface import RELEASES, read_interface
 
@@ -29,10 +30,12 @@ def current():
     return read_interface(ROOT)
 
 
-def test_the_first_two_releases_have_a_complete_snapshot(current):
-    for release in ("a44cf7e2", "eb03803c"):
-        assert SNAPSHOTS[release].keys() == current.keys()
-        assert all(SNAPSHOTS[release].values())
+@pytest.mark.parametrize("release", VERSION_BY_COMMIT)
+def test_every_release_has_a_complete_snapshot(release, current):
+    added_later = {"alerts", "metrics"} if VERSION_BY_COMMIT[release] == "0.1.0" else set()
+    assert SNAPSHOTS[release].keys() == current.keys() - added_later
+    assert all(SNAPSHOTS[release].values())
+    assert SNAPSHOTS.keys() == VERSION_BY_COMMIT.keys()
 
 
 @pytest.mark.parametrize("release, section", NAME_SECTIONS)

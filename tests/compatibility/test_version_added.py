@@ -1,43 +1,51 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plugin or an option has a ``version_added`` after 0.1.0 exactly if version 0.1.0 did not have it."""
+"""The ``version_added`` of a plugin, role or option is the version of the first release that has it."""
 
 from __future__ import annotations
 
 import json
 
 import yaml
+from ansible.module_utils.compat.version import LooseVersion
 
+from tests.integration.support.playbooks.releases import NEXT_VERSION, VERSION_BY_COMMIT
 from tools.environment import ROOT
 from tools.interface import RELEASES, read_constants, read_plugins
 
 FIRST_VERSION = "0.1.0"
-FIRST = json.loads((RELEASES / "eb03803c/interface.json").read_text())  # the last commit of that version
+INTERFACES = [
+    (version, json.loads((RELEASES / commit / "interface.json").read_text()))
+    for commit, version in VERSION_BY_COMMIT.items()
+]
 
 
-def is_marked_as_new(documentation):
-    return documentation.get("version_added", FIRST_VERSION) != FIRST_VERSION
+def find_first_version(section, name):
+    return next((version for version, names in INTERFACES if name in names[section]), NEXT_VERSION)
 
 
-def find_wrong_options(section, owner, options):
-    return [
-        f"{owner}: {name}"
-        for name, option in options.items()
-        if is_marked_as_new(option) == (f"{owner}: {name}" in FIRST[section])
-    ]
+def list_corrections(kind, owner, documentation, options):
+    """Yield a line for each wrong ``version_added``. An option is never older than its plugin or role."""
+    owner_version = find_first_version(f"{kind}s", owner)
+    if documentation.get("version_added", FIRST_VERSION) != owner_version:
+        yield f"{owner} needs version_added {owner_version}"
+    for name, option in options.items():
+        expected = find_first_version(f"{kind} options", f"{owner}: {name}")
+        if max(option.get("version_added", owner_version), owner_version, key=LooseVersion) != expected:
+            yield f"{owner}: {name} needs version_added {expected}"
 
 
 def test_plugins_and_their_options():
+    corrections: list[str] = []
     for plugin, (options, _keys) in read_plugins(ROOT):
         documentation = yaml.safe_load(read_constants(ROOT / f"plugins/{plugin}.py")["DOCUMENTATION"])
-        assert is_marked_as_new(documentation) == (plugin not in FIRST["plugins"]), plugin
-        if plugin in FIRST["plugins"]:
-            assert find_wrong_options("plugin options", plugin, options) == []
+        corrections += list_corrections("plugin", plugin, documentation, options)
+    assert not corrections, "\n".join(corrections)
 
 
 def test_roles_and_their_options():
+    corrections: list[str] = []
     for path in ROOT.glob("roles/*/meta/argument_specs.yml"):
-        role, main = path.parents[1].name, yaml.safe_load(path.read_text())["argument_specs"]["main"]
-        assert is_marked_as_new(main) == (role not in FIRST["roles"]), role
-        if role in FIRST["roles"]:
-            assert find_wrong_options("role options", role, main["options"]) == []
+        main = yaml.safe_load(path.read_text())["argument_specs"]["main"]
+        corrections += list_corrections("role", path.parents[1].name, main, main["options"])
+    assert not corrections, "\n".join(corrections)

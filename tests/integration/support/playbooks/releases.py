@@ -8,7 +8,10 @@ import pathlib
 import subprocess
 
 ROOT = pathlib.Path(__file__).parents[4]
-SINGLE_VOLUME_BACKUP_COMMIT = "eb03803c"
+FIRST, SECOND, THIRD = "a44cf7e2", "eb03803c", "92c95649"
+VERSION_BY_COMMIT = {FIRST: "0.1.0", SECOND: "0.1.0", THIRD: "0.2.0"}  # oldest first
+NEXT_VERSION = "0.3.0"
+SINGLE_VOLUME_BACKUP_COMMIT = SECOND
 
 
 def install_release(commit: str, folder: pathlib.Path) -> dict[str, str]:
