@@ -788,6 +788,10 @@ RULES: t.Mapping[str, Rule] = {
         "Find out why the member's volume has so many files. A backup manifest can list about 4,000 files"
         " for a snapshot backup, and about 6,000 for a repository backup."
     ),
+    "earlier_backups_kept": Rule(
+        "If the cluster is missing data, restore an earlier backup. When you no longer need the earlier"
+        " backups, delete them as docs/docsite/rst/backup.rst describes."
+    ),
     "retention_failed": Rule(
         "Fix the error that the message reports. The next backup tries again to remove the old backups. If"
         " the repository is append-only, unset ``pc_keep_last``, ``pc_keep_daily`` and ``pc_keep_weekly``."
