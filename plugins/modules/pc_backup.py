@@ -85,6 +85,7 @@ options:
         keeps all backups, unless O(keep_daily) or O(keep_weekly) is set.
       - The newest verified backup and the newest complete backup are never removed. Nothing is removed after
         a failed backup.
+      - Backups from before the cluster was recreated or restored are neither counted nor removed.
     type: int
     default: 0
   keep_daily:

@@ -17,6 +17,8 @@ from . import manifests
 from .key_files import LegacyKey
 from .manifests import SigningKeys, StoredBackup
 
+MAX_NAMED_BACKUPS = 10  # in one message
+
 
 class RetentionCandidate(t.NamedTuple):
     """The facts about one backup that the retention policy needs."""
@@ -82,6 +84,25 @@ def _select_newest_per_period(
     return set(newest_ids[:period_count])
 
 
+def format_backup_ids(backup_ids: t.Sequence[str]) -> str:
+    """Return ``backup A`` or ``backups A, B``. Of a long list, only the first IDs are named."""
+    text = f"backup{'s' if len(backup_ids) > 1 else ''} {', '.join(backup_ids[:MAX_NAMED_BACKUPS])}"
+    unnamed_count = len(backup_ids) - MAX_NAMED_BACKUPS
+    return f"{text} and {unnamed_count} more" if unnamed_count > 0 else text
+
+
+def warn_about_other_lineages(backup_ids: t.Sequence[str]) -> list[Reason]:
+    """Return the warning that retention leaves these backups alone; an empty list if there are none."""
+    if not backup_ids:
+        return []
+    text = (
+        f"The retention rules were not applied to {format_backup_ids(backup_ids)}. The cluster has other PVCs"
+        " or a shorter raft log now, so it was probably recreated or restored. The new backup may not"
+        " contain the earlier data."
+    )
+    return [Reason("earlier_backups_kept", text)]
+
+
 def parse_timestamp(text: str) -> datetime:
     """Parse an RFC 3339 timestamp and return it in UTC."""
     return datetime.fromisoformat(text.replace("Z", "+00:00")).astimezone(UTC)
@@ -103,6 +124,15 @@ def find_problem_code(backup: StoredBackup, signing_keys: SigningKeys | None) ->
     if not problem_code and backup.manifest["level"] < MIN_VERIFIED_LEVEL:
         return "backup_unverified"
     return problem_code
+
+
+def is_finished_and_signed(backup: StoredBackup, signing_keys: SigningKeys | None) -> bool:
+    """Return whether the backup's manifest can be trusted. The backup's data may be unverified or lost."""
+    return (
+        backup.is_finished
+        and not backup.problem_code
+        and not manifests.find_signature_problem(backup.manifest, backup.signature, signing_keys)
+    )
 
 
 def build_backup_row(backup: StoredBackup, signing_keys: SigningKeys | None, now: float) -> Object:
@@ -244,17 +274,13 @@ def merge_backup_lists(
     For a backup in both lists, the entry from ``preferred`` is used, unless only the entry from ``fallback``
     is finished and validly signed. Editing the manifest in one location therefore cannot hide a backup.
     """
-
-    def is_signed(backup: StoredBackup) -> bool:
-        return (
-            backup.is_finished
-            and not backup.problem_code
-            and not manifests.find_signature_problem(backup.manifest, backup.signature, signing_keys)
-        )
-
     by_id: dict[str, StoredBackup] = {}
     for backup in (*fallback, *preferred):
         existing = by_id.get(backup.id)
-        if existing is None or is_signed(backup) or not is_signed(existing):
+        if (
+            existing is None
+            or is_finished_and_signed(backup, signing_keys)
+            or not is_finished_and_signed(existing, signing_keys)
+        ):
             by_id[backup.id] = backup
     return [by_id[backup_id] for backup_id in sorted(by_id, reverse=True)]

@@ -15,7 +15,7 @@ from ..copies import jobs, mover_output
 from ..copies.job_runner import JobRunner
 from ..errors import Refused, TimedOut, end_sentence
 from ..reasons import get_rule
-from .catalog import parse_timestamp
+from .catalog import format_backup_ids, parse_timestamp
 from .manifests import BackupRef
 from .restic_tags import DATA_TAG, MANIFEST_TAG, build_cluster_tag, find_backup_id, has_tag
 
@@ -25,7 +25,6 @@ Snapshot = t.Mapping[str, t.Any]
 MIN_ORPHAN_AGE_HOURS = 24
 # restic would retry a denied deletion for 15 minutes, unless it recognizes the error as permanent.
 FORGET_TIMEOUT_SECONDS = 60.0
-MAX_NAMED_BACKUPS = 3
 LOCK_NOT_DELETED_TEXT = "error while unlocking"
 APPEND_ONLY_ADVICE = (
     "If the repository is append-only or has an object lock, unset pc_keep_last, pc_keep_daily and"
@@ -150,10 +149,8 @@ def _run_deleting_task(
 
 
 def _describe_backups_left(backup_ids: t.Sequence[str], cause: str) -> str:
-    named = ", ".join(backup_ids[:MAX_NAMED_BACKUPS])
-    if len(backup_ids) > MAX_NAMED_BACKUPS:
-        named += f" and {len(backup_ids) - MAX_NAMED_BACKUPS} more"
-    return f"The repository still has snapshots of backup {named}: {cause or 'restic reported no error'}"
+    named = format_backup_ids(backup_ids)
+    return f"The repository still has snapshots of {named}: {cause or 'restic reported no error'}"
 
 
 def select_snapshots_to_forget(

@@ -24,13 +24,13 @@ from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient
 from ..server.shard_calls import read_shards
 from ..server.shards import has_message_storage
-from . import catalog, coverage, gaps, manifests, plan
+from . import catalog, coverage, gaps, lineage, manifests, plan
 from .all_volumes import build_all_volumes_manifest
 from .capture import capture_volumes, verify_volumes
 from .catalog import RetentionPolicy
 from .cold import ColdBackupScaler
 from .gaps import format_member_list
-from .manifests import SigningKeys
+from .manifests import SigningKeys, StoredBackup
 from .methods import METHODS
 from .plan import BackupOptions
 from .source_member import MissingRecordChecker, RaftMonitor
@@ -76,11 +76,17 @@ def parse_options(params: Options) -> BackupOptions:
     )
 
 
-def create_backup(backup_run: BackupRun, signing_key: bytes, previous_manifest: Object | None) -> Object:
+def create_backup(
+    backup_run: BackupRun, signing_keys: SigningKeys, existing: t.Sequence[StoredBackup]
+) -> Object:
     """Copy and verify the volumes, then sign, store and return the manifest.
 
-    :param previous_manifest: the manifest of the newest verified backup; None if there is none.
+    :param existing: the cluster's earlier backups, newest first.
     """
+    signed = [backup for backup in existing if catalog.is_finished_and_signed(backup, signing_keys)]
+    previous_manifest = next(
+        (backup.manifest for backup in signed if not catalog.find_problem_code(backup, signing_keys)), None
+    )
     store = backup_run.store
     method = backup_run.method
     statefulset = require_statefulset(backup_run.kube, store.namespace, store.name)
@@ -110,8 +116,9 @@ def create_backup(backup_run: BackupRun, signing_key: bytes, previous_manifest: 
     )
     if has_message_storage(backup_run.raft_monitor.observer.profile):
         manifest = build_all_volumes_manifest(captured, manifest)
+    manifest["lineage"] = lineage.build_lineage(manifest, signed[0].manifest if signed else None)
     backup_run.name_suffix = ""
-    signature = manifests.sign_manifest(manifest, signing_key)
+    signature = manifests.sign_manifest(manifest, signing_keys[0])
     backup_run.waiter.check()
     if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
         backup_run.waiter.retry(lambda: store.write_manifest(manifest, signature, finished=False))
@@ -233,12 +240,9 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
         backup_run.signing_keys = backup_run.store.create_signing_key()
         backup_run.warnings += catalog.warn_about_lost_signing_key(existing)
     signing_keys = backup_run.signing_keys
-    valid_backups = [backup for backup in existing if not catalog.find_problem_code(backup, signing_keys)]
     backup_run.warnings += catalog.warn_about_legacy_signatures(existing, signing_keys)
     try:
-        manifest = create_backup(
-            backup_run, signing_keys[0], valid_backups[0].manifest if valid_backups else None
-        )
+        manifest = create_backup(backup_run, signing_keys, existing)
     except PcError as exc:
         exc.partial_result["changed"] = True
         raise
@@ -261,6 +265,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
         "summary": (
             f"Created backup {manifest['id']} of {format_member_list(copied_ordinals)} with verification"
             f" level {manifest['level']} ({manifests.VERIFICATION_LEVELS[manifest['level']]})."
+            + (f" Deleted the expired {catalog.format_backup_ids(removed)}." if removed else "")
         ),
         **{key: manifest[key] for key in ("id", "level", "fence")},
         "members": sorted(copied_ordinals),

@@ -380,6 +380,7 @@ def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: 
         "name": name,
         "profile": backup_run.raft_monitor.observer.profile.name,
         "set_uid": statefulset["metadata"]["uid"],
+        "pvc_uids": [member.pvc.uid for member in observation.members if member.pvc],
         "revision": sts.update_revision if sts else "",
         "image": sts.image if sts else "",
         "image_id": get_container_status(pod or {}, container_name).get("imageID", ""),

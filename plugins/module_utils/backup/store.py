@@ -16,7 +16,7 @@ from ..cluster.model import Reason
 from ..copies.job_runner import JobRunner
 from ..errors import BadInput, Conflict, PcError, Refused, end_sentence
 from ..k8s.client import Kube
-from . import catalog, key_files, manifests, methods
+from . import catalog, key_files, lineage, manifests, methods
 from .catalog import RetentionCandidate, RetentionPolicy
 from .manifests import (
     BACKUP_LABEL,
@@ -280,50 +280,55 @@ class BackupStore:
     ) -> tuple[list[str], list[Reason]]:
         """Delete expired backups, and return the deleted IDs and any warnings.
 
-        Call this only after a successful backup. Only backups with the same method and repository as
-        ``latest_manifest`` are considered. A backup without a valid signature is ignored: it is not deleted,
-        and it does not count towards the backups to keep. A failed deletion is returned as a warning, and the
-        next backup run tries again.
+        Call this only after a successful backup. Only backups with the same method, repository and lineage
+        as ``latest_manifest`` are considered. A backup without a valid signature is ignored: it is not
+        deleted, and it does not count towards the backups to keep. A failed deletion is returned as a
+        warning, and the next backup run tries again.
         """
         if not policy.is_enabled:
             return [], []
         ref = BackupRef(self.namespace, self.name, latest_manifest["id"])
         deleted_ids = []
+        warnings: list[Reason] = []
 
         try:
-            expired = self._list_expired_manifests(policy, signing_keys, latest_manifest)
+            expired, warnings = self._plan_retention(policy, signing_keys, latest_manifest)
             method, _location = methods.find_storage_method_and_location(latest_manifest)
             for manifest in method.delete_backups(runner, ref, latest_manifest["created"], expired):
                 self._delete_manifest(manifest["id"])
                 deleted_ids.append(manifest["id"])
                 log(f"deleted backup {manifest['id']}, which expired under the retention policy")
         except PcError as exc:
-            return deleted_ids, [
-                Reason("retention_failed", f"Could not delete all expired backups: {end_sentence(str(exc))}")
-            ]
-        return deleted_ids, []
+            text = f"Could not delete all expired backups: {end_sentence(str(exc))}"
+            warnings.append(Reason("retention_failed", text))
+        return deleted_ids, warnings
 
-    def _list_expired_manifests(
+    def _plan_retention(
         self, policy: RetentionPolicy, signing_keys: SigningKeys, latest_manifest: Object
-    ) -> list[Object]:
-        """Return the manifests of the backups that the retention policy allows deleting."""
+    ) -> tuple[list[Object], list[Reason]]:
+        """Return the manifests of the expired backups, and any warning about backups of other lineages."""
+        location = _read_method_and_repository(latest_manifest)
         manifest_by_id = {}
         candidates = []
+        other_lineage_ids = []
         for backup in self.list_backups(signing_keys):
-            problem_code = catalog.find_problem_code(backup, signing_keys)
-            if problem_code in ("", "backup_unverified") and _read_method_and_repository(
-                backup.manifest
-            ) == _read_method_and_repository(latest_manifest):
-                manifest_by_id[backup.id] = backup.manifest
-                is_verified = not problem_code and not backup.is_data_lost
-                is_complete = manifests.restores_every_member(backup.manifest)
-                candidates.append(
-                    RetentionCandidate(backup.id, backup.manifest["created"], is_verified, is_complete)
-                )
+            if not catalog.is_finished_and_signed(backup, signing_keys):
+                continue
+            if _read_method_and_repository(backup.manifest) != location:
+                continue
+            if not lineage.is_same_lineage(latest_manifest, backup.manifest):
+                other_lineage_ids.append(backup.id)
+                continue
+            manifest_by_id[backup.id] = backup.manifest
+            is_verified = not catalog.find_problem_code(backup, signing_keys) and not backup.is_data_lost
+            is_complete = manifests.restores_every_member(backup.manifest)
+            candidates.append(
+                RetentionCandidate(backup.id, backup.manifest["created"], is_verified, is_complete)
+            )
 
-        return [
-            manifest_by_id[backup_id] for backup_id in catalog.select_expired_backup_ids(candidates, policy)
-        ]
+        expired_ids = catalog.select_expired_backup_ids(candidates, policy)
+        expired = [manifest_by_id[backup_id] for backup_id in expired_ids]
+        return expired, catalog.warn_about_other_lineages(other_lineage_ids)
 
     def _delete_manifest(self, backup_id: str) -> None:
         """Delete the backup's manifest ConfigMap, if it exists."""

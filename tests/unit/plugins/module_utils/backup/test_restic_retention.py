@@ -71,7 +71,7 @@ class Repository:
 def apply_retention(repository: Repository, monkeypatch: pytest.MonkeyPatch) -> tuple[list[str], str]:
     """Expire the backups a and b. Return the backups that were reported as removed, and the warning."""
     deleted_manifests: list[str] = []
-    monkeypatch.setattr(BackupStore, "_list_expired_manifests", lambda *args: [{"id": "a"}, {"id": "b"}])
+    monkeypatch.setattr(BackupStore, "_plan_retention", lambda *args: ([{"id": "a"}, {"id": "b"}], []))
     monkeypatch.setattr(BackupStore, "_delete_manifest", lambda self, name: deleted_manifests.append(name))
     latest = {"id": "new", "created": NOW, "data": {"restic": {"repository": "s3:x", "snapshot": "0"}}}
     removed, warnings = BackupStore(t.cast(t.Any, None), "ns", "pc").apply_retention(
