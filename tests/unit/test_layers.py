@@ -89,6 +89,7 @@ IO_FILES = {
     "expand.act",
     "expand.run",
     "k8s.client",
+    "k8s.core_writer",
     "k8s.http.connections",
     "k8s.http.pod_routes",
     "k8s.http.port_forward",
@@ -219,11 +220,11 @@ PYTHON_INSPECTION = ("compat", {"importlib.util", "os", "sys", "sysconfig", "tom
 # The only files that may import each of these.
 IMPORTERS = {
     "ansible.module_utils.basic": {"module"},
-    "ansible_collections.kubernetes": set(),
+    "ansible_collections.kubernetes": {"k8s.core_writer"},
     "drawsvg": {"report.svg"},
     "jinja2": {"report.page"},
     "jmespath": {"cluster.custom_checks"},
-    "kubernetes": {"k8s.login.credential_plugins"},
+    "kubernetes": {"k8s.core_writer", "k8s.login.credential_plugins"},
     "openshift_client": {"evidence.oc"},
     "tomllib": {"compat"},
     "urllib3": {"k8s.http.connections", "k8s.http.transport"},
