@@ -7,14 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_monitoring
-short_description: Plan the Prometheus and Grafana objects for a cluster, or write them as files
+short_description: Plan or apply the Prometheus and Grafana objects for a cluster, or write them as files
 version_added: "0.2.0"
 author: The robustmq.placement_center developers (!UNKNOWN)
 description:
   - Builds PodMonitors, a PrometheusRule, a ConfigMap with a Grafana dashboard, a NetworkPolicy for the
     scraper, and two Leases that record the last backup and the last restore test.
   - Tests every write as a server-side dry run, and returns the objects that differ. The module changes
-    nothing in the cluster. The role C(monitoring) passes the objects to C(kubernetes.core.k8s).
+    nothing in the cluster unless O(apply=true).
   - Reports a change if an object has to be applied or deleted, or if a file changes.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
@@ -23,6 +23,12 @@ extends_documentation_fragment:
   - robustmq.placement_center.signing_key
   - robustmq.placement_center.attributes
 options:
+  apply:
+    description: Whether to also apply and delete the planned objects. This needs the collection
+      C(kubernetes.core), and uses the same connection and user as the plan.
+    type: bool
+    default: false
+    version_added: "0.3.0"
   enabled:
     description: V(false) plans the removal of the objects, and deletes the files in O(dest). The StatefulSet
       does not have to exist for that.
@@ -59,18 +65,11 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Plan the monitoring objects
+- name: Apply the monitoring objects
   robustmq.placement_center.pc_monitoring:
     namespace: robustmq
     labels: {release: kube-prometheus-stack}
-  register: planned
-
-- name: Apply them
-  kubernetes.core.k8s:
-    definition: "{{ planned.to_apply }}"
     apply: true
-    server_side_apply: {field_manager: robustmq.placement_center, force_conflicts: true}
-  when: planned.to_apply | length > 0
 """
 
 RETURN = r"""
@@ -101,10 +100,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     LABELS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.run import plan_monitoring
+from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.run import run_monitoring
 
 SPEC: dict[str, t.Any] = {
     **LABELS_SPEC,
+    "apply": {"type": "bool", "default": False},
     "enabled": {"type": "bool", "default": True},
     "dest": {"type": "path"},
     "http_clients": {"type": "list", "elements": "dict", "default": []},
@@ -117,7 +117,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(plan_monitoring, SPEC, read_only=True)
+    run(run_monitoring, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

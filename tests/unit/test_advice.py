@@ -76,7 +76,7 @@ EXTERNAL_NAMES = {
 }
 PROGRAMS = (
     *("ansible-vault", "curl", "date", "dos2unix", "echo", "kubeadm", "kubectl", "ls", "openssl", "printf"),
-    *("restic", "sed"),
+    *("ansible-galaxy", "restic", "sed"),
 )
 # Quoted texts whose name is filled in at run time, so that it cannot be checked here.
 DYNAMIC_NAMES = {PLACEHOLDER, f"pc_{PLACEHOLDER}", f'{PLACEHOLDER}: ""'}

@@ -48,7 +48,7 @@ def outside() -> set[str]:
 
 
 def test_every_import_is_explained_and_every_explained_package_is_imported() -> None:
-    assert outside() == CALLED.keys() - {"ansible_collections.kubernetes"}  # only tasks use kubernetes.core
+    assert outside() == CALLED.keys()
     listed = re.findall(
         r"^   \* - (the (?:collection|package) ``\S+``|``ansible-core``)$", PAGE, re.MULTILINE
     )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ``pc_monitoring`` module: plan the monitoring objects, test them in a dry run, and write the files."""
+"""The ``pc_monitoring`` module: plan the objects, test them in a dry run, and write objects and files."""
 
 from __future__ import annotations
 
@@ -12,8 +12,9 @@ from ansible.module_utils.common.yaml import HAS_YAML, yaml_dump
 from ..aliases import Object
 from ..cluster import names
 from ..context import ModuleContext
-from ..errors import BadInput, FieldConflict, Forbidden, MissingLibrary, Refused
+from ..errors import BadInput, FieldConflict, Forbidden, MissingLibrary, PcError, Refused
 from ..k8s.client import require_statefulset
+from ..k8s.core_writer import CoreWriter
 from ..k8s.objects import strip_server_fields
 from ..local_files import write_atomically
 from ..operation.lease_rules import format_kubernetes_microtime
@@ -25,10 +26,10 @@ from .rules import build_rule_groups, parse_runbook_url
 from .target import Target
 
 
-def plan_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Return the objects to apply and to delete, and update the plain files.
+def run_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Return the objects to apply and to delete, update the plain files, and write the objects if asked.
 
-    The API server has accepted each of those writes as a dry run before any file changes.
+    The API server has accepted each of those writes as a dry run before anything changes.
     """
     is_enabled, dest = ctx.params["enabled"], ctx.params["dest"]
     warnings: list[str] = []
@@ -57,7 +58,11 @@ def plan_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
         diffs.append({"before": strip_server_fields(existing[key]), "after": {}})
     to_delete = [render.build_reference(ctx.namespace, ctx.name, key) for key in obsolete]
 
+    should_write = ctx.params["apply"] and not ctx.check_mode and (to_apply or to_delete)
+    writer = CoreWriter(ctx.kube) if should_write else None
     changed_files = _update_files(dest, files, ctx.check_mode) if dest else []
+    if writer:
+        _write_objects(writer, to_apply, to_delete)
     changes = [
         *(f"apply {obj['kind']} {obj['metadata']['name']}" for obj in to_apply),
         *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in to_delete),
@@ -71,6 +76,17 @@ def plan_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
         "summary": changes or [f"Monitoring of {ctx.name} is {'up to date' if is_enabled else 'off'}."],
         "warnings": warnings,
     }
+
+
+def _write_objects(writer: CoreWriter, to_apply: list[Object], to_delete: list[Object]) -> None:
+    try:
+        for obj in to_apply:
+            writer.apply(obj)
+        for obj in to_delete:
+            writer.delete(obj)
+    except PcError as exc:
+        exc.partial_result["changed"] = True  # a file or an earlier object may have been written
+        raise
 
 
 def _read_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:

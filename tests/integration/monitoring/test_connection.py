@@ -1,0 +1,111 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The monitoring playbook writes as the user that made the plan, and prints no token."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import typing as t
+
+import pytest
+import yaml
+
+from tests.integration.support.access.operator_account import Operator, write_kubeconfig
+from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult, kubectl
+from tests.integration.support.eventually import wait_until
+
+NOTE = "on call \N{PAGER}"
+
+
+def read_user(kubeconfig: str) -> Object:
+    return dict(json.loads(pathlib.Path(kubeconfig).read_text())["users"][0]["user"])
+
+
+@pytest.fixture
+def account(cluster: Cluster, operator: t.Callable[..., Operator]) -> Operator:
+    """Return an account with the documented Role. The playbook needs a StatefulSet, but no pods."""
+    account = operator("monitoring")
+    labels = {"app": "robustmq"}
+    pod = {"containers": [{"name": NAME, "image": "robustmq/placement-center:0.3.0"}]}
+    template = {"metadata": {"labels": labels}, "spec": pod}
+    spec = {"replicas": 0, "serviceName": NAME, "selector": {"matchLabels": labels}, "template": template}
+    statefulset = {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": NAME}, "spec": spec}
+    kubectl("create", "-n", cluster.namespace, "-f", "-", text=json.dumps(statefulset))
+    kubectl("create", "serviceaccount", "other", "-n", cluster.namespace)
+    return account
+
+
+def run_monitoring(account: Operator, folder: pathlib.Path, **variables: t.Any) -> PlaybookResult:
+    run = account.cluster.play("monitoring", "-vvv", quick=False, pc_monitoring_dest=str(folder), **variables)
+    assert read_user(account.kubeconfig)["token"][:40] not in run.output
+    return run
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        pytest.param("line break after the token", marks=pytest.mark.core),
+        "carriage return after the variable",
+        "variable and kubeconfig",
+        "impersonation",
+        "empty last document",
+        "UTF-16",
+        "tabs",
+    ],
+)
+def test_the_writes_use_the_connection_of_the_plan(
+    case: str, cluster: Cluster, account: Operator, tmp_path: pathlib.Path
+) -> None:
+    config = json.loads(pathlib.Path(account.kubeconfig).read_text())
+    user, token = config["users"][0]["user"], read_user(account.kubeconfig)["token"]
+    without_rights = read_user(write_kubeconfig(cluster.namespace, "other", tmp_path))
+    if case == "line break after the token":
+        user["token"] += "\n"
+    elif case == "carriage return after the variable":
+        server = config["clusters"][0]["cluster"]["server"]
+        cluster.env |= {
+            "K8S_AUTH_HOST": server,
+            "K8S_AUTH_API_KEY": f"{token}\r",
+            "K8S_AUTH_VERIFY_SSL": "no",
+        }
+    elif case == "variable and kubeconfig":
+        user |= without_rights
+        cluster.env["K8S_AUTH_API_KEY"] = token
+    elif case == "impersonation":
+        user |= {**without_rights, "as": f"system:serviceaccount:{cluster.namespace}:operator"}
+        create = ("create", "-n", cluster.namespace)
+        kubectl(*create, "role", "as", "--verb=impersonate", "--resource=serviceaccounts")
+        kubectl(*create, "rolebinding", "as", "--role=as", f"--serviceaccount={cluster.namespace}:other")
+    text = json.dumps(config, indent="\t") if case == "tabs" else yaml.safe_dump(config)
+    text += "---\n" if case == "empty last document" else ""
+    (tmp_path / "config").write_text(text, encoding="utf-16" if case == "UTF-16" else "utf-8")
+    cluster.env["K8S_AUTH_KUBECONFIG"] = str(tmp_path / "config")
+
+    run = run_monitoring(account, tmp_path)
+    assert run.exit_code == 0 and len(cluster.get("lease")["items"]) == 2, run.output
+    run = run_monitoring(account, tmp_path, pc_monitoring=False)
+    assert run.exit_code == 0 and not cluster.get("lease")["items"], run.output
+
+
+def test_an_existing_object_gets_an_annotation_with_an_emoji(
+    cluster: Cluster, account: Operator, tmp_path: pathlib.Path
+) -> None:
+    assert cluster.run_module("pc_monitoring", dest=str(tmp_path))["to_apply"]
+    assert not cluster.get("lease")["items"], "by default, the module only plans"
+    assert run_monitoring(account, tmp_path).exit_code == 0
+    kubectl("annotate", "lease", "--all", "-n", cluster.namespace, "note=from another field manager")
+    run = run_monitoring(account, tmp_path, pc_annotations={"note": NOTE})
+    assert run.exit_code == 0, run.output
+    assert cluster.get("lease", f"{NAME}-last-backup")["metadata"]["annotations"]["note"] == NOTE
+
+
+def test_a_write_that_fails_after_its_dry_run_has_a_reason_code(
+    cluster: Cluster, account: Operator, tmp_path: pathlib.Path
+) -> None:
+    """The quota allows each of the two Leases in a dry run, but only one real Lease."""
+    kubectl("create", "quota", "leases", "-n", cluster.namespace, "--hard=count/leases.coordination.k8s.io=1")
+    wait_until(lambda: cluster.get("resourcequota", "leases")["status"].get("used"))
+    failure = run_monitoring(account, tmp_path, pc_kubeconfig=account.kubeconfig).failure()
+    assert (failure["reason"], failure["changed"]) == ("invalid_object", True)
+    assert f"Lease {NAME}-last-drill" in failure["msg"]
