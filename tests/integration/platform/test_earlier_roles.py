@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Today's playbooks work for an account that still has the Roles of the first release."""
+"""Today's playbooks work for an account that still has the Roles of an earlier release."""
 
 from __future__ import annotations
 
@@ -23,19 +23,20 @@ from tools.interface import RELEASES
 
 pytestmark = pytest.mark.long
 
-RIGHTS = json.loads((RELEASES / "a44cf7e2/interface.json").read_text())["rights"]
+each_release = pytest.mark.parametrize("release", [releases.FIRST, releases.THIRD])
 
 
-def build_roles(file):
+def build_roles(release, file):
     """Return the Roles and ClusterRoles that a file of docs/permissions had in that release."""
     rules = collections.defaultdict(list)
-    for right in RIGHTS:
+    for right in json.loads((RELEASES / release / "interface.json").read_text())["rights"]:
         in_file, scope, verb, target = right.split()
         resource_and_group, _bracket, name = target.rstrip("]").partition("[")
         resource, _dot, group = resource_and_group.partition(".")
         rule = {"apiGroups": [group], "resources": [resource], "verbs": [verb]}
         if in_file == f"{file}:":
             rules[scope].append({**rule, "resourceNames": [name]} if name else rule)
+    assert rules, f"release {release} has no {file}.yml"
     return [
         {
             "apiVersion": "rbac.authorization.k8s.io/v1",
@@ -51,7 +52,7 @@ def build_roles(file):
 
 
 @pytest.fixture
-def use_only(cluster, operator):
+def use_only(cluster, operator, release):
     """Return a function that gives the playbooks' account observe.yml and these files, and nothing else."""
     account = operator()
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
@@ -60,7 +61,7 @@ def use_only(cluster, operator):
         account.remove()
         account.created_objects.clear()
         for file in ("observe", *files):
-            for role in build_roles(file):
+            for role in build_roles(release, file):
                 account.grant(role)
 
     return replace_roles
@@ -71,7 +72,8 @@ def succeeded(run):
     return run
 
 
-def test_replace_member_and_destroy(cluster, use_only):
+@each_release
+def test_replace_member_and_destroy(cluster, use_only, release):
     use_only("deploy", "api-server")
     succeeded(cluster.play("deploy"))
 
@@ -85,19 +87,21 @@ def test_replace_member_and_destroy(cluster, use_only):
     use_only("deploy")
     run = succeeded(cluster.play("destroy", pc_confirm=NAME))
     assert cluster.find("statefulset", NAME) == {}
-    assert "docs/permissions/deploy.yml" in run.output
+    assert ("docs/permissions/deploy.yml" in run.output) is (release == releases.FIRST)
 
 
-def test_backup_drill_and_restore(cluster, use_only):
+@each_release
+def test_backup_drill_and_restore(cluster, use_only, release):
     use_only("deploy", "api-server")
     succeeded(cluster.play("deploy"))
 
     use_only("backup")
     run = succeeded(backup_runs.run_backup(cluster))
-    assert run_summary.WARNING_BY_BACKUP_LEVEL[1] in run.output and "not_opened" in run.output
+    for warning in (run_summary.WARNING_BY_BACKUP_LEVEL[1], "not_opened"):
+        assert (warning in run.output) is (release == releases.FIRST)
     backup_id = run.last_result("pc_backup")["id"]
 
-    use_only("backup", "drill")
+    use_only("backup", "drill" if release == releases.FIRST else "drill-anywhere")
     succeeded(cluster.play("drill", pc_backup_id=backup_id))
     assert restore_runs.list_drill_leftovers(cluster) == []
 
@@ -107,13 +111,15 @@ def test_backup_drill_and_restore(cluster, use_only):
     assert run.last_result("set_fact")["ansible_facts"]["restore_restored"]["state"] == "done"
 
 
-def test_upgrade_and_expand(cluster, use_only):
+@each_release
+def test_upgrade_and_expand(cluster, use_only, release):
     use_only("deploy", "api-server")
     succeeded(cluster.play("deploy", **XFS))
 
     use_only("upgrade")
     run = succeeded(upgrade_runs.run_upgrade(cluster, "0.4.0"))
-    assert run.output.count(f"PodDisruptionBudget {NAME} could not be") == 1, "it was never changed"
+    warning_count = 1 if release == releases.FIRST else 0  # once, because it was never changed
+    assert run.output.count(f"PodDisruptionBudget {NAME} could not be") == warning_count
     assert upgrade_runs.read_member_versions(cluster) == ["0.4.0"] * 3
 
     use_only("expand", "node-statistics")
@@ -121,14 +127,47 @@ def test_upgrade_and_expand(cluster, use_only):
     assert {pvc["status"]["capacity"]["storage"] for pvc in cluster.get("pvc")["items"]} == {"2Gi"}
 
 
+@pytest.mark.parametrize("release", [releases.THIRD])
+@pytest.mark.parametrize("deployed_by", ["release", "today"])
+def test_a_v0_4_cluster_is_upgraded_restored_and_destroyed(cluster, use_only, release, deployed_by, tmp_path):
+    cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
+    v0_4 = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
+    use_only("deploy", "api-server", "administrator")
+    if deployed_by == "release":
+        cluster.env |= releases.install_release(release, tmp_path)
+    succeeded(cluster.play("deploy", **v0_4))
+    revision = cluster.get("statefulset", NAME)["status"]["updateRevision"]
+    use_only("backup")
+    backup_id = backup_runs.create_backup(cluster)["id"]
+    cluster.env.pop("ANSIBLE_COLLECTIONS_PATH", None)
+
+    use_only("deploy", "api-server", "administrator")
+    succeeded(cluster.play("deploy", **v0_4))
+    assert cluster.get("statefulset", NAME)["status"]["updateRevision"] == revision
+
+    use_only("restore", "administrator")
+    succeeded(restore_runs.run_restore(cluster, backup_id))
+    assert restore_runs.read_journal(cluster)["ended"] == "done"
+
+    use_only("upgrade")
+    image = "ghcr.io/robustmq/robustmq:v0.4.12"
+    succeeded(upgrade_runs.run_upgrade(cluster, pc_image=image))
+    assert upgrade_runs.read_member_versions(cluster) == [image] * 3
+
+    use_only("deploy", "administrator")
+    succeeded(cluster.play("destroy", pc_confirm=NAME))
+    assert cluster.find("statefulset", NAME) == {} and cluster.get("service")["items"] == []
+
+
+@pytest.mark.parametrize("release", [releases.FIRST])
 def test_a_v0_4_cluster_of_the_first_release_is_deployed_again_without_access_to_secrets(
-    cluster, use_only, tmp_path
+    cluster, use_only, release, tmp_path
 ):
     v0_4 = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
     # That release provides neither a writable log folder nor a logging configuration.
     v0_4["pc_config"] = {"log": {"log_path": "/robustmq/data/logs", "log_config": "/dev/null"}}
     use_only("deploy", "api-server")
-    cluster.env |= releases.install_release("a44cf7e2", tmp_path)
+    cluster.env |= releases.install_release(release, tmp_path)
     succeeded(cluster.play("deploy", **v0_4))
     revision = cluster.get("statefulset", NAME)["status"]["updateRevision"]
 
