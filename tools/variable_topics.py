@@ -71,7 +71,9 @@ DEFAULT_TEXTS = {
     "pc_min_free_percent": (
         "``0``; for fleet, schedule and status, ``10`` if the account may read node statistics"
     ),
-    "pc_probes": "``tuned``; ``upgrade`` keeps the current probes",
+    "pc_probes": (
+        "``quick`` for a new ``v0_4`` cluster, otherwise ``tuned``; ``upgrade`` keeps the current probes"
+    ),
     "pc_replicas": "the current number, or ``3`` for a new cluster",
     "pc_resources": (
         "requests of 512Mi and 500m, and limits of 1Gi and 1000m; ``upgrade`` keeps the current values"
@@ -114,9 +116,9 @@ MERGED_DESCRIPTIONS = {
     ),
     "pc_probes": (
         "The members' Kubernetes probes. Give the name of a preset: ``tcp`` (no liveness probe), or"
-        " ``basic``, ``tuned`` or ``update``, which differ in their timings. To adjust a preset, give a"
-        " dictionary with the key ``preset``, and with probe fields under ``readiness``, ``liveness`` or"
-        " ``startup``."
+        " ``basic``, ``tuned``, ``update`` or ``quick``, which differ in their timings (:doc:`deploy`)."
+        " To adjust a preset, give a dictionary with the key ``preset``, and with probe fields under"
+        " ``readiness``, ``liveness`` or ``startup``."
     ),
     "pc_on_failure": (
         "What to do if an upgrade or a restore cannot continue. ``hold`` stops and changes nothing more."

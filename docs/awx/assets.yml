@@ -266,7 +266,7 @@ job_templates:
             question_name: Create the StorageClass
             question_description: Choose false to use an existing StorageClass.
           - {<<: *text, variable: pc_storage_size, question_name: Size of each volume, question_description: "Empty keeps the size; a new cluster gets 20Gi."}
-          - {<<: *choice, variable: pc_probes, question_name: Probes, question_description: "", default: tuned, choices: [tcp, basic, tuned, update]}
+          - {<<: *text, variable: pc_probes, question_name: Probes, question_description: "tcp, basic, tuned, update or quick. Empty selects the default."}
           - <<: *no
             variable: pc_guard_claims
             question_name: Protect the PVCs

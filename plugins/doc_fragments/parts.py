@@ -112,14 +112,15 @@ options:
         type: str
       probes:
         description:
-          - Probes of the member container. Give the name of a preset, one of V(tcp), V(basic), V(tuned) and
-            V(update).
+          - Probes of the member container. Give the name of a preset, one of V(tcp), V(basic), V(tuned),
+            V(update) and V(quick).
+          - Without a preset, a new cluster with O(profile=v0_4) gets V(quick) and keeps it. Every other
+            cluster gets V(tuned).
           - To adjust a preset, give a dictionary with the key C(preset), and with Kubernetes probe fields
             under C(readiness), C(liveness) and C(startup). These fields override the preset.
           - With O(profile=v0_4), the readiness probe requests C(/health/ready) if the image tag is v0.4.12 or
             newer. Otherwise it checks the port.
         type: raw
-        default: tuned
       resources:
         description: Resource requests and limits of the member container. By default it requests 512Mi of
           memory and 500m of CPU, with limits of 1Gi and 1000m.

@@ -17,7 +17,7 @@ import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admin_credentials
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.render import PROBE_PRESETS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.probes import PROBE_PRESETS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     KUBECTL_COMMAND_PATTERN,
 )

@@ -34,6 +34,7 @@ from . import (
     field_ownership,
     network,
     plan,
+    probes,
     render,
 )
 from . import config as deploy_config
@@ -242,9 +243,10 @@ def _build_desired_statefulset(
 ) -> Object:
     config_map_name, files = config_plan.resolve_mounted_config(cluster, params, facts)
     secret_name = admin_credentials.get_secret_name_for_template(cluster, facts.admin_secret, files)
-    desired = render.build_statefulset(
-        cluster, params["statefulset"], config_map_name, files, generation, secret_name
-    )
+    options = params["statefulset"]
+    probe_options = probes.fill_in_preset(cluster.profile, options["probes"], facts.get_member_pod_spec())
+    options = {**options, "probes": probe_options}
+    desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)
     constraints = plan.choose_spread_constraints(cluster, desired, params["storage"], facts)
     desired["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
         constraints, params["statefulset"]["spread"]

@@ -77,6 +77,11 @@ class DeployFacts:
         """Return the member PVCs that exist."""
         return [self.pvcs[name] for name in cluster.pvcs if name in self.pvcs]
 
+    def get_member_pod_spec(self) -> Object | None:
+        """Return the spec of the pod template or of an orphaned pod; None if no member has been started."""
+        pods = [self.statefulset["spec"]["template"]] if self.statefulset else [*self.orphaned_pods.values()]
+        return pods[0]["spec"] if pods and not self.server_never_ran else None
+
     def list_reusable_pvcs(self, cluster: ClusterSpec) -> list[Object]:
         """Return the member PVCs that the deployment would reuse.
 

@@ -11,7 +11,6 @@ import copy
 import hashlib
 import typing as t
 
-from .. import errors
 from ..aliases import Object, Options
 from ..cluster import object_defaults
 from ..cluster.names import DEFAULT_PVC_TEMPLATE, FIRST_ORDINAL_ANNOTATION, PROFILE_ANNOTATION
@@ -21,36 +20,11 @@ from ..nodes import spread
 from ..server import config_keys, versions
 from ..server.profiles import PROFILES, Profile, Version
 from ..volumes import model
-from . import admin_credentials, network, node_address, settings
+from . import admin_credentials, network, node_address, probes, settings
 from . import config as deploy_config
 from .config import FIRST_GENERATION, LATEST_GENERATION
 from .settings import ClusterSpec
 from .storage import storage_class as deploy_storage_class
-
-# preset -> probe -> initial delay, period, timeout (seconds), successes, failures
-PROBE_PRESETS: dict[str, dict[str, tuple[int, int, int, int, int]]] = {
-    "tcp": {"readiness": (30, 10, 5, 1, 3)},
-    "basic": {"readiness": (30, 10, 5, 1, 3), "liveness": (60, 30, 10, 1, 3)},
-    "tuned": {"readiness": (45, 10, 5, 1, 3), "liveness": (90, 30, 15, 1, 5)},
-    "update": {"readiness": (60, 10, 5, 1, 6), "liveness": (90, 30, 15, 1, 5)},
-}
-_PROBE_TIMING_FIELDS = (
-    "initialDelaySeconds",
-    "periodSeconds",
-    "timeoutSeconds",
-    "successThreshold",
-    "failureThreshold",
-)
-# A member replays its raft log before it listens on its port. That takes minutes for a long log, and no other
-# probe may run meanwhile. The probe runs every second to detect a fast start at once. A member that does not
-# listen after an hour never will.
-STARTUP_PROBE_TIMING = {
-    "periodSeconds": 1,
-    "timeoutSeconds": 5,
-    "successThreshold": 1,
-    "failureThreshold": 3600,
-}
-
 
 DEFAULT_RESOURCES = {
     "requests": {"memory": "512Mi", "cpu": "500m"},
@@ -261,7 +235,7 @@ def _build_pod_spec(
         ],
         "securityContext": build_container_security_context(profile, files, generation),
         **_drop_empty_fields(env=env, lifecycle=build_lifecycle_hooks(profile, options["pre_stop"])),
-        **build_probes(
+        **probes.build_probes(
             profile, options["probes"], versions.parse_image_version(options["image"]), generation
         ),
     }
@@ -316,89 +290,6 @@ def build_lifecycle_hooks(profile: Profile, user_handler: Options | None) -> Obj
     )
     handler = default_handler if user_handler is None else dict(user_handler)
     return {"preStop": handler} if handler else {}
-
-
-def build_probes(
-    profile: Profile,
-    probes_option: str | Options,
-    version: Version | None,
-    generation: int = LATEST_GENERATION,
-) -> Object:
-    """Return the container's probes.
-
-    :param probes_option: a preset name, or a dictionary with ``preset`` (default ``tuned``) and overrides for
-        ``readiness``, ``liveness`` and ``startup``.
-    :param version: the server version, which determines whether an HTTP readiness endpoint exists; None if it
-        is unknown.
-    """
-    overrides: Object = {"preset": probes_option} if isinstance(probes_option, str) else dict(probes_option)
-    preset = overrides.pop("preset", "tuned")
-    if preset not in PROBE_PRESETS or set(overrides) - {"readiness", "liveness", "startup"}:
-        hint = (
-            f"Use one of the presets {', '.join(PROBE_PRESETS)}, or a dictionary with the keys preset,"
-            " readiness, liveness and startup."
-        )
-        raise errors.BadInput(
-            "statefulset.probes",
-            probes_option,
-            "it is neither a probe preset nor a valid dictionary of probe settings.",
-            hint,
-            "probes_invalid",
-        )
-
-    tcp_handler = build_probe_handler(profile, None)
-    probes: Object = {}
-    if generation > FIRST_GENERATION or overrides.get("startup"):
-        probes["startupProbe"] = {**tcp_handler, **STARTUP_PROBE_TIMING, **(overrides.get("startup") or {})}
-
-    paths = {"readiness": _get_readiness_path(profile, version, generation), "liveness": profile.alive_path}
-    for kind, path in paths.items():
-        timing = PROBE_PRESETS[preset].get(kind)
-        fields = overrides.get(kind) or {}
-        if timing is None and not fields:
-            continue
-        if kind == "liveness" and path is None:
-            continue  # a TCP probe also succeeds on a hung server, so it cannot trigger a restart
-        handler = tcp_handler if preset == "tcp" else build_probe_handler(profile, path)
-        probes[f"{kind}Probe"] = {**handler, **dict(zip(_PROBE_TIMING_FIELDS, timing or ())), **fields}
-    return probes
-
-
-def build_probe_handler(profile: Profile, path: str | None) -> Object:
-    """Return an HTTP probe handler for the path, or a TCP handler for the gRPC port if the path is None."""
-    if path is None:
-        return {"tcpSocket": {"port": profile.grpc_port}}
-    return {"httpGet": {"path": path, "port": profile.http_port}}
-
-
-def adapt_readiness_probe_to_version(profile: Profile, container: Object, version: Version | None) -> None:
-    """Switch the container's readiness probe, in place, to the handler that ``version`` supports.
-
-    The probe is changed only if it uses the default handler for the current image. Its other fields are kept.
-    """
-    current_version = versions.parse_image_version(container["image"])
-    old_handler = build_probe_handler(profile, profile.get_readiness_probe_path(current_version))
-    new_handler = build_probe_handler(profile, profile.get_readiness_probe_path(version))
-    probe = container.get("readinessProbe")
-    if not probe or old_handler == new_handler:
-        return
-
-    for handler_type, handler_fields in old_handler.items():
-        if not _has_expected_fields(probe.get(handler_type), handler_fields):
-            return
-    other_fields = {key: value for key, value in probe.items() if key not in old_handler}
-    container["readinessProbe"] = {**other_fields, **new_handler}
-
-
-def _has_expected_fields(current: object, expected: Object) -> bool:
-    """Return whether ``current`` has all expected fields. Defaults that the API server added are ignored."""
-    if not isinstance(current, dict):
-        return False
-    return all(current.get(key) == value for key, value in expected.items())
-
-
-def _get_readiness_path(profile: Profile, version: Version | None, generation: int) -> str | None:
-    return profile.get_readiness_probe_path(version if generation > FIRST_GENERATION else None)
 
 
 def _build_env_vars(profile: Profile, user_env: Options, generation: int) -> list[Object]:

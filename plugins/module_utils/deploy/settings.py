@@ -49,7 +49,7 @@ STATEFULSET_SPEC: dict[str, t.Any] = {
     "image": {"type": "str"},
     "storage_class": {"type": "str", "default": "ssd"},
     "storage_size": {"type": "str"},
-    "probes": {"type": "raw", "default": "tuned"},
+    "probes": {"type": "raw"},
     "resources": {"type": "dict"},
     "config_versioned": {"type": "bool", "default": True},
     "user": {"type": "int"},

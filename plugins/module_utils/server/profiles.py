@@ -125,6 +125,7 @@ class Profile:
     # From this release on, a new member exits if the only peer it reaches has no data; None: never.
     join_guard_min_version: Version | None = None
     metrics_path: str | None = None  # the Prometheus endpoint on the HTTP port; None if there is none
+    default_probe_preset: str = "tuned"  # for a new cluster, if the user chose no preset
 
     @property
     def compared_key_prefixes(self) -> str:
@@ -356,6 +357,7 @@ PROFILES: dict[str, Profile] = {
         alive_path=None,
         # Earlier releases have only /api/health/ready, which answers the kubelet with HTTP 401.
         versioned_readiness_path=((0, 4, 12), "/health/ready"),
+        default_probe_preset="quick",
         env_prefix="ROBUST_MQ_SERVER_",
         node_id_env_var="ROBUST_MQ_SERVER_BROKER_ID",
         advertised_address_key="broker_ip",

@@ -12,7 +12,7 @@ from ..cluster import members, views
 from ..cluster.advice import adapt_hints_to_cluster
 from ..cluster.model import Health, Observation
 from ..context import ModuleContext
-from ..deploy import active_config, config, render, settings
+from ..deploy import active_config, config, probes, settings
 from ..deploy import plan as deploy_plan
 from ..deploy.manual_scaling import detect_manual_scaling
 from ..errors import Refused, raise_first
@@ -38,7 +38,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         settings.validate_image(params["image"])
     config.validate_log_level(params["log_level"])
     if params["probes"] is not None:
-        render.build_probes(ctx.profile, params["probes"], None)
+        probes.build_probes(ctx.profile, params["probes"], None)
     kube, progress = ctx.kube, ctx.progress
     statefulset = require_statefulset(kube, ctx.namespace, ctx.name)
     spec = settings.ClusterSpec(

@@ -21,6 +21,7 @@ from ..cluster.names import (
 )
 from ..deploy import config, field_ownership, render, settings
 from ..deploy.preserved_settings import MemberConfig
+from ..deploy.probes import adapt_readiness_probe_to_version, build_probes, fill_in_preset
 from ..deploy.settings import ClusterSpec
 from ..k8s.objects import build_merge_patch
 from ..k8s.option_validation import stringify_values, validate_resources
@@ -54,19 +55,14 @@ def build_updated_template(
     container = views.find_server_container(updated["spec"], spec.profile.container_name)
     if params.get("image"):
         image = settings.validate_image(params["image"])
-        render.adapt_readiness_probe_to_version(spec.profile, container, versions.parse_image_version(image))
+        adapt_readiness_probe_to_version(spec.profile, container, versions.parse_image_version(image))
         container["image"] = image
 
     if params.get("resources") is not None:
         container["resources"] = validate_resources("resources", params["resources"])
 
-    if params.get("probes") is not None and not _has_legacy_probes(spec, template, params["probes"]):
-        probes = render.build_probes(
-            spec.profile, params["probes"], versions.parse_image_version(container["image"])
-        )
-        for kind in PROBE_FIELDS:
-            container.pop(kind, None)
-        container.update(probes)
+    if params.get("probes") is not None:
+        _replace_probes(spec, template, container, params["probes"])
 
     if params.get("env"):
         config.validate_user_env(spec.profile, params["env"])
@@ -85,6 +81,15 @@ def build_updated_template(
     if config_map_name:
         views.find_config_volume(updated)["configMap"]["name"] = config_map_name
     return updated
+
+
+def _replace_probes(spec: ClusterSpec, current: Object, container: Object, requested: str | Options) -> None:
+    """Give the container the requested probes. ``current`` is the pod template before the update."""
+    option = fill_in_preset(spec.profile, requested, current["spec"])
+    if not _has_legacy_probes(spec, current, option):
+        for kind in PROBE_FIELDS:
+            container.pop(kind, None)
+        container |= build_probes(spec.profile, option, versions.parse_image_version(container["image"]))
 
 
 def _merge_env(container: Object, requested: Options) -> None:
@@ -111,13 +116,13 @@ def _has_env_values(container: Object, requested: Options) -> bool:
     )
 
 
-def _has_legacy_probes(spec: ClusterSpec, template: Object, option: str | Options) -> bool:
+def _has_legacy_probes(spec: ClusterSpec, template: Object, option: Options) -> bool:
     """Return whether the template still has the probes that this collection's first release generated.
 
     The comparison uses the given ``probes`` option. Such probes are left unchanged, because adding the newer
     startup probe would restart every member although the user changed no variable.
     """
-    if not isinstance(option, str) and "startup" in option:
+    if "startup" in option:
         return False
     container = views.find_server_container(template["spec"], spec.profile.container_name)
     version = versions.parse_image_version(container["image"])
@@ -128,7 +133,7 @@ def _has_legacy_probes(spec: ClusterSpec, template: Object, option: str | Option
             {kind: probe for kind, probe in probes.items() if kind != "startupProbe"}
         )
         for probes in (
-            render.build_probes(spec.profile, option, version, generation)
+            build_probes(spec.profile, option, version, generation)
             for generation in (config.FIRST_GENERATION, config.LATEST_GENERATION)
         )
     )

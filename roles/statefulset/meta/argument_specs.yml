@@ -42,7 +42,9 @@ argument_specs:
         description: Size of each PVC. If unset, an existing cluster keeps its size, and a new cluster gets 20Gi.
         type: str
       statefulset_probes:
-        description: A probe preset (tcp, basic, tuned or update), or a dictionary with the keys preset, readiness and liveness.
+        description: >-
+          A probe preset (tcp, basic, tuned, update or quick), or a dictionary with the keys preset, readiness and liveness. Without a preset, a new
+          v0_4 cluster gets quick and keeps it. Every other cluster gets tuned.
         type: raw
       statefulset_resources:
         description: Resource requests and limits. The default is requests of 512Mi and 500m, and limits of 1Gi and 1000m.

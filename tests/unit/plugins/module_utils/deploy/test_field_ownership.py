@@ -186,7 +186,9 @@ def test_an_upgrade_with_the_deployed_options_changes_nothing(generation: int) -
 
 
 def test_an_upgrade_keeps_the_first_releases_probes_after_an_image_update_switched_the_handler() -> None:
-    old = get_template(build_statefulset(config.FIRST_GENERATION, image="ghcr.io/robustmq/robustmq:v0.4.11"))
+    old = get_template(
+        build_statefulset(config.FIRST_GENERATION, image="ghcr.io/robustmq/robustmq:v0.4.11", probes="tuned")
+    )
     updated = upgrade.build_updated_template(CLUSTER, old, {"image": OPTIONS["image"]}, "")
     assert "httpGet" in updated["spec"]["containers"][0]["readinessProbe"]
     assert upgrade.build_updated_template(CLUSTER, updated, {"probes": "tuned"}, "") == updated
