@@ -211,7 +211,8 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
     if not sts_options:
         return objects
 
-    objects += network.build_services(cluster)
+    objects += facts.addresses.services
+    objects += network.build_services(cluster, has_member_services=bool(facts.addresses.services))
     if sts_options["disruption_budget"]:
         objects.append(render.build_pdb(cluster))
     if sts_options["network_policy"]:
@@ -246,6 +247,8 @@ def _build_desired_statefulset(
     options = params["statefulset"]
     probe_options = probes.fill_in_preset(cluster.profile, options["probes"], facts.get_member_pod_spec())
     options = {**options, "probes": probe_options}
+    if options["pre_stop"] is None:
+        options = {**options, "pre_stop": facts.addresses.pre_stop}
     desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)
     constraints = plan.choose_spread_constraints(cluster, desired, params["storage"], facts)
     desired["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
