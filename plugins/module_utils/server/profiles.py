@@ -95,7 +95,7 @@ class Profile:
     # How long a leader can keep calling a restarted member at its old address. 0: the leader finds the new
     # address immediately.
     reconnect_seconds: int
-    # The versions that cannot find the data of earlier versions.
+    # The versions that cannot read the data of earlier versions.
     storage_format_change_versions: tuple[tuple[int, int, int], ...]
     max_minor_version_jump: int  # how many minor releases one upgrade may advance
     termination_grace_seconds: int  # how long a member may take to shut down gracefully
@@ -387,8 +387,18 @@ PROFILES: dict[str, Profile] = {
             " documentation)"
         ),
         join_guard_min_version=(0, 4, 4),
-        # v0.4.1 renamed the data directory and its configuration key, without a migration.
-        storage_format_change_versions=((0, 4, 1),),
+        # No release migrates data. Records and raft entries are stored with bincode, which identifies a field
+        # or variant only by its position. So even a new last field with a default is incompatible.
+        storage_format_change_versions=(
+            (0, 4, 1),  # renamed the data directory and its configuration key
+            (0, 4, 2),  # added a field to node records
+            (0, 4, 4),  # added fields to node, shard and segment records, and renumbered raft entry types
+            (0, 4, 5),  # reordered the fields of segment records
+            (0, 4, 6),  # added a field to shard records
+            (0, 4, 7),  # moved messages to other keys
+            (0, 4, 8),  # renumbered raft entry types
+            (0, 4, 9),  # renumbered raft entry types
+        ),
     ),
 }
 

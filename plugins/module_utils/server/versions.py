@@ -75,6 +75,7 @@ def check_version_change(
     all_versions = {**running_versions, target_image: target}
     unversioned_images = sorted(image for image, version in all_versions.items() if version is None)
 
+    refusals = check_storage_format(profile, running_images, target_image)
     if target is None or unversioned_images:
         hint = (
             "Use an image tag that contains a version. If you know that the versions are compatible, set"
@@ -84,7 +85,7 @@ def check_version_change(
             "Cannot check the version change: there is no version in the image tag of"
             f" {', '.join(unversioned_images)}."
         )
-        return [] if allow_unknown_version else [Refused("version_unknown", text, hint)]
+        return refusals if allow_unknown_version else [*refusals, Refused("version_unknown", text, hint)]
 
     current_versions = sorted(
         version for image, version in running_versions.items() if version and image != target_image
@@ -92,11 +93,6 @@ def check_version_change(
     oldest = current_versions[0]
     newest = current_versions[-1]
 
-    refusals = []
-    if format_refusal := _check_storage_format_change(
-        profile, min(oldest, target), max(newest, target), parse_image_tag(target_image)
-    ):
-        refusals.append(format_refusal)
     if target < newest and not allow_downgrade:
         text = (
             f"Cannot change to version {parse_image_tag(target_image)}: it is older than"
@@ -126,27 +122,37 @@ def check_image_can_read_data(profile: Profile, data_image: str, server_image: s
     """
     hint = f"Set the StatefulSet's image to {data_image}, which wrote the data. Then try again."
     refusals = check_version_change(profile, [data_image], server_image, False, False)
+    if check_storage_format(profile, [data_image], server_image):  # no upgrade could set that image
+        hint = (
+            "Delete the StatefulSet with the ``robustmq.placement_center.destroy`` playbook, which stops the"
+            " cluster and keeps its PVCs and backups. Then repeat this command: the restore recreates the"
+            f" StatefulSet with the backup's own image, {data_image}."
+        )
     return [Refused(refusal.reason, str(refusal), hint) for refusal in refusals]
 
 
-def _check_storage_format_change(
-    profile: Profile, older: Version, newer: Version, target_tag: str
-) -> Refused | None:
-    """Return a failed precondition if the storage format changed between the two versions, else None.
+def check_storage_format(profile: Profile, data_images: t.Iterable[str], target_image: str) -> list[Refused]:
+    """Return an error if the target image stores data in another format than one of ``data_images``.
 
-    After such a change, the server does not find the existing data and opens an empty database.
+    The list is empty if the formats are the same. Images without a version in their tag are not compared.
     """
-    changed_in = next(
-        (version for version in profile.storage_format_change_versions if older < version <= newer), None
-    )
-    if changed_in is None:
-        return None
-    text = (
-        f"Cannot change to version {target_tag}: it would open an empty database, because version"
-        f" {_format_version(changed_in)} changed the location or format of the server's data."
-    )
-    hint = "Create a new cluster, and migrate the data with RobustMQ's own tools."
-    return Refused("storage_format_moved", text, hint)
+    target = parse_image_version(target_image)
+    if target is None:
+        return []
+    for current in sorted(filter(None, map(parse_image_version, data_images))):
+        older, newer = sorted((current, target))
+        if changes := [each for each in profile.storage_format_change_versions if older < each <= newer]:
+            text = (
+                f"Cannot run version {_format_version(target)} on data of version {_format_version(current)}:"
+                " the server would miss or misread records, because the location or format of its data"
+                f" changed in {', '.join(map(_format_version, changes))}."
+            )
+            hint = (
+                "Keep the current version, or deploy a new cluster with the other version and move the"
+                " clients there. The server cannot convert its data."
+            )
+            return [Refused("storage_format_moved", text, hint)]
+    return []
 
 
 def _format_version(version: Version) -> str:

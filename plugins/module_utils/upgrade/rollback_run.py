@@ -15,8 +15,7 @@ from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.run_context import run_with_lease
-from ..server import versions
-from . import stage
+from . import stage, storage_format
 from .pull import pre_pull_rollback_image
 from .run import (
     build_nothing_to_roll_back_result,
@@ -46,15 +45,10 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
         ),
     )
     pods = views.find_owned_pods(kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
-    running_images = {
-        views.find_server_container(pod["spec"], ctx.profile.container_name)["image"] for pod in pods
-    }
     target_image = views.find_server_container(template["spec"], ctx.profile.container_name)["image"]
-    storage_format_errors = [
-        error
-        for error in versions.check_version_change(ctx.profile, running_images, target_image, True, True)
-        if error.reason == "storage_format_moved"
-    ]
+    storage_format_errors, warnings = storage_format.check_rollback(
+        ctx.profile, statefulset, [views.parse_pod(pod, ctx.profile.container_name) for pod in pods], target
+    )
     template_description = f"revision {target['metadata']['name']}"
     spec = settings.ClusterSpec(
         ctx.namespace, ctx.name, statefulset["spec"].get("replicas", 1), "cluster.local", ctx.profile
@@ -72,7 +66,7 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     if not history.has_unfinished_rollout(statefulset):
         raise_first(change.check_raft_group_counts())
     details = {
-        "warnings": change.open_engine_port(dry_run=True),
+        "warnings": warnings + change.open_engine_port(dry_run=True),
         "revision": target["metadata"]["name"],
         "changes": sorted(
             plan.iter_changed_paths(
@@ -89,6 +83,8 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
             **details,
         }
     validate_timing_options(ctx)
+    for warning in warnings:  # a rollback that fails returns no warnings
+        ctx.progress.log(f"warning: {warning}")
     if staged.changed:
         log = ctx.progress.log
         with run_with_lease(ctx, "rollback"):

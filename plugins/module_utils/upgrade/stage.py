@@ -28,7 +28,7 @@ from ..server import versions
 from ..server.profiles import Profile
 from ..volumes.pvc_record import can_problems_clear_by_themselves
 from ..wait import Clock, wait_until_stable
-from . import checks
+from . import checks, storage_format
 from . import template as upgrade_template
 
 HEALTH_TIMEOUT_SECONDS = 15.0  # for a transient problem to clear, such as a slow response or an election
@@ -130,6 +130,16 @@ def check_preconditions(
         *checks.check_update_can_start(observation, health, staged.statefulset, container["image"]),
     ]
     return drop_node_size_error_if_autoscaled(kube, refusals)
+
+
+def check_staged_storage_format(ctx: ModuleContext, statefulset: Object) -> list[Refused]:
+    """Return an error if a pod template that is already written has another storage format than a member."""
+    if not ctx.profile.storage_format_change_versions:
+        return []
+    pods = views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
+    return storage_format.check_update_can_continue(
+        ctx.profile, statefulset, [views.parse_pod(pod, ctx.profile.container_name) for pod in pods]
+    )
 
 
 def check_pods_can_start(

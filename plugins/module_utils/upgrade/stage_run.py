@@ -106,6 +106,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         observation.sts and members.list_outdated_members(observation, observation.sts)
     ):
         # Check again: the template may have been staged days ago, for a canary update.
+        raise_first(stage.check_staged_storage_format(ctx, statefulset))
         raise_first(stage.check_pods_can_start(kube, staged, rebuilt_config_maps))
         if not ctx.check_mode:
             stage.apply_config_maps(kube, rebuilt_config_maps, params["force"])

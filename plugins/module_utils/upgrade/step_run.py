@@ -8,11 +8,12 @@ import typing as t
 
 from ..cluster.model import Observation
 from ..context import ModuleContext
-from ..errors import BadInput, report_changed_on_error
+from ..errors import BadInput, raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
 from .repair_run import repair_crashed_members
 from .resize_run import resize_pods_in_place
 from .run import build_upgrade_options, run_rollout, validate_timing_options
+from .stage import check_staged_storage_format
 
 
 def update_requested_members(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -23,6 +24,7 @@ def update_requested_members(ctx: ModuleContext) -> dict[str, t.Any]:
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     if not ctx.check_mode:
         validate_timing_options(ctx)
+        raise_first(check_staged_storage_format(ctx, statefulset))
     repair_result = repair_crashed_members(ctx, statefulset)
     if repair_result and not ctx.check_mode:
         statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)

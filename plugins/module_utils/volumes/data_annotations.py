@@ -193,6 +193,9 @@ def check_pvcs_can_be_reused(
     def get_version_sort_key(image: str) -> tuple[object, str]:
         return versions.parse_image_version(image) or (0, 0, 0), image
 
+    # After an unfinished update between storage formats, no image fits all PVCs. Allow what a rollback does.
+    oldest_image = min(filter(versions.parse_image_version, images), key=get_version_sort_key, default="")
+    images = {image for image in images if not versions.check_storage_format(profile, [image], oldest_image)}
     newest_image = max(images, key=get_version_sort_key, default="")
     message_prefix = f"Cannot deploy on the existing PVCs {', '.join(sorted(annotations_by_pvc))}"
     image_hint = f"Deploy with the image that last used the PVCs: ``pc_image={newest_image or 'IMAGE:TAG'}``."
@@ -217,9 +220,12 @@ def check_pvcs_can_be_reused(
             f"{message_prefix}: their data was written by {newest_image}, and it is not safe to start"
             f" {desired.image} directly on that data."
         )
-        yield Refused(
-            error.reason, message, f"{image_hint} Then change the image with the ``upgrade`` playbook."
+        next_step = (
+            "No upgrade leads to the requested image, because its storage format differs."
+            if versions.check_storage_format(profile, images, desired.image)
+            else "Then change the image with the ``upgrade`` playbook."
         )
+        yield Refused(error.reason, message, f"{image_hint} {next_step}")
 
     other_member_counts = {annotation.members for annotation in annotations} - {0, desired.members}
     if other_member_counts:

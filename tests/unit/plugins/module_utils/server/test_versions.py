@@ -22,9 +22,13 @@ RULES: list[tuple[str, list[str], str, list[str]]] = [
     ("contract", ["pc:0.3.0"], "pc:stable", ["version_unknown"]),
     ("v0_4", ["mq:v0.4.0"], "mq:v0.4.1", ["storage_format_moved"]),
     ("v0_4", ["mq:v0.4.0"], "mq:v0.4.11", ["storage_format_moved"]),
-    ("v0_4", ["mq:v0.4.1"], "mq:v0.4.11", []),
+    ("v0_4", ["mq:v0.4.1"], "mq:v0.4.11", ["storage_format_moved"]),
+    ("v0_4", ["mq:v0.4.9"], "mq:v0.4.11", []),
+    ("v0_4", ["mq:v0.4.8", "mq:v0.4.9"], "mq:v0.4.9", ["storage_format_moved"]),
+    ("contract", ["pc:0.4.0"], "pc:0.4.9", []),
     ("v0_4", ["mq:v0.4.11"], "mq:v0.4.0", ["storage_format_moved", "downgrade"]),
-    ("v0_4", ["mq:v0.4.11"], "mq:v0.4.2", ["downgrade"]),
+    ("v0_4", ["mq:v0.4.11"], "mq:v0.4.2", ["storage_format_moved", "downgrade"]),
+    ("v0_4", ["mq:v0.4.11"], "mq:v0.4.9", ["downgrade"]),
 ]
 
 
@@ -47,3 +51,22 @@ def test_what_is_meant_is_allowed_but_never_a_move_of_the_format() -> None:
 def test_the_hint_for_stored_data_names_its_image_and_no_variable_of_upgrade(server_image, code):
     (refusal,) = versions.check_image_can_read_data(PROFILES["contract"], "pc:0.3.0", server_image)
     assert refusal.reason == code and "pc:0.3.0" in refusal.hint and "pc_allow" not in refusal.hint
+
+
+@pytest.mark.parametrize("same_format", [[0], [1], [2, 3], [4], [5], [6], [7], [8], [9, 10, 11, 12]], ids=str)
+def test_only_a_change_of_the_storage_format_is_rejected(same_format: list[int]) -> None:
+    for current in same_format:
+        running = [f"mq:v0.4.{current}", "mq@sha256:00"]  # an unknown version must not hide the known one
+        allowed = [
+            patch
+            for patch in range(13)
+            if not versions.check_version_change(
+                PROFILES["v0_4"], running, f"mirror/mq:0.4.{patch}", True, True
+            )
+        ]
+        assert allowed == same_format
+
+
+@pytest.mark.parametrize("image", [*(f"mq:v0.4.{patch}" for patch in range(12)), "mq@sha256:00"])
+def test_an_image_can_always_read_its_own_backup(image: str) -> None:
+    assert versions.check_image_can_read_data(PROFILES["v0_4"], image, image) == []

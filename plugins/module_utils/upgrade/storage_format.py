@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides how an update between two storage formats may end: by a rollback, and not by continuing. Pure.
+
+No playbook starts such an update. Another tool or an earlier release of this collection may have.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import history
+from ..cluster.model import Pod
+from ..cluster.names import get_annotation
+from ..errors import Refused
+from ..server.profiles import Profile, find_server_container
+from ..server.versions import check_storage_format
+
+
+def check_update_can_continue(profile: Profile, statefulset: Object, pods: t.Sequence[Pod]) -> list[Refused]:
+    """Return an error if the pod template would move more members to another storage format."""
+    update_revision = statefulset.get("status", {}).get("updateRevision")
+    if update_revision == _find_revision_before_update(statefulset, pods):
+        return []
+    hint = "Undo the unfinished update with the ``rollback`` playbook."
+    image = _get_image(profile, statefulset["spec"]["template"])
+    errors = check_storage_format(profile, (pod.image for pod in pods), image)
+    return [Refused(error.reason, str(error), hint) for error in errors]
+
+
+def check_rollback(
+    profile: Profile, statefulset: Object, pods: t.Sequence[Pod], target: Object
+) -> tuple[list[Refused], list[str]]:
+    """Return the errors and the warnings about the storage format for a rollback.
+
+    :param target: the ControllerRevision to return to.
+    """
+    image = _get_image(profile, history.get_revision_template(target))
+    affected = sorted(pod.name for pod in pods if check_storage_format(profile, [pod.image], image))
+    if affected and target["metadata"]["name"] == _find_revision_before_update(statefulset, pods):
+        warning = (
+            "storage_format_moved: The unfinished update gave these pods a version with another storage"
+            f" format: {', '.join(affected)}. The rollback does not convert what that version has written."
+            " Check your data afterwards. Replace a member that stays unhealthy, or restore a backup."
+        )
+        return [], [warning]
+    hint = (
+        "To return to that version, restore a backup that was made with it: use the playbooks"
+        " ``robustmq.placement_center.destroy``, which keeps the PVCs and backups, and"
+        " ``robustmq.placement_center.restore``."
+    )
+    errors = check_storage_format(profile, (pod.image for pod in pods), image)
+    return [Refused(error.reason, str(error), hint) for error in errors], []
+
+
+def _find_revision_before_update(statefulset: Object, pods: t.Sequence[Pod]) -> str:
+    """Return the revision from which an unfinished update started; empty if no update is unfinished."""
+    if history.has_unfinished_rollout(statefulset):
+        return get_annotation(statefulset, "returning") or get_annotation(statefulset, "previous")
+    # Another tool's update. With the strategy OnDelete, currentRevision can stay old after it has finished.
+    current = str(statefulset.get("status", {}).get("currentRevision", ""))
+    return current if any(pod.revision == current or not pod.ready for pod in pods) else ""
+
+
+def _get_image(profile: Profile, template: Object) -> str:
+    return str(find_server_container(template["spec"], profile.container_name)["image"])
