@@ -74,6 +74,8 @@ plugin_routing:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_backup:
       action_plugin: robustmq.placement_center.pc_partition_step
+    pc_backup_info:
+      action_plugin: robustmq.placement_center.pc_history
     pc_destroy:
       action_plugin: robustmq.placement_center.pc_history
     pc_drill:
@@ -93,6 +95,8 @@ plugin_routing:
     pc_placement:
       action_plugin: robustmq.placement_center.pc_health
     pc_protect:
+      action_plugin: robustmq.placement_center.pc_history
+    pc_pvc_check:
       action_plugin: robustmq.placement_center.pc_history
     pc_pvc_grow:
       action_plugin: robustmq.placement_center.pc_partition_step

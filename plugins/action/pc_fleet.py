@@ -25,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
     normalize_option,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import terminal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import progress_reader, terminal
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.host_templates import CachingRenderer
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
     find_current_context,
@@ -51,7 +51,8 @@ class ActionModule(pc_variables.ActionModule):
 
         if not result.get("failed"):
             try:
-                result.update(self._execute_module(module_args=args, task_vars=variables))
+                with progress_reader.print_wait_reminders(self):
+                    result.update(self._execute_module(module_args=args, task_vars=variables))
             finally:
                 self._remove_tmp_path(self._connection._shell.tmpdir)
         if "screen" in result and not self._task.no_log:

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a module that reports no progress, and prints its table if the task sets ``show``.
+"""Runs a module that reports only long waits, and prints its table if the task sets ``show``.
 
-meta/runtime.yml also routes the other modules without progress to this plugin.
+meta/runtime.yml also routes the other modules of that kind to this plugin.
 """
 
 from __future__ import annotations
@@ -10,15 +10,16 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import normal
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import terminal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import progress_reader, terminal
 
 
 class ActionModule(normal.ActionModule):
-    """The action plugin for modules that print no progress lines. It supports ``async`` tasks."""
+    """The action plugin for modules that report only long waits. It supports ``async`` tasks."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module and return its result."""
-        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        with progress_reader.print_wait_reminders(self):
+            result: dict[str, t.Any] = super().run(tmp, task_vars)
         if self._task.args.get("show"):
             for line in result.get("table", []):
                 terminal.print_line(line)

@@ -13,3 +13,5 @@ Log = t.Callable[[str], None]  # writes one progress line
 
 # The progress file's path plus this suffix is a lock file. The reader locks it while ansible-playbook runs.
 PROGRESS_LOCK_SUFFIX = ".lock"
+# The environment variable that names the progress file of a module without the option ``progress_file``.
+PROGRESS_FILE_VARIABLE = "PLACEMENT_CENTER_PROGRESS_FILE"

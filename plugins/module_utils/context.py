@@ -64,9 +64,14 @@ class ModuleContext:
             kube.inject_defaults = self._add_object_defaults
         return kube
 
+    @property
+    def is_connected(self) -> bool:
+        """Whether the module has created its API client ``kube``."""
+        return "kube" in vars(self)
+
     def close(self) -> None:
         """Close the connections of ``kube``, if the client was created."""
-        if "kube" in vars(self):
+        if self.is_connected:
             self.kube.close()
 
     @cached_property

@@ -12,13 +12,14 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from . import kubectl_commands
-from .aliases import Options
+from .aliases import PROGRESS_FILE_VARIABLE, Options
 from .connection import AUTH_SPEC
 from .context import CLUSTER_SPEC, ModuleContext
 from .errors import BadInput, PcError, Refused
 from .k8s.login import auth, credentials
 from .redact import Redactor, sanitize_line, sanitize_result
 from .spelling.options import normalize_options
+from .wait_reminder import remind_while_silent
 
 KUBECONFIG_PLACEHOLDER = "the content of a kubeconfig"  # Ansible sees this instead of the content
 # A later task writes ``template`` and ``to_apply`` to the cluster unchanged. ``run_in_process`` has already
@@ -194,7 +195,11 @@ def run(
             raise module.spelling_errors[0]
         reject_negative_numbers(options, module.params)
         is_read_only = read_only(module.params) if callable(read_only) else read_only
-        return work(ModuleContext({**module.params, **contents}, module.check_mode, is_read_only))
+        progress_file = module.params.get("progress_file") or os.environ.get(PROGRESS_FILE_VARIABLE)
+        params = {**module.params, **contents, "progress_file": progress_file}
+        ctx = ModuleContext(params, module.check_mode, is_read_only)
+        with remind_while_silent(ctx):
+            return work(ctx)
 
     # The module fails outside any exception handler. Ansible would otherwise add the exception's own text.
     result = _call_or_return_error(check_options_and_work)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import os
+import time
 import typing as t
 
 from .aliases import PROGRESS_LOCK_SUFFIX
@@ -20,6 +21,8 @@ class Progress:
         self._path = path
         self._previous_lines: list[str] = []
         self._lock_fd: int | None = None
+        self.last_line = ""
+        self.last_line_at = time.monotonic()
 
     def log_changes(self, lines: t.Sequence[str]) -> None:
         """Write only the new lines to the progress file. Skip lines that the previous call also had."""
@@ -30,6 +33,11 @@ class Progress:
                 self.log(line)
 
     def log(self, line: str) -> None:
+        """Append one line that reports a step or a change."""
+        self.last_line, self.last_line_at = line, time.monotonic()
+        self.append(line)
+
+    def append(self, line: str) -> None:
         """Append one line. Ignore a full disk or a deleted directory, so that the operation continues."""
         if self._path:
             with contextlib.suppress(OSError), open(self._path, "a", encoding="utf-8") as file:

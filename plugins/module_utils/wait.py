@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import threading
 import time
 import typing as t
 from dataclasses import dataclass, field, replace
@@ -24,6 +26,54 @@ class Clock:
     pause: t.Callable[[float], None] = time.sleep
 
 
+class WaitDescription(t.NamedTuple):
+    """What a thread is waiting for. ``wait_reminder`` prints it when the run has been silent for a while."""
+
+    text: str
+    namespace: str = ""  # where the awaited pods are, if not in the cluster's namespace
+
+
+_waits_by_thread: dict[int, WaitDescription | None] = {}
+
+
+@contextlib.contextmanager
+def wait_scope() -> t.Iterator[None]:
+    """Mark a block or function as one wait. At its end, the enclosing wait's description applies again.
+
+    The loops in this file already do this.
+    """
+    thread = threading.get_ident()
+    enclosing = _waits_by_thread.get(thread)
+    try:
+        yield
+    finally:
+        _waits_by_thread[thread] = enclosing
+
+
+def describe_wait(text: str, namespace: str = "") -> None:
+    """Record why the current ``wait_scope`` has not ended, as a sentence. Nothing is printed yet."""
+    _waits_by_thread[threading.get_ident()] = WaitDescription(text, namespace)
+
+
+class _Reason(t.Protocol):
+    @property
+    def code(self) -> str: ...
+
+    @property
+    def message(self) -> str: ...
+
+
+def describe_wait_by_reasons(reasons: t.Sequence[_Reason], namespace: str = "") -> None:
+    """Record the first reason as the cause of the current wait. No reason means a wait for stability."""
+    stable = "not_stable: The members are healthy, and must stay healthy for pc_stable_seconds."
+    describe_wait(f"{reasons[0].code}: {reasons[0].message}" if reasons else stable, namespace)
+
+
+def list_current_waits() -> list[WaitDescription]:
+    """Return the innermost described wait of each thread, without duplicates."""
+    return list(dict.fromkeys(filter(None, _waits_by_thread.copy().values())))
+
+
 def poll_until_timeout(
     timeout_seconds: float,
     pause_seconds: float,
@@ -37,12 +87,13 @@ def poll_until_timeout(
     :param check: called before each attempt; raises if the run must stop.
     """
     deadline = clock.now() + timeout_seconds
-    while True:
-        check()
-        yield
-        if clock.now() > deadline:
-            return
-        clock.pause(pause_seconds)
+    with wait_scope():
+        while True:
+            check()
+            yield
+            if clock.now() > deadline:
+                return
+            clock.pause(pause_seconds)
 
 
 @dataclass(frozen=True)
@@ -61,6 +112,7 @@ class Waiter:
         seconds = self.timeout_seconds if limit_seconds is None else limit_seconds
         return poll_until_timeout(seconds, pause_seconds, self.check, self.clock)
 
+    @wait_scope()
     def retry(self, request: t.Callable[[], T]) -> T:
         """Return the result of a request that is safe to repeat. Repeat it while the API server is down.
 
@@ -73,13 +125,20 @@ class Waiter:
             except Unreachable as error:
                 if self.clock.now() - start > min(self.timeout_seconds, error.max_retry_seconds):
                     raise
+                describe_wait(f"{error.reason}: {error}")
             self.check()
             self.clock.pause(1.0)
 
-    def sleep(self, seconds: float) -> None:
-        """Sleep for ``seconds``. Call ``check`` once a second, which raises if the operation must stop."""
+    @wait_scope()
+    def sleep(self, seconds: float, purpose: str = "") -> None:
+        """Sleep for ``seconds``. Call ``check`` once a second, which raises if the operation must stop.
+
+        :param purpose: a sentence that explains a long sleep to the user.
+        """
         end = self.clock.now() + seconds
         while (remaining := end - self.clock.now()) > 0:
+            if purpose:
+                describe_wait(f"{purpose} {remaining:.0f} s are left.")
             self.check()
             self.clock.pause(min(remaining, 1.0))
 
@@ -165,6 +224,7 @@ class StuckDetector(t.Generic[T]):
         return bool(error_state) and elapsed_seconds - self._error_started_at >= self._timeout_seconds
 
 
+@wait_scope()
 def wait_until_stable(
     observe: t.Callable[[], T],
     is_good: t.Callable[[T], bool],
@@ -185,10 +245,11 @@ def wait_until_stable(
     while True:
         try:
             observation = observe()
-        except Unreachable:
+        except Unreachable as error:
             # An API server that has answered before may come back. The outage restarts the stable period.
             if not has_answered or clock.now() >= start + timeout_seconds:
                 raise
+            describe_wait(f"{error.reason}: {error}")
             good_since = None
             clock.pause(1.0)
             continue

@@ -21,7 +21,10 @@ import threading
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import PROGRESS_LOCK_SUFFIX
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import (
+    PROGRESS_FILE_VARIABLE,
+    PROGRESS_LOCK_SUFFIX,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import terminal
 
 
@@ -31,27 +34,49 @@ class ProgressAction(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module with a progress file and return its result."""
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        with tempfile.TemporaryDirectory(prefix="pc-progress-") as folder:
-            path = os.path.join(folder, "lines")
-            local = getattr(self._connection, "transport", "") == "local"
-            args = {**self._task.args, **({"progress_file": path} if local else {})}
-
-            ended = threading.Event()
-            reader = threading.Thread(
-                target=_follow_progress_file, args=(path, ended, os.getppid()), daemon=True
-            )
-            reader.start()
-
-            try:
-                result.update(self._execute_module(module_args=args, task_vars=task_vars))
-            finally:
-                ended.set()
-                reader.join()
+        with _print_progress_file() as path:
+            args = {**self._task.args, **({"progress_file": path} if _is_local(self) else {})}
+            result.update(self._execute_module(module_args=args, task_vars=task_vars))
         if terminal.is_followed_by_summary(self._task, task_vars or {}):
             return terminal.shorten_failure_output(
                 self._task, result, (task_vars or {}).get("inventory_hostname", "")
             )
         return result
+
+
+@contextlib.contextmanager
+def print_wait_reminders(action: ActionBase) -> t.Iterator[None]:
+    """Print the progress of a module during the block, without using the option ``progress_file``."""
+    task = action._task
+    if task.async_val or task.no_log or not _is_local(action):
+        yield
+        return
+    environment = task.environment
+    with _print_progress_file() as path:
+        settings = environment if isinstance(environment, list) else [environment]
+        task.environment = [*settings, {PROGRESS_FILE_VARIABLE: path}]
+        try:
+            yield
+        finally:
+            task.environment = environment
+
+
+def _is_local(action: ActionBase) -> bool:
+    return getattr(action._connection, "transport", "") == "local"
+
+
+@contextlib.contextmanager
+def _print_progress_file() -> t.Iterator[str]:
+    """Yield the path of a new progress file, and print its lines until the block ends."""
+    with tempfile.TemporaryDirectory(prefix="pc-progress-") as folder:
+        path, ended = os.path.join(folder, "lines"), threading.Event()
+        reader = threading.Thread(target=_follow_progress_file, args=(path, ended, os.getppid()), daemon=True)
+        reader.start()
+        try:
+            yield path
+        finally:
+            ended.set()
+            reader.join()
 
 
 def _follow_progress_file(path: str, ended: threading.Event, playbook_pid: int) -> None:

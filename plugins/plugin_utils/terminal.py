@@ -73,13 +73,14 @@ def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> 
     if the environment asks for results as JSON, because a script probably reads it.
 
     No other key changes, so ``register``, ``rescue`` and other callbacks get the full result. With ``-v``, a
-    JSON or JUnit callback, ``ignore_errors`` or ``any_errors_fatal``, the result is returned unchanged.
+    JSON or JUnit callback, ``ignore_errors``, ``failed_when`` or ``any_errors_fatal``, the result is returned
+    unchanged.
     """
     is_expected_failure = result.get("failed") and result.get("reason")
     if not is_expected_failure or ErrorSummary is None or task.loop or task.no_log:
         return result
     # A summary shows only the first failure, and any_errors_fatal can end the play before the summary.
-    if task.ignore_errors or task.any_errors_fatal:
+    if task.ignore_errors or task.failed_when or task.any_errors_fatal:
         return result
     writes_junit = any(name.endswith("junit") for name in constants.CALLBACKS_ENABLED)
     if Display().verbosity or get_stdout_callback() in JSON_CALLBACKS or writes_junit:

@@ -27,6 +27,7 @@ LAYERS = [
     "cluster spelling",
     "connection",
     "context",
+    "wait_reminder",
     "module",
     "operation evidence",
     "volumes report nodes",
@@ -189,6 +190,7 @@ IO_FILES = {
     "volumes.pvc_writes",
     "volumes.storage_timings",
     "wait",
+    "wait_reminder",
     "zip_imports",
 }
 # The standard library modules that a pure file may import.

@@ -7,6 +7,7 @@ The same rules apply to all operations:
 - A write needs the Lease. The loop takes the Lease just before the first write.
 - If taking the Lease was slow, the loop observes again instead of acting on a stale observation.
 - After a write conflict or an API server outage, the loop observes and decides again.
+- The reason of every ``Wait`` reaches the user if the wait lasts, even if the operation logs no line for it.
 
 This file has no code that is specific to one operation.
 """
@@ -14,13 +15,14 @@ This file has no code that is specific to one operation.
 from __future__ import annotations
 
 import abc
+import contextlib
 import time
 import typing as t
 from dataclasses import dataclass
 
 from ..errors import ApiServerFailing, Conflict, PcError, Refused, Unauthorized, Unreachable
 from ..timing import Timing
-from ..wait import format_api_outage, observe_or_sleep_on_outage
+from ..wait import describe_wait_by_reasons, format_api_outage, observe_or_sleep_on_outage, wait_scope
 from .lease import LeaseHolder
 from .lease_rules import find_reason_to_abort
 from .model import Hold, Wait
@@ -138,6 +140,14 @@ class LoopResult(t.Generic[S]):
     rollback_cause: PcError | None = None  # the failure that started a rollback, if there was one
 
 
+@contextlib.contextmanager
+def _describe_wait_action(action: object) -> t.Iterator[None]:
+    with wait_scope():
+        if isinstance(action, Wait) and action.reasons:
+            describe_wait_by_reasons(action.reasons)
+        yield
+
+
 class ReconcileLoop(t.Generic[S]):
     """The loop for one run of an operation. ``write_count`` stays accurate even if ``run`` raises."""
 
@@ -168,7 +178,8 @@ class ReconcileLoop(t.Generic[S]):
         """
         previous: Iteration[S] | None = None
         while True:
-            state = self._try_observe(previous)
+            with _describe_wait_action(previous.action if previous else None):
+                state = self._try_observe(previous)
             if state is None:
                 previous = self.operation.handle_failed_observation(previous) if previous else None
                 continue
@@ -206,7 +217,8 @@ class ReconcileLoop(t.Generic[S]):
             return LoopResult(action, state, self.write_count, self.rollback_cause)
         if isinstance(action, Hold):
             return self._stop_or_roll_back(state, action)
-        return operation.wait_for_next_iteration(Iteration(state, action, did_write))
+        with _describe_wait_action(action):
+            return operation.wait_for_next_iteration(Iteration(state, action, did_write))
 
     def _stop_or_roll_back(self, state: S, hold: Hold) -> Iteration[S] | LoopResult[S]:
         reason = hold.reasons[0]

@@ -23,8 +23,7 @@ ROUTED = [
     *("restart", "restore", "rollback", "stage"),
 ]
 OWN = ["health", "history", "summary", "variables"]
-NO_PROGRESS = ["destroy", "evidence", "pause", "protect", "report", "schedule"]
-OTHERS = ["backup_info", "pvc_check"]
+NO_PROGRESS = ["destroy", "evidence", "pause", "protect", "report", "schedule", "backup_info", "pvc_check"]
 
 ASKING = """
 import json, sys
@@ -61,7 +60,7 @@ def run(*words: str, temp: pathlib.Path) -> str:
 @pytest.fixture(name="found", scope="module")
 def _found(tmp_path_factory: pytest.TempPathFactory) -> dict[str, dict[str, t.Any]]:
     """For each module: what it resolves to, which action plugin runs it, whose module_defaults it gets."""
-    names = [f"{COLLECTION}.pc_{short}" for short in (*ROUTED, *OWN, *NO_PROGRESS, *OTHERS)]
+    names = [f"{COLLECTION}.pc_{short}" for short in (*ROUTED, *OWN, *NO_PROGRESS)]
     printed = run("-c", ASKING, *names, temp=tmp_path_factory.mktemp("ansible"))
     return t.cast(dict[str, dict[str, t.Any]], json.loads(printed.splitlines()[-1]))
 
@@ -83,12 +82,9 @@ def test_modules_with_progress_use_the_progress_action(
 def test_modules_without_progress_have_the_expected_action_plugin(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
-    assert {
-        short: found[f"{COLLECTION}.pc_{short}"]["action"] for short in (*OWN, *NO_PROGRESS, *OTHERS)
-    } == {
+    assert {short: found[f"{COLLECTION}.pc_{short}"]["action"] for short in (*OWN, *NO_PROGRESS)} == {
         **{short: f"{COLLECTION}.pc_{short}" for short in OWN},
         **dict.fromkeys(NO_PROGRESS, f"{COLLECTION}.pc_history"),
-        **dict.fromkeys(OTHERS),
     }
 
 
