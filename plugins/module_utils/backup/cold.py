@@ -29,7 +29,7 @@ from ..k8s.statefulset_patch import patch_without_restart
 from ..operation import downtime_estimates
 from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
-from ..wait import Waiter
+from ..wait import Waiter, describe_wait, wait_scope
 from .source_member import ObservationWithHealth, RaftMonitor
 
 MIN_COPY_SECONDS = 10.0  # the shortest possible copy: two Jobs that run one after the other
@@ -74,6 +74,7 @@ class StoppedMemberLagMonitor:
             return []
 
         for _attempt in self.raft_monitor.waiter.poll(POLL_SECONDS):
+            describe_wait("The cluster's write rate is still being measured.")
             observation, health = self._update_write_rate(self.raft_monitor.wait_for_stable_raft())
             if self.write_rate.entries_per_second:
                 break
@@ -174,6 +175,7 @@ class ColdBackupScaler:
         :raises TimedOut: the pod still exists when the step timeout expires.
         """
         for _attempt in self.waiter.poll(0):
+            describe_wait(f"Pod {pod_name} has not terminated yet.")
             pod = self.waiter.retry(lambda: self.kube.get("Pod", pod_name, self.namespace))
             if pod is None:
                 return
@@ -183,6 +185,7 @@ class ColdBackupScaler:
         text = f"Pod {pod_name} did not terminate within {self.waiter.timeout_seconds:.0f} s."
         raise TimedOut(text, "Check the pod's node. The next backup run restarts the stopped member.")
 
+    @wait_scope()
     def restart_stopped_member(self) -> bool:
         """Scale the StatefulSet back up after a cold copy, and return whether the replica count was changed.
 
@@ -214,6 +217,7 @@ class ColdBackupScaler:
             except (Conflict, Unreachable):  # retry, so that the member does not stay stopped
                 if time.monotonic() > deadline:
                     raise
+                describe_wait(f"StatefulSet {self.name} could not be scaled back up yet.")
                 time.sleep(POLL_SECONDS)
                 continue
             if should_scale_up:

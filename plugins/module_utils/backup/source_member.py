@@ -20,7 +20,7 @@ from ..errors import Refused, TimedOut, end_sentence
 from ..reasons import get_hint, get_rule
 from ..server.calls import read_member_records
 from ..server.content import RecordLists, count_missing_records, intersect_record_lists
-from ..wait import Waiter
+from ..wait import Waiter, describe_wait, describe_wait_by_reasons
 from . import plan
 from .plan import BackupOptions
 
@@ -53,6 +53,7 @@ class RaftMonitor:
         """
         for _attempt in self.waiter.poll(POLL_SECONDS):
             _observation, health = self.observe()
+            describe_wait_by_reasons(health.reasons)
             if health.healthy:
                 return
         reason = health.reasons[0]
@@ -73,6 +74,7 @@ class RaftMonitor:
         commit_indexes: dict[str, int] = {}
         for _attempt in self.waiter.poll(POLL_SECONDS):
             state = self.wait_for_stable_raft()
+            describe_wait("No member that can be copied has applied all committed raft entries yet.")
             commit_indexes = commit_indexes or commit_index.read_commit_indexes(*state)
             choice = plan.choose_source_member(*state, self.limits, self.options)
             problems = (
@@ -102,6 +104,7 @@ class RaftMonitor:
             POLL_SECONDS, min(ELECTION_WAIT_SECONDS, self.waiter.timeout_seconds)
         ):
             observation, health = self.observe()
+            describe_wait_by_reasons(health.reasons)
             blockers = commit_index.list_backup_blockers(health)
             if not blockers:
                 return observation, health

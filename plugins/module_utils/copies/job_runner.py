@@ -20,7 +20,7 @@ from ..k8s.objects import get_exit_code, get_true_condition_types
 from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_abnormal_termination
 from ..kubectl_commands import format_secret_patch_command
 from ..reasons import get_hint, get_rule
-from ..wait import Waiter
+from ..wait import Waiter, describe_wait, wait_scope
 from . import jobs, mover_output
 from .jobs import BACKOFF_LIMIT, DataMoverConfig, DataMoverTask
 from .pending_pods import (
@@ -139,6 +139,7 @@ class JobRunner:
         job = self._create_or_adopt_job(task)
         try:
             for _attempt in self.waiter.poll(0, timeout_seconds):
+                describe_wait(f"Job {task.name} has not reported that it is ready.")
                 status = self._read_job_status(task)
                 if status.has_ended or ready_line in status.log_tail:
                     break
@@ -207,6 +208,7 @@ class JobRunner:
             self.kube.delete({**job, "kind": "Job"})
 
         for _attempt in self.waiter.poll(0):
+            describe_wait(f"Job {name} or its pods are still being deleted.")
             pods = self._list_job_pods(name)
             if not pods.items and self.kube.get("Job", name, self.mover.namespace) is None:
                 return
@@ -228,6 +230,7 @@ class JobRunner:
         owned_pods = [pod for pod in labelled_pods.items if _is_owned_by_job(pod, job_name, uid)]
         return ObjectList(owned_pods, labelled_pods.resource_version)
 
+    @wait_scope()
     def _wait_for_job_end(
         self, task: DataMoverTask, format_progress: t.Callable[[str], str], running_timeout_seconds: float
     ) -> JobStatus:
@@ -272,6 +275,9 @@ class JobRunner:
             log_key = text
             if status.stuck_reason and time.monotonic() - last_progress_at > REPORT_STUCK_AFTER_SECONDS:
                 text, log_key = f"the pod is not running: {status.stuck_reason}", fingerprint
+            describe_wait(
+                f"Job {task.name} has not finished: {text or 'no progress is reported'}", self.mover.namespace
+            )
             if log_key and log_key != last_logged_key:
                 last_logged_key = log_key
                 self.log(f"Job {task.name}: {text}")

@@ -18,7 +18,7 @@ from ..k8s.client import Kube, require_statefulset
 from ..k8s.lookups import list_object_events
 from ..operation import pod_specs
 from ..operation.stepwise import build_member_pod_at_expected_revision
-from ..wait import poll_until_timeout
+from ..wait import describe_wait, poll_until_timeout
 from .isolation import build_helper_pod
 from .pending_pods import explain_pending_pod
 
@@ -81,6 +81,7 @@ class PodSchedulingBlocker:
         """
         name = f"{self.observer.name}-{ordinal}"
         for _attempt in poll_until_timeout(self.timeout_seconds, POLL_SECONDS):
+            describe_wait(f"Pod {name} has not been replaced yet.")
             with contextlib.suppress(Conflict, Unreachable):
                 pod = self._read_pod(name)
                 if pod is None:
@@ -179,6 +180,7 @@ class PodSchedulingBlocker:
         """
         name = blocker_pod["metadata"]["name"]
         for _attempt in poll_until_timeout(timeout_seconds, POLL_SECONDS):
+            describe_wait(f"The node has not accepted helper pod {name} yet.")
             blocker_pod = self._read_pod(name) or blocker_pod
             if views.parse_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME).problem_code == "pod_config":
                 return

@@ -50,7 +50,7 @@ from ..k8s.storage.volumes import (
 )
 from ..operation.copy_estimates import CopyTimings
 from ..server.metrics import RaftGroupView
-from ..wait import Waiter
+from ..wait import Waiter, describe_wait, wait_scope
 from . import commit_index, isolation, verification
 from .commit_index import LogIndexByGroup
 from .job_names import shorten_job_name
@@ -132,7 +132,7 @@ class VolumeCopier:
         """
 
         def attempt(flush_delay_seconds: int) -> ClonedVolume:
-            self.waiter.sleep(flush_delay_seconds)
+            self.waiter.sleep(flush_delay_seconds, "The kernel must first write the member's data to disk.")
             with self.clone_pvc_name_with_cleanup(record) as name:
                 return self._clone_and_verify(name, source, state, record.node)
 
@@ -358,6 +358,7 @@ class VolumeCopier:
         """
         pod_name = source.pod.name if source.pod else ""
         for _attempt in self.waiter.poll(POLL_SECONDS):
+            describe_wait(f"Pod {pod_name} does not have all raft log entries that the copy needs yet.")
             views, _failure = self.observer.read_raft_status(pod_name)
             log_ends = {group: view.last_log or 0 for group, view in (views or {}).items()}
             if all(log_ends.get(group, -1) >= index for group, index in required_indexes.items()):
@@ -434,6 +435,7 @@ class VolumeCopier:
             "spec": spec,
         }
 
+    @wait_scope()
     def wait_for_bound_volume(self, pvc_name: str) -> str:
         """Wait until a PVC is bound, and return the name of its PersistentVolume.
 
@@ -441,6 +443,7 @@ class VolumeCopier:
         """
         started_at = time.monotonic()
         while True:
+            describe_wait(f"PVC {pvc_name} is not bound yet.")
             self.waiter.check()
             pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.observer.namespace)
             if pvc is None:
@@ -566,6 +569,7 @@ class VolumeCopier:
         """
         last_observed: Object = {}
         for _attempt in self.waiter.poll(POLL_SECONDS):
+            describe_wait(f"PVC {name} is still being deleted.")
             pvc = self.kube.get("PersistentVolumeClaim", name, self.observer.namespace) if name else None
             if pvc is None or pvc["metadata"].get("labels", {}).get(SEED_LABEL) != self.observer.name:
                 return

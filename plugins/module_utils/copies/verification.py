@@ -26,7 +26,7 @@ from ..k8s.pod_references import find_configmap_and_secret_references
 from ..nodes import spread
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..server.metrics import RaftGroupView
-from ..wait import Waiter
+from ..wait import Waiter, describe_wait, wait_scope
 from . import isolation, jobs, mover_output
 from .job_runner import JobRunner
 from .mover_output import HashedFile
@@ -85,7 +85,9 @@ def keep_disk_synced(
                 f"cannot sync the disk; waiting up to {flush_delay_seconds:.0f} s for the kernel to flush it:"
                 f" {exc}"
             )
-            runner.waiter.sleep(flushed_at - time.monotonic())
+            runner.waiter.sleep(
+                flushed_at - time.monotonic(), "The kernel must first write the member's data to disk."
+            )
         yield
 
 
@@ -159,6 +161,7 @@ POLL_SECONDS = 0.5
 MAX_PENDING_SECONDS = 120.0
 
 
+@wait_scope()
 def create_object_when_quota_allows(
     kube: Kube, obj: Object, timeout_seconds: float, waiter: Waiter
 ) -> Object:
@@ -171,6 +174,7 @@ def create_object_when_quota_allows(
         except PcError as error:
             if not is_quota_error(error) or time.monotonic() >= deadline:
                 raise
+        describe_wait(f"A ResourceQuota does not allow the new {obj['kind']} yet.")
         time.sleep(POLL_SECONDS)
 
 
@@ -248,6 +252,7 @@ class VolumeCopyVerifier:
         policy = isolation.build_network_policy(namespace, name, read_api_server_peers(kube, namespace, name))
         kube.apply(policy, dry_run, force=True)
 
+    @wait_scope()
     def _wait_for_raft_status(self, pod_name: str) -> dict[str, RaftGroupView] | str:
         kube = self.observer.kube
         namespace = self.observer.namespace
@@ -255,6 +260,7 @@ class VolumeCopyVerifier:
         last_error = "the pod has not started"
         while True:
             self.waiter.check()
+            describe_wait(f"The test server in pod {pod_name} has not answered yet: {last_error}")
             pod = self.waiter.retry(lambda: kube.get("Pod", pod_name, namespace))
             if pod is None:
                 raise Refused("mover_killed", f"Pod {pod_name} was deleted by another user or controller.")
@@ -318,5 +324,6 @@ class VolumeCopyVerifier:
         """Wait until the pod is gone, which frees its volume."""
         kube = self.observer.kube
         for _attempt in self.waiter.without_abort_check().poll(POLL_SECONDS):
+            describe_wait(f"Pod {pod_name} has not terminated yet.")
             if kube.get("Pod", pod_name, self.observer.namespace) is None:
                 return

@@ -38,7 +38,7 @@ from ..server.profiles import PROFILES, detect_profile_from_container, find_serv
 from ..volumes import data_annotations, protection
 from ..volumes.data_annotations import DataAnnotation
 from ..volumes.pvc_writes import delete_pvc, set_pvc_retention_to_retain, write_data_annotations
-from ..wait import Clock, Waiter, wait_until_stable
+from ..wait import Clock, Waiter, describe_wait, wait_until_stable
 from . import active_config, member_dns, preserved_settings
 
 KINDS_DELETED_LAST = ("NetworkPolicy", protection.POLICY_KIND, protection.BINDING_KIND)
@@ -382,8 +382,13 @@ def _wait_until_no_objects_remain(
     list_remaining: t.Callable[[], list[str]], timeout_seconds: float, pause: t.Callable[[float], None]
 ) -> list[str]:
     """Poll ``list_remaining`` and return its last result, which is empty unless the timeout expired."""
+
+    def is_empty(remaining: list[str]) -> bool:
+        describe_wait(f"These objects are still being deleted: {', '.join(remaining)}.")
+        return not remaining
+
     return wait_until_stable(
-        list_remaining, lambda remaining: not remaining, 0, timeout_seconds, Clock(pause=pause)
+        list_remaining, is_empty, 0, timeout_seconds, Clock(pause=pause)
     ).last_observation
 
 

@@ -18,10 +18,12 @@ from ..errors import BadInput, PcError
 from ..k8s.login import auth, credentials
 from ..redact import Redactor
 from ..server.profiles import Profile
+from ..wait import describe_wait, wait_scope
 from . import collect, oc, selection
 from .collect import collect_bundle_items
 
 
+@wait_scope()
 def collect_support_bundle(ctx: ModuleContext) -> dict[str, t.Any]:
     """Collect the support bundle, redact its secrets, write the archive and return the module's result."""
     params, now = ctx.params, datetime.now(UTC)
@@ -49,6 +51,7 @@ def collect_support_bundle(ctx: ModuleContext) -> dict[str, t.Any]:
                 "notes": selection.list_bundle_limitations(profile),
             }
         collect.ensure_writable_directory(directory)
+        describe_wait("The objects and logs for the support bundle are still being collected.")
         collected = collect_bundle_items(
             ctx,
             oc.CliClient(binary_path, kubeconfig_path, ctx.namespace, params["item_timeout"]),

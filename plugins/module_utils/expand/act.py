@@ -17,7 +17,7 @@ from ..errors import Conflict, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
 from ..operation.reconcile import Iteration, Operation
 from ..volumes.observe import StorageObserver
-from ..wait import Waiter
+from ..wait import Waiter, describe_wait
 from . import plan
 from .decide import (
     Action,
@@ -231,6 +231,7 @@ def _wait_for_statefulset_deletion(
     :raises Refused: the deletion does not finish in time.
     """
     for _attempt in waiter.poll(DELETION_POLL_SECONDS, DELETION_TIMEOUT_SECONDS):
+        describe_wait(f"StatefulSet {name} is still being deleted.")
         statefulset = kube.get("StatefulSet", name, namespace)
         if (
             statefulset is None

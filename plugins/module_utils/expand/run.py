@@ -30,7 +30,7 @@ from ..timing import read_timing_options
 from ..upgrade.run import restart_one_member
 from ..volumes import pvc_record, pvc_record_act
 from ..volumes.observe import StorageObserver
-from ..wait import poll_until_timeout
+from ..wait import describe_wait, poll_until_timeout
 from . import act, plan
 from .act import VolumeExpansion
 from .decide import (
@@ -106,6 +106,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
         options = self._options
         repaired = self._finish_interrupted_recreation()
         for _attempt in poll_until_timeout(POD_ADOPTION_TIMEOUT_SECONDS if self.changed else 0.0, 1.0):
+            describe_wait("The recreated StatefulSet has not adopted its pods yet.")
             state = self._expansion.observe_once(ExpandHistory(), False)
             quotas = self.run.kube.list_objects("ResourceQuota", self._ctx.namespace).items
             self._refusals = plan.check_preconditions(state, options, quotas)

@@ -8,7 +8,7 @@ from datetime import datetime
 
 from ..aliases import Object
 from ..errors import Forbidden, InvalidObject
-from ..wait import poll_until_timeout
+from ..wait import describe_wait, poll_until_timeout
 from .client import Kube
 from .security import (
     CONTAINER_SECURITY_CONTEXT,
@@ -37,6 +37,7 @@ def wait_for_uid_range(kube: Kube, namespace: Object | None) -> Object | None:
     name = namespace["metadata"]["name"]
     expects_range = _has_system_namespace_uid_range(kube) or _is_pod_rejected_for_uid_range(kube, name)
     for _attempt in poll_until_timeout(RANGE_TIMEOUT_SECONDS, POLL_SECONDS):
+        describe_wait(f"OpenShift has not assigned user IDs to namespace {name} yet.")
         namespace = kube.get("Namespace", name)
         if namespace is None or read_uid_range(namespace) or not expects_range:
             break

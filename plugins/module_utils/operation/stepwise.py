@@ -28,7 +28,7 @@ from ..reasons import get_rule
 from ..server import calls
 from ..server.profiles import Profile
 from ..timing import read_timing_options
-from ..wait import poll_until_timeout
+from ..wait import describe_wait_by_reasons, poll_until_timeout
 from . import model, pod_specs, steps
 from .model import Hold, Stability, Wait
 from .receipt import Receipt
@@ -177,6 +177,7 @@ class StepwiseOperation(Operation[StepState]):
         """
         state = self._observe_once(Stability())
         for _attempt in poll_until_timeout(self.options.stuck_timeout, self.poll_interval_seconds):
+            describe_wait_by_reasons(state.health.reasons)
             if not any(
                 get_rule(reason.code).is_transient or reason.code in STARTUP_REASON_CODES
                 for reason in state.health.reasons

@@ -23,6 +23,7 @@ from ..server import protocol
 from ..server.profiles import Profile
 from ..server.protocol import GRPC_WEB_HEADERS, MalformedReply
 from ..untrusted import parse_non_negative_int
+from ..wait import describe_wait, wait_scope
 from .write_probe_log import WriteLog, count_seconds_covered_by_time_spans, merge_overlapping_time_spans
 
 PROBE_KEY_PREFIX = "placement-center-canary"
@@ -200,6 +201,7 @@ class WriteProbe:
         self._stopped_at = self._stopped_at or monotonic_now()
         wait_for_futures(self._writes_in_flight)
 
+    @wait_scope()
     def verify_acknowledged_writes(self, timeout_seconds: float = 60.0) -> tuple[Reason, ...]:
         """Stop the probe and check that every acknowledged write is stored.
 
@@ -215,6 +217,7 @@ class WriteProbe:
         stored_numbers: dict[int, int] | None = None
 
         while monotonic_now() < deadline:
+            describe_wait(f"The test writes could not be read back yet: {read_error}")
             # A member that acknowledges this write has applied every earlier acknowledged write.
             if self._write_through_any_member():
                 try:

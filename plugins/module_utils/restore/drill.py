@@ -39,7 +39,7 @@ from ..server.calls import KeyValueClient, read_member_records
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..timing import STUCK_TIMEOUT_SECONDS
-from ..wait import StuckDetector, Waiter
+from ..wait import StuckDetector, Waiter, describe_wait, describe_wait_by_reasons
 from . import backup_source, drill_cleanup, drill_dry_run, manifest_objects, objects, verify
 from .backup_source import VolumeRestorer
 from .drill_cleanup import DrillObjectFilter
@@ -220,6 +220,7 @@ class RestoreTester:
         """
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
+            describe_wait("The first test members have not caught up yet.", self.scratch_namespace)
             if have_first_members_caught_up(observer, self.manifest):
                 return
         first_members = format_member_list(manifests.read_restore_layout(self.manifest).start_first)
@@ -250,6 +251,7 @@ class RestoreTester:
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
             check_started_at = time.monotonic()
             failures = self.waiter.retry(lambda: self._find_verification_failures(observer))
+            describe_wait_by_reasons(failures, self.scratch_namespace)
             if failures or time.monotonic() - check_started_at > MAX_COUNTED_GAP_SECONDS:
                 passing_since = 0.0
             elif not passing_since:

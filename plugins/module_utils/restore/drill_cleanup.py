@@ -19,6 +19,7 @@ from ..k8s.client import Kube
 from ..k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
 from ..k8s.storage.volume_specs import build_pv_deletion_patch
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
+from ..wait import describe_wait, wait_scope
 from . import objects
 
 POLL_INTERVAL_SECONDS = 0.5
@@ -143,6 +144,7 @@ def _check_no_other_statefulsets(kube: Kube, namespace: str, cluster_name: str) 
         raise Refused("namespace_in_use", message, hint)
 
 
+@wait_scope()
 def delete_leftover_objects(kube: Kube, scope: DrillObjectFilter, timeout_seconds: float) -> list[str]:
     """Delete the objects that drills (restore tests) have left behind, and wait until they are gone.
 
@@ -169,6 +171,7 @@ def delete_leftover_objects(kube: Kube, scope: DrillObjectFilter, timeout_second
                 "Check what blocks the deletion of the objects, for example a finalizer."
                 " The next drill (restore test) deletes any objects that are left.",
             )
+        describe_wait(f"These objects are still being deleted: {', '.join(_format_object_names(remaining))}.")
         time.sleep(POLL_INTERVAL_SECONDS)
         remaining = find_leftover_objects(kube, scope)
         remaining += _find_orphaned_volumes(kube, volumes, _format_object_names(remaining))

@@ -18,7 +18,7 @@ from ..errors import Forbidden, PcError, Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.http.rest import HttpResponse
-from ..wait import poll_until_timeout
+from ..wait import describe_wait, poll_until_timeout
 from . import metrics, protocol, records
 from .content import (
     APPLIED_ENTRIES_KEY,
@@ -161,6 +161,7 @@ class KeyValueClient:
         path, body = f"{self.profile.kv_service}/Set", protocol.encode_kv_set_request(key, value)
         last_error = "There is no member pod to send the write to."
         for _attempt in poll_until_timeout(self.write_timeout_seconds, WRITE_RETRY_INTERVAL_SECONDS):
+            describe_wait("No member has accepted the test write yet.")
             for pod in pods:
                 try:
                     result = protocol.parse_write_reply(*self._send_request(pod, path, body, retry=False))

@@ -16,6 +16,7 @@ from ..context import CLUSTER_SPEC, ModuleContext
 from ..errors import BadInput, PcError, Refused
 from ..module import run_in_process
 from ..redact import Redactor, sanitize_line
+from ..wait import describe_wait, wait_scope
 from . import fleet_table
 from .health import HEALTH_SPEC, check_health
 from .metrics import render_metrics
@@ -129,7 +130,9 @@ def map_while_idle(check: t.Callable[[Object], Object], clusters: t.Sequence[Obj
     return [future.result() for future in started]
 
 
+@wait_scope()
 def _check_cluster(cluster: Object, defaults: Options) -> Object:
+    describe_wait(f"The health check of {cluster['host']} has not finished.")
     options = {**defaults, **cluster["options"]}
     if error := cluster.get("error"):
         health = run_in_process(lambda _ctx: _raise_variable_error(error), {}, {})

@@ -25,7 +25,7 @@ from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
 from ..timing import STUCK_TIMEOUT_SPEC
-from ..wait import Clock, StuckDetector, WaitResult, wait_until_stable
+from ..wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
 from .causes import explain_health_problems
 
 ObservedHealth = tuple[Observation, Health]
@@ -113,6 +113,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         health = evaluation.add_health_problems(
             health, checks.find_failures(report.build_health_result(observation, health))
         )
+        describe_wait_by_reasons(health.reasons)
         if expiry_message := ctx.kube.describe_expiring_credentials():
             health = evaluation.add_health_warning(health, Reason("login_ends", expiry_message))
         if params["wait_timeout"]:

@@ -16,7 +16,7 @@ from ..cluster.views import parse_pod
 from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
 from ..server.profiles import Profile, find_server_container
-from ..wait import Clock
+from ..wait import Clock, describe_wait, wait_scope
 from . import images
 from .images import PULL_POD_LABEL, ImagePullStatus
 
@@ -89,6 +89,7 @@ def pre_pull_rollback_image(
         log(f"warning: {exc.reason}: {exc}")
 
 
+@wait_scope()
 def _wait_for_image_pulls(
     kube: Kube,
     namespace: str,
@@ -132,6 +133,7 @@ def _wait_for_image_pulls(
                 " ``image_timeout``). Nothing was changed."
             )
             raise Refused("image_not_brought", message, hint)
+        describe_wait(f"Image {image} is still being pulled on {end_sentence('; '.join(pending))}")
         clock.pause(max(0.05, min(1.0, timeout - elapsed)))
 
 

@@ -12,7 +12,7 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
-from ..wait import poll_until_timeout
+from ..wait import describe_wait, poll_until_timeout
 from . import repair
 
 CONTROLLER_TIMEOUT_SECONDS = 15.0  # for the StatefulSet controller to observe a template that was just staged
@@ -30,6 +30,7 @@ def repair_crashed_members(ctx: ModuleContext, statefulset: Object) -> Object:
 
     operation = MemberRepair(ctx, views.hash_pod_template(statefulset["spec"]["template"]))
     for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, operation.poll_interval_seconds):
+        describe_wait(f"The controller has not processed the change to StatefulSet {ctx.name} yet.")
         state = operation.observe(None)
         if state.sts.generation_observed:
             return operation.run(state, "") if repair.is_repair_needed(state) else {}

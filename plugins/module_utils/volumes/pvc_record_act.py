@@ -12,6 +12,7 @@ from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..errors import Conflict, call_or_return_failure
 from ..server.profiles import PROFILES
+from ..wait import describe_wait, wait_scope
 from . import pvc_record
 from .observe import parse_statefulset_pvcs, parse_statefulset_storage
 from .pvc_record import PvcRecordUpdateResult
@@ -21,6 +22,7 @@ MAX_CONFLICT_ATTEMPTS = 5  # the controller writes the StatefulSet's status when
 RETRY_INTERVAL_SECONDS = 0.5
 
 
+@wait_scope()
 def record_pvcs_on_statefulset(observer: Observer, check_mode: bool) -> PvcRecordUpdateResult:
     """Record in an annotation on the StatefulSet which PVC each member uses.
 
@@ -43,6 +45,7 @@ def record_pvcs_on_statefulset(observer: Observer, check_mode: bool) -> PvcRecor
             should_wait and time.monotonic() < deadline
         ):
             return result
+        describe_wait("The PVCs cannot be recorded until the members have caught up.")
         time.sleep(RETRY_INTERVAL_SECONDS)
 
 

@@ -13,7 +13,7 @@ from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import get_owner_uids
 from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned
-from ..wait import poll_until_timeout
+from ..wait import describe_wait, poll_until_timeout
 from . import data_annotations
 from .data_annotations import DataAnnotation
 
@@ -91,6 +91,7 @@ def set_pvc_retention_to_retain(
     owner_uids = pod_uids | {metadata["uid"]}
 
     for _attempt in poll_until_timeout(timeout_seconds, POLL_INTERVAL_SECONDS):
+        describe_wait(f"StatefulSet {metadata['name']} or its pods still own the PVCs.")
         # Once the controller has observed the new policy, it adds no more owner references to PVCs. It
         # removes existing references only for members that have a pod, so remove the rest here.
         current_statefulset = kube.get("StatefulSet", metadata["name"], metadata["namespace"]) or {}

@@ -17,7 +17,7 @@ from ...k8s.client import Kube
 from ...server import calls, protocol
 from ...server.profiles import Profile
 from ...timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SPEC
-from ...wait import Clock, StuckDetector, wait_until_stable
+from ...wait import Clock, StuckDetector, describe_wait_by_reasons, wait_until_stable
 from .. import render, settings
 from ..preserved_settings import ConfigFiles
 from ..settings import ClusterSpec
@@ -173,6 +173,7 @@ class BootstrapRunner:
             observation, health, bootstrap.decide_next_action(observation, health, target) if target else None
         )
 
+        describe_wait_by_reasons([state.action.reason] if isinstance(state.action, Wait) else health.reasons)
         stalled = self._join_stall_timer(state, time.monotonic())
         with contextlib.suppress(Conflict):  # the next observation reads the new resourceVersion
             if isinstance(state.action, Scale):

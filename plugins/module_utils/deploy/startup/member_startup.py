@@ -33,7 +33,7 @@ from ...operation.run_context import run_with_lease
 from ...server import versions
 from ...server.profiles import PROFILES, Profile, find_server_container
 from ...volumes import data_annotations
-from ...wait import poll_until_timeout
+from ...wait import describe_wait, poll_until_timeout
 from .. import settings
 from ..plan import MAX_FIELDS_SHOWN, DeployFacts, ObjectChange, iter_changed_paths
 from ..settings import ClusterSpec
@@ -149,6 +149,7 @@ def _annotate_pvc_with_first_pod(kube: Kube, cluster: ClusterSpec, deleted_pod: 
     switch to another server profile.
     """
     for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, 0.2):
+        describe_wait("The StatefulSet controller has not recreated the first member's pod yet.")
         pvcs = kube.list_objects("PersistentVolumeClaim", cluster.namespace).items
         pvc = next((pvc for pvc in pvcs if pvc["metadata"]["name"] == cluster.pvcs[0]), None)
         pod = (
@@ -182,6 +183,7 @@ def _wait_for_update_revision(kube: Kube, cluster: ClusterSpec, skip_wait: bool)
     """Wait until the controller has observed the StatefulSet, then return the revision for new pods."""
     # Poll, because an account that may get a StatefulSet is not always allowed to watch it.
     for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, 0.1):
+        describe_wait(f"The controller has not processed the change to StatefulSet {cluster.name} yet.")
         statefulset = kube.get("StatefulSet", cluster.name, cluster.namespace) or {"metadata": {}}
         status: Object = statefulset.get("status", {})
         if skip_wait or status.get("observedGeneration") == statefulset["metadata"].get("generation"):

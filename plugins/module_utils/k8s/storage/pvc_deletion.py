@@ -15,7 +15,7 @@ import typing as t
 
 from ...aliases import Object
 from ...errors import Forbidden, TimedOut, retry_on_conflict
-from ...wait import poll_until_timeout
+from ...wait import describe_wait, poll_until_timeout
 from ..client import Kube
 from ..lookups import list_object_events
 from .volumes import set_pv_reclaim_policy_to_delete
@@ -104,6 +104,7 @@ def _wait_for_end_of_provisioning(kube: Kube, pvc: Object) -> Object | None:
     namespace, name, uid = (pvc["metadata"][key] for key in ("namespace", "name", "uid"))
     started_at = time.monotonic()
     for _attempt in poll_until_timeout(PROVISIONING_WAIT_SECONDS, POLL_SECONDS):
+        describe_wait(f"PVC {name} cannot be deleted while its volume is being provisioned.")
         # Every documented Role can list PVCs, but not every Role can get them.
         listing = kube.list_objects(PVC_KIND, namespace, field_selector=f"metadata.name={name}")
         current = next((item for item in listing.items if item["metadata"]["uid"] == uid), None)

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from ...aliases import Log, Object
 from ...errors import Conflict, PcError, Refused, TimedOut, end_sentence, retry_on_conflict
 from ...redact import MAX_LINE_LENGTH, format_safe_excerpt
-from ...wait import Waiter
+from ...wait import Waiter, describe_wait, wait_scope
 from ..client import Kube
 from .pvc_deletion import delete_pvc_and_its_volume
 from .volume_specs import ReadySnapshot
@@ -144,6 +144,7 @@ class VolumeSnapshotClient:
             name, snapshot["status"]["boundVolumeSnapshotContentName"], snapshot, labels
         )
 
+    @wait_scope()
     def _wait_for_status_field(self, name: str, *fields: str) -> Object:
         """Return the VolumeSnapshot once it is bound and one of these status fields is set.
 
@@ -165,6 +166,7 @@ class VolumeSnapshotClient:
             if now - content_checked_at > min(SLOW_SNAPSHOT_SECONDS, self.waiter.timeout_seconds / 2):
                 content_checked_at, content_error = now, self._read_snapshot_content_error(content_name)
             error = status.get("error", {}).get("message", "") or content_error
+            describe_wait(f"VolumeSnapshot {name} is not ready: {error or 'the driver reports no error'}")
             is_slow = now - start > SLOW_SNAPSHOT_SECONDS
             if (error or is_slow) and (line := _format_waiting_line(name, error)) != logged_line:
                 logged_line = line

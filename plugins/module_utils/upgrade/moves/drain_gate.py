@@ -13,6 +13,7 @@ from ...errors import Refused
 from ...operation import model
 from ...operation.model import Hold, Stability
 from ...operation.run_context import RunContext
+from ...wait import describe_wait_by_reasons, wait_scope
 from ..candidates import count_ready_time_as_stable
 from ..decide import UpgradeOptions, UpgradeState, check_write_rate_allows_restarts
 from ..write_pause import SecondPodToRestart
@@ -23,6 +24,7 @@ MIN_POLL_SECONDS = 0.1
 NEAR_LIMIT_FRACTION = 0.5
 
 
+@wait_scope()
 def wait_until_write_rate_allows_drain(
     run: RunContext, options: UpgradeOptions, observation: Observation, health: Health
 ) -> tuple[Stability, bool]:
@@ -63,6 +65,8 @@ def wait_until_write_rate_allows_drain(
                 raise Refused(reason.code, f"Cannot drain, so no member was moved. {reason.message}")
             ctx.progress.log_changes(["waiting: log_window: Checking whether the write rate stays too high."])
 
+        if verdict:
+            describe_wait_by_reasons(verdict.reasons)
         next_sample_at = stability.write_rate.measured_at + MIN_RATE_SAMPLE_SECONDS
         run.waiter.sleep(max(MIN_POLL_SECONDS, next_sample_at - run.kube.now()))
         observation = run.observer.observe()

@@ -19,7 +19,7 @@ from ...errors import Conflict, Forbidden, InvalidObject, PcError, Refused, Time
 from ...k8s.client import require_statefulset
 from ...operation.run_context import RunContext
 from ...operation.stepwise import build_member_pod_at_expected_revision
-from ...wait import poll_until_timeout
+from ...wait import describe_wait, poll_until_timeout
 from . import move_helpers, move_pods
 from .move_helpers import POLL_SECONDS
 from .move_pods import ANCHOR_ROLE, PAUSE_ROLE, HelperPod
@@ -148,6 +148,7 @@ class MoveControl:
     def _wait_until_scheduled(self, ordinal: int, old_uid: str) -> Pod | None:
         """Return the member's new pod once it has a node, or None on a timeout."""
         for _attempt in poll_until_timeout(NEW_POD_TIMEOUT_SECONDS, POLL_SECONDS / 2):
+            describe_wait(f"The new pod of member {ordinal} has no node yet.")
             with contextlib.suppress(Unreachable):
                 pod = self._read_pod(f"{self._ctx.name}-{ordinal}")
                 if pod and pod.uid != old_uid and pod.node:
@@ -162,6 +163,7 @@ class MoveControl:
         This wait continues even if the run is aborted, because the stopped member must start on time.
         """
         for _attempt in poll_until_timeout(seconds, POLL_SECONDS):
+            describe_wait("Writes are paused until the moving member's volume is attached to its new node.")
             with contextlib.suppress(Unreachable):
                 self._create_pod_if_missing(stopped)
                 current = self._kube.get("Pod", pause_pod["metadata"]["name"], self._ctx.namespace)

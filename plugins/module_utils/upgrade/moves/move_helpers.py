@@ -11,6 +11,7 @@ from ...copies.pending_pods import explain_pending_pod
 from ...errors import PcError, TimedOut, end_sentence
 from ...k8s.lookups import list_object_events
 from ...operation.run_context import RunContext
+from ...wait import describe_wait
 from .. import images
 from . import move_pods
 
@@ -24,6 +25,7 @@ def wait_for_mount(run: RunContext, pod: Object, timeout_seconds: float) -> None
     """
     namespace, name, uid = (pod["metadata"][key] for key in ("namespace", "name", "uid"))
     for _attempt in run.waiter.poll(POLL_SECONDS, timeout_seconds):
+        describe_wait(f"Pod {name} has not mounted its volume yet.")
         current = run.kube.get("Pod", name, namespace)
         pod = current or pod
         if move_pods.has_mounted_volume(pod):

@@ -16,6 +16,7 @@ from ...k8s.storage.volumes import set_pv_reclaim_policy_to_delete
 from ...nodes.drain import MemberMove, NodeLayout
 from ...operation.pod_specs import build_owner_reference
 from ...operation.run_context import RunContext
+from ...wait import describe_wait
 from . import move_helpers, move_pods
 from .move_pods import TRIAL_ROLE, HelperPod
 
@@ -110,6 +111,7 @@ def _provision_volume(run: RunContext, statefulset: Object, like: Pvc, node: str
 
     timeout_seconds = min(run.waiter.timeout_seconds, SETUP_TIMEOUT_SECONDS)
     for _attempt in run.waiter.poll(move_helpers.POLL_SECONDS, timeout_seconds):
+        describe_wait(f"PVC {created['metadata']['name']} for the trial move is not bound yet.")
         for pvc in _list_trial_pvcs(run):
             is_bound = pvc.get("status", {}).get("phase") == "Bound"
             if is_bound and pvc["metadata"]["uid"] == created["metadata"]["uid"]:
