@@ -17,6 +17,7 @@ from tools.bench import alerts, all_volumes, backup, deploy, fleet, health, kube
 # Each benchmark gets a namespace and the number of rounds, and yields whether each figure meets its target.
 BENCHMARKS: dict[str, t.Callable[[str, int], t.Iterable[bool]]] = {
     "deploy": deploy.measure,
+    "probes": deploy.measure_default_probes,
     "health": health.measure,
     "records": lambda namespace, _rounds: health.measure_record_comparison(namespace),
     "large": health.measure_on_large_cluster,

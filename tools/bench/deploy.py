@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Benchmark ``deploy`` against kubectl, and deploy clusters for the other benchmarks."""
+"""Benchmark ``deploy`` against kubectl and with its default probes, and deploy clusters for other benchmarks."""
 
 from __future__ import annotations
 
@@ -14,7 +14,10 @@ import tempfile
 import time
 import typing as t
 
+from testbed.progress import CommandError
 from tests.integration.support.cluster import Cluster
+from tests.real.support.members import QUICK_VARIABLES
+from tools import real
 from tools.bench import baseline
 from tools.bench.report import report_ratio
 
@@ -29,6 +32,8 @@ DEPLOY_VARIABLES = {
 }
 DEPLOY_PLAYBOOK = "robustmq.placement_center.deploy"
 MAX_TIME_RATIO = 1.5
+MAX_DEFAULT_PROBES_RATIO = 2.0
+REFERENCE_V0_4_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 
 
 def run_command(*command: str, text: str | None = None, check: bool = True, **env: str) -> str:
@@ -120,3 +125,35 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
             delete_namespace(KUBECTL_NAMESPACE)
     medians = statistics.median(playbook_seconds), statistics.median(kubectl_seconds)
     yield report_ratio("deploy", *medians, "kubectl apply and rollout status", MAX_TIME_RATIO)
+
+
+def _choose_v0_4_image() -> str:
+    """Return the image of the real server that ``SERVER`` names, or else of the reference member."""
+    if not (path := os.environ.get("SERVER")):
+        return REFERENCE_V0_4_IMAGE
+    try:
+        selection = real.validate_servers(pathlib.Path(path), None)
+        if selection.server.generation.profile != "v0_4":
+            raise CommandError(f"The part probes needs RobustMQ 0.4, and {path} is another version.")
+        return real.import_images(selection).image
+    except CommandError as error:
+        sys.exit(f"bench: {error}")
+
+
+def measure_default_probes(namespace: str, rounds: int) -> t.Iterator[bool]:
+    """Deploy ``v0_4`` with the default probes and a 1-second probe, and yield whether the target is met."""
+    image = _choose_v0_4_image()
+    variables = {"pc_image": image, "pc_profile": "v0_4", "pc_resources": QUICK_VARIABLES["pc_resources"]}
+
+    def time_deployment(probes: object) -> float:
+        seconds = time_call(lambda: deploy_with_playbook(namespace, pc_probes=probes, **variables))
+        delete_namespace(namespace)
+        return seconds
+
+    default_seconds, fast_seconds = [], []
+    for _ in range(rounds):
+        default_seconds.append(time_deployment(""))  # an empty variable counts as unset
+        fast_seconds.append(time_deployment(QUICK_VARIABLES["pc_probes"]))
+    medians = statistics.median(default_seconds), statistics.median(fast_seconds)
+    name = f"deploy of {image} with default probes"
+    yield report_ratio(name, *medians, "a 1-second probe", MAX_DEFAULT_PROBES_RATIO)
