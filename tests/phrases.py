@@ -24,6 +24,8 @@ class Phrase(enum.StrEnum):
     VOLUME_FILLED = "restored the data for PVC"
     DRILL_STARTS_MEMBERS = "test members in namespace"
 
+    STILL_WAITING = "still waiting after "  # the reminder of any playbook
+
     # Progress of one member in an upgrade.
     POD_TERMINATING = "pod is terminating"
     POD_GONE = "pod is deleted and not yet recreated"

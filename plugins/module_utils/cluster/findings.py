@@ -327,6 +327,16 @@ def _check_pod(member: Member, events: t.Iterable[Event]) -> t.Iterator[Reason]:
         event_message = _find_pod_event_message(
             pod, events, PROBE_EVENT_REASONS if pod.container_running else POD_SETUP_EVENT_REASONS
         )
+        # A server that already answers raft requests will not gain the probe's path by waiting.
+        if member.raft and not pod.terminating and event_message.startswith(UNKNOWN_READINESS_PATH_EVENT):
+            text = _append_details(
+                f"The readiness probe of pod {pod.name} requests an unknown path", event_message
+            )
+            hint = (
+                "Correct the path in ``pc_probes``. Also check that the image's tag is the server's real"
+                " version, because the default path depends on the tag."
+            )
+            yield Reason("pod_config", text, member.ordinal, hint=hint)
         text = _append_details(f"Pod {pod.name} is {pod.phase} but not Ready", pod.message, event_message)
         yield Reason("pod_not_ready", text, member.ordinal)
 
@@ -336,6 +346,7 @@ def _append_details(statement: str, *details: str) -> str:
     return end_sentence(": ".join(filter(None, (statement, *details))))
 
 
+UNKNOWN_READINESS_PATH_EVENT = "Readiness probe failed: HTTP probe failed with statuscode: 404"
 # Events that explain why a scheduled pod has no container yet. The pod's status does not show the cause.
 POD_SETUP_EVENT_REASONS = (
     "FailedMount",

@@ -86,7 +86,9 @@ def _format_waiting_or_stopped_line(action: Action) -> str:
     reason = action.reasons[0]
     if isinstance(action, Hold):
         return f"stopped: {reason.code}: {reason.message}"
-    if reason.member is not None or "upgrade" in get_rule(reason.code).silent_in_operations:
+    # A member that waits for a lower write rate is still serving, so that member has no line of its own.
+    has_member_line = reason.member is not None and reason.code != "log_window"
+    if has_member_line or "upgrade" in get_rule(reason.code).silent_in_operations:
         return ""
     return f"waiting: {reason.code}: {reason.message}"
 

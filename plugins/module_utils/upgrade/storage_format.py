@@ -37,10 +37,11 @@ def check_rollback(
     :param target: the ControllerRevision to return to.
     """
     image = _get_image(profile, history.get_revision_template(target))
-    affected = sorted(pod.name for pod in pods if check_storage_format(profile, [pod.image], image))
-    if affected and target["metadata"]["name"] == _find_revision_before_update(statefulset, pods):
+    errors = check_storage_format(profile, (pod.image for pod in pods), image)
+    if errors and target["metadata"]["name"] == _find_revision_before_update(statefulset, pods):
+        affected = sorted(pod.name for pod in pods if check_storage_format(profile, [pod.image], image))
         warning = (
-            "storage_format_moved: The unfinished update gave these pods a version with another storage"
+            f"{errors[0].reason}: The unfinished update gave these pods a version with another storage"
             f" format: {', '.join(affected)}. The rollback does not convert what that version has written."
             " Check your data afterwards. Replace a member that stays unhealthy, or restore a backup."
         )
@@ -50,7 +51,6 @@ def check_rollback(
         " ``robustmq.placement_center.destroy``, which keeps the PVCs and backups, and"
         " ``robustmq.placement_center.restore``."
     )
-    errors = check_storage_format(profile, (pod.image for pod in pods), image)
     return [Refused(error.reason, str(error), hint) for error in errors], []
 
 

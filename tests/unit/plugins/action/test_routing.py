@@ -120,3 +120,10 @@ def test_the_module_that_a_task_names_is_what_runs_with_the_defaults_of_its_name
         in stage["msg"]
     )
     assert f"({COLLECTION}.pc_backup) module: of_backup_alone, of_the_group, of_the_task." in backup["msg"]
+
+
+def test_every_module_has_an_action_plugin_that_can_print_its_waits(tmp_path: pathlib.Path) -> None:
+    modules = (pathlib.Path(__file__).parents[4] / "plugins/modules").glob("pc_*.py")
+    printed = run("-c", ASKING, *(f"{COLLECTION}.{path.stem}" for path in modules), temp=tmp_path)
+    actions = {name: each["action"] for name, each in json.loads(printed.splitlines()[-1]).items()}
+    assert actions and all(actions.values()), actions

@@ -386,3 +386,20 @@ def test_whatever_is_added_or_forgotten_unhealthy_stays_unhealthy(changes: list[
         now = {r.ordinal for r in verdict.restart_safety if r.is_safe}
         assert now - {2} <= free, "what ails the second member never frees another for a restart"
         free = now
+
+
+@pytest.mark.parametrize(
+    "status, at, code",
+    [
+        (404, "2026-01-01T00:00:09Z", "pod_config"),
+        (503, "2026-01-01T00:00:09Z", ""),
+        (404, "2025-12-31T23:59:59Z", ""),  # of the pod before
+    ],
+)
+def test_a_wait_ends_early_only_for_an_unknown_readiness_path(status: int, at: str, code: str) -> None:
+    message = f"Readiness probe failed: HTTP probe failed with statuscode: {status}"
+    events = with_observation(events=(Event("Pod/pc-2", "Unhealthy", message, 1, at),))
+    unready = with_pod(ready=False, created_at="2026-01-01T00:00:00Z")
+    health = evaluation.evaluate_health(combine(unready, events)(three()), LIMITS)
+    assert evaluation.find_persistent_problem_code(health) == code
+    assert "pod_not_ready" in {reason.code for reason in health.reasons}

@@ -1,0 +1,61 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which Event a reminder shows for a pod or PVC."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.unready_objects import (
+    explain_unready_objects,
+)
+
+
+def build_pod(phase="Running", started=True, ready=False, **metadata):
+    return {
+        "metadata": {"name": "pc-1", "uid": "u", **metadata},
+        "spec": {
+            "nodeName": "n",
+            "containers": [{"name": "c", "readinessProbe": {"initialDelaySeconds": 45}}],
+        },
+        "status": {
+            "phase": phase,
+            "conditions": [{"type": "Ready", "status": str(ready)}],
+            "containerStatuses": [{"name": "c", "started": started, "ready": ready}],
+        },
+    }
+
+
+def build_event(reason, message, kind="Warning"):
+    return {"involvedObject": {"uid": "u"}, "type": kind, "reason": reason, "message": message}
+
+
+STARTUP = build_event("Unhealthy", "Startup probe failed: refused")
+READINESS = build_event("Unhealthy", "Readiness probe failed: 404")
+PULL = [build_event("FailedScheduling", "no node"), build_event("Pulling", "image x", "Normal")]
+CASES = {
+    "a failing readiness probe": (build_pod(), [STARTUP, READINESS], "404"),
+    "a failing startup probe": (build_pod(started=False), [STARTUP], "refused"),
+    "the initial delay": (build_pod(), [STARTUP], "45 s"),
+    "the event of an earlier pod": (build_pod(uid="new"), [READINESS], "45 s"),
+    "a slow pull": (build_pod("Pending", started=False), PULL, "image x"),
+    "no events": (build_pod("Pending", started=False), [], "Pending"),
+    "a finalizer": (build_pod(deletionTimestamp="t", finalizers=["a/b"]), [], "a/b"),
+    "Ready": (build_pod(ready=True), [READINESS], None),
+    "finished": (build_pod("Succeeded"), [], None),
+    "another workload": (build_pod(name="grpc-1"), [READINESS], None),
+}
+
+
+@pytest.mark.parametrize("pod, events, expected", CASES.values(), ids=list(CASES))
+def test_a_pod_is_explained_by_what_blocks_it_now(pod, events, expected):
+    lines = explain_unready_objects("pc", [pod], [], events)
+    assert ["pc-1" in line and expected in line for line in lines] == ([True] if expected else [])
+
+
+def test_only_an_unbound_pvc_is_explained():
+    pvcs = [
+        {"metadata": {"name": f"data-pc-{ordinal}", "uid": "u"}, "status": {"phase": phase}}
+        for ordinal, phase in enumerate(("Bound", "Pending"))
+    ]
+    (line,) = explain_unready_objects("pc", [], pvcs, [build_event("ProvisioningFailed", "no capacity")])
+    assert "data-pc-1" in line and "no capacity" in line
