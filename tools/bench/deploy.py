@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Benchmark ``deploy`` against kubectl and with its default probes, and deploy clusters for other benchmarks."""
+"""Benchmark ``deploy`` and its default probes, and deploy clusters for other benchmarks."""
 
 from __future__ import annotations
 
@@ -15,8 +15,7 @@ import time
 import typing as t
 
 from testbed.progress import CommandError
-from tests.integration.support.cluster import Cluster
-from tests.real.support.members import QUICK_VARIABLES
+from tests.integration.support.cluster import QUICK_VARIABLES, Cluster
 from tools import real
 from tools.bench import baseline
 from tools.bench.report import report_ratio
@@ -143,7 +142,8 @@ def _choose_v0_4_image() -> str:
 def measure_default_probes(namespace: str, rounds: int) -> t.Iterator[bool]:
     """Deploy ``v0_4`` with the default probes and a 1-second probe, and yield whether the target is met."""
     image = _choose_v0_4_image()
-    variables = {"pc_image": image, "pc_profile": "v0_4", "pc_resources": QUICK_VARIABLES["pc_resources"]}
+    resources = {**RESOURCES, "limits": {"cpu": "2000m", "memory": "1Gi"}}  # enough for the real server
+    variables = {"pc_image": image, "pc_profile": "v0_4", "pc_resources": resources}
 
     def time_deployment(probes: object) -> float:
         seconds = time_call(lambda: deploy_with_playbook(namespace, pc_probes=probes, **variables))
