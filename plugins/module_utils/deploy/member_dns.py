@@ -18,7 +18,7 @@ from ..k8s.client import Kube
 from ..k8s.namespace_limits import find_exceeded_quotas
 from ..k8s.permissions import MEMBER_DNS_PERMISSIONS
 from ..k8s.preconditions import write_unless_edited
-from ..wait import Waiter
+from ..wait import Waiter, describe_wait
 from . import member_services
 from .settings import ClusterSpec
 
@@ -145,6 +145,7 @@ def _write_dns_records(
 
     retry_on_conflict(write_endpoints)
     for _attempt in Waiter(PUBLISH_TIMEOUT_SECONDS).poll(POLL_SECONDS):
+        describe_wait(f"Kubernetes has not copied Endpoints {name} to an EndpointSlice yet.")
         slices = kube.list_objects("EndpointSlice", cluster.namespace).items
         addresses = member_addresses.parse_member_addresses(slices, cluster.name, name, services)
         if addresses == MemberAddresses(True, (), is_switching):
