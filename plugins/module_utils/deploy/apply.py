@@ -34,6 +34,7 @@ from . import (
     field_ownership,
     network,
     plan,
+    probes,
     render,
 )
 from . import config as deploy_config
@@ -244,6 +245,8 @@ def _build_desired_statefulset(
     config_map_name, files = config_plan.resolve_mounted_config(cluster, params, facts)
     secret_name = admin_credentials.get_secret_name_for_template(cluster, facts.admin_secret, files)
     options = params["statefulset"]
+    probe_options = probes.fill_in_preset(cluster.profile, options["probes"], facts.get_member_pod_spec())
+    options = {**options, "probes": probe_options}
     if options["pre_stop"] is None:
         options = {**options, "pre_stop": facts.addresses.pre_stop}
     desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)

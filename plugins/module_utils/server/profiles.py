@@ -95,7 +95,7 @@ class Profile:
     # How long a leader can keep calling a restarted member at its old address. 0: the leader finds the new
     # address immediately.
     reconnect_seconds: int
-    # The versions that cannot find the data of earlier versions.
+    # The versions that cannot read the data of earlier versions.
     storage_format_change_versions: tuple[tuple[int, int, int], ...]
     max_minor_version_jump: int  # how many minor releases one upgrade may advance
     termination_grace_seconds: int  # how long a member may take to shut down gracefully
@@ -127,6 +127,7 @@ class Profile:
     # From this release on, a new member exits if the only peer it reaches has no data; None: never.
     join_guard_min_version: Version | None = None
     metrics_path: str | None = None  # the Prometheus endpoint on the HTTP port; None if there is none
+    default_probe_preset: str = "tuned"  # for a new cluster, if the user chose no preset
 
     @property
     def compared_key_prefixes(self) -> str:
@@ -358,6 +359,7 @@ PROFILES: dict[str, Profile] = {
         alive_path=None,
         # Earlier releases have only /api/health/ready, which answers the kubelet with HTTP 401.
         versioned_readiness_path=((0, 4, 12), "/health/ready"),
+        default_probe_preset="quick",
         env_prefix="ROBUST_MQ_SERVER_",
         node_id_env_var="ROBUST_MQ_SERVER_BROKER_ID",
         advertised_address_key="broker_ip",
@@ -385,8 +387,18 @@ PROFILES: dict[str, Profile] = {
             " documentation)"
         ),
         join_guard_min_version=(0, 4, 4),
-        # v0.4.1 renamed the data directory and its configuration key, without a migration.
-        storage_format_change_versions=((0, 4, 1),),
+        # No release migrates data. Records and raft entries are stored with bincode, which identifies a field
+        # or variant only by its position. So even a new last field with a default is incompatible.
+        storage_format_change_versions=(
+            (0, 4, 1),  # renamed the data directory and its configuration key
+            (0, 4, 2),  # added a field to node records
+            (0, 4, 4),  # added fields to node, shard and segment records, and renumbered raft entry types
+            (0, 4, 5),  # reordered the fields of segment records
+            (0, 4, 6),  # added a field to shard records
+            (0, 4, 7),  # moved messages to other keys
+            (0, 4, 8),  # renumbered raft entry types
+            (0, 4, 9),  # renumbered raft entry types
+        ),
     ),
 }
 
