@@ -1,43 +1,15 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Cluster add-ons: ClusterRoleBindings and DNS."""
+"""Cluster add-ons: ClusterRoleBindings and the DNS Service."""
 
 import json
-import socket
-import struct
 import typing as t
-from pathlib import Path
 
-from testbed import paths
 from testbed.api import ApiClient
-from testbed.processes import Daemon
-from testbed.settings import BRIDGE_ADDRESS, DNS_DOMAIN, DNS_SERVICE_IP, PAUSE_IMAGE
+from testbed.settings import BRIDGE_ADDRESS, DNS_SERVICE_IP, PAUSE_IMAGE
 
 _RBAC_API_GROUP = "rbac.authorization.k8s.io"
-
-# The TTL is one second, so that clients see a member's new address immediately. Names outside the cluster
-# return NXDOMAIN, so that no test depends on the host's resolver.
-COREFILE = f"""\
-{DNS_DOMAIN} in-addr.arpa {{
-    bind {BRIDGE_ADDRESS}
-    errors
-    kubernetes {{
-        kubeconfig {paths.SYSTEM_KUBECONFIG}
-        pods insecure
-        ttl 1
-    }}
-    cache 1
-    loadbalance
-}}
-. {{
-    bind {BRIDGE_ADDRESS}
-    errors
-    template ANY ANY {{
-        rcode NXDOMAIN
-    }}
-}}
-"""
 
 
 def _build_cluster_role_binding(
@@ -116,28 +88,3 @@ def apply_kube_router_placeholder(api: ApiClient) -> None:
         },
     }
     api.apply("/apis/apps/v1/namespaces/kube-system/daemonsets/kube-router", json.dumps(manifest))
-
-
-def configure_coredns(binary: Path) -> Daemon:
-    """Write the Corefile and return the CoreDNS daemon, which listens on the host's bridge address."""
-    config = paths.write_config("Corefile", COREFILE)
-    return Daemon("coredns", [str(binary), f"-conf={config}"], {"GOGC": "60", "GOMEMLIMIT": "60MiB"})
-
-
-def build_dns_query(name: str) -> bytes:
-    """Build a DNS query for the IPv4 address of ``name``."""
-    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
-    return struct.pack(">6H", 1, 0x0100, 1, 0, 0, 0) + labels + b"\0" + struct.pack(">2H", 1, 1)
-
-
-def is_dns_working() -> bool:
-    """Return whether the DNS Service, reached through kube-proxy, resolves the API server's name."""
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
-        client.settimeout(0.5)
-        try:
-            client.sendto(build_dns_query(f"kubernetes.default.svc.{DNS_DOMAIN}"), (DNS_SERVICE_IP, 53))
-            response = client.recv(512)
-        except OSError:
-            return False
-    _, flags, _, answer_count = struct.unpack(">4H", response[:8])
-    return bool(flags & 0x000F == 0 and answer_count > 0)

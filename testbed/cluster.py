@@ -21,6 +21,7 @@ from testbed import (
     cleanup,
     conda,
     control_plane,
+    dns,
     images,
     kubernetes,
     network,
@@ -42,6 +43,7 @@ from testbed.settings import (
     CONTROLLER_MANAGER_PORT,
     CSI_DRIVERS,
     ETCD_PORT,
+    IS_STRICT,
     SCHEDULER_PORT,
 )
 from testbed.topology import HOST_NODE, Node
@@ -83,13 +85,13 @@ def list_daemons(binaries: Binaries, nodes: Sequence[Node]) -> list[Daemon]:
         daemons.append(registry.configure_daemon(binaries["registry"]))
     return [
         *daemons,
-        addons.configure_coredns(binaries["coredns"]),
+        dns.configure_coredns(binaries["coredns"]),
         *volumes.build_host_daemons(binaries, multi_node),
     ]
 
 
 def compute_fingerprint(binaries: Binaries, node_count: int) -> str:
-    """Return a hash of the node count, the daemons' binaries and the testbed's own source code.
+    """Return a hash of the node count, the strict mode, the daemons' binaries and the testbed's source code.
 
     Binaries that run in pods are excluded, because their images can be updated in a running cluster.
     """
@@ -98,7 +100,7 @@ def compute_fingerprint(binaries: Binaries, node_count: int) -> str:
     source_files = [*sorted(paths.TESTBED_DIR.glob("*.py")), paths.TESTBED_DIR / "csi" / "objects.yaml"]
     hash_inputs = sorted(path.parent.name for path in daemon_binaries.values())
     hash_inputs += [hashlib.sha256(path.read_bytes()).hexdigest() for path in source_files]
-    return hashlib.sha256("\n".join([str(node_count), *hash_inputs]).encode()).hexdigest()
+    return hashlib.sha256("\n".join([str(node_count), str(IS_STRICT), *hash_inputs]).encode()).hexdigest()
 
 
 def _read_stored_fingerprint() -> str | None:
@@ -173,7 +175,7 @@ def _try_reuse_cluster(binaries: Binaries, nodes: Sequence[Node], desired_finger
         return False
     if stored_fingerprint != desired_fingerprint:
         log_progress(
-            "recreating the cluster: its node count, binaries or testbed code differ from this checkout"
+            "recreating the cluster: its nodes, mode, binaries or testbed code differ from this checkout"
         )
         return False
     daemons = list_daemons(binaries, nodes)
@@ -276,7 +278,7 @@ def _wait_until_healthy(api: ApiClient, nodes: Sequence[Node]) -> None:
         lambda: all(_has_all_csi_drivers(api, n.name) for n in nodes),
         _START_TIMEOUT_SECONDS,
     )
-    wait_for("the cluster's DNS", addons.is_dns_working, _START_TIMEOUT_SECONDS)
+    wait_for("the cluster's DNS", dns.is_working, _START_TIMEOUT_SECONDS)
     account = "/api/v1/namespaces/default/serviceaccounts/default"
     wait_for("the default ServiceAccount", lambda: api.get(account) is not None, _START_TIMEOUT_SECONDS)
     log_progress("DNS works and the CSI drivers are registered")

@@ -14,6 +14,7 @@ from testbed.settings import (
     ETCD_PEER_PORT,
     ETCD_PORT,
     HOST_NODE_NAME,
+    IS_STRICT,
     SCHEDULER_PORT,
     SERVICE_SUBNET,
 )
@@ -74,7 +75,7 @@ def _build_etcd_daemon(kube: Path) -> Daemon:
             f"--name={HOST_NODE_NAME}",
             f"--data-dir={paths.STATE_DIR}/etcd",
             # The data does not need to survive a host crash, so skip fsync.
-            "--unsafe-no-fsync",
+            f"--unsafe-no-fsync={str(not IS_STRICT).lower()}",
             "--log-level=warn",
             f"--listen-client-urls={ETCD_URL}",
             f"--advertise-client-urls={ETCD_URL}",
@@ -142,7 +143,7 @@ def _build_component_flags(program: str, port: int) -> list[str]:
         f"--authorization-kubeconfig={config}",
         "--bind-address=127.0.0.1",
         f"--secure-port={port}",
-        "--leader-elect=false",
+        f"--leader-elect={str(IS_STRICT).lower()}",
         "--profiling=false",
     ]
 
@@ -154,7 +155,7 @@ def _build_controller_manager_daemon(kube: Path) -> Daemon:
         [
             *kubernetes.build_command(kube, "kube-controller-manager"),
             *_build_component_flags("controller-manager", CONTROLLER_MANAGER_PORT),
-            f"--controllers={','.join(CONTROLLERS)}",
+            f"--controllers={'*' if IS_STRICT else ','.join(CONTROLLERS)}",
             "--use-service-account-credentials=true",
             f"--root-ca-file={pki}/ca.crt",
             f"--client-ca-file={pki}/ca.crt",

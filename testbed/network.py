@@ -36,6 +36,11 @@ def create(nodes: Sequence[Node]) -> None:
         for node in set(nodes) - {HOST_NODE}:
             run_command(["ip", "route", "add", node.pod_subnet, "via", node.address])
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+    # Unlike a real node, the host routes Service addresses back to the bridge. The resulting ICMP redirects
+    # would use up the rate limit of the ICMP errors with which a Service without endpoints refuses. Other
+    # interfaces keep their behaviour, because the kernel sends redirects if either setting is on.
+    for interface in ("all", BRIDGE_NAME):
+        Path(f"/proc/sys/net/ipv4/conf/{interface}/send_redirects").write_text("0")
 
 
 def _format_mac_address(node: Node) -> str:

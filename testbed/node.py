@@ -11,6 +11,7 @@ from testbed.progress import CommandError
 from testbed.settings import (
     DNS_DOMAIN,
     DNS_SERVICE_IP,
+    IS_STRICT,
     KUBELET_HEALTH_PORT,
     KUBELET_PORT,
     PAUSE_IMAGE,
@@ -22,6 +23,13 @@ from testbed.settings import (
 from testbed.topology import HOST_NODE, Node
 
 _FIRST_MINOR_WITH_POD_LOGS_DIR = 30
+_LENIENT_KUBELET_CONFIG = """\
+evictionHard: {nodefs.available: "1%", imagefs.available: "1%", memory.available: 100Mi}
+imageGCHighThresholdPercent: 100
+volumeStatsAggPeriod: 10s
+# The kubelet notices an expanded volume when it syncs the pod, by default once a minute.
+syncFrequency: 10s
+"""
 
 
 def _render_containerd_config(node: Node) -> str:
@@ -86,16 +94,9 @@ clusterDomain: {DNS_DOMAIN}
 resolvConf: ""
 containerRuntimeEndpoint: unix://{node.containerd_socket}
 rotateCertificates: false
-evictionHard: {{nodefs.available: "1%", imagefs.available: "1%", memory.available: 100Mi}}
-imageGCHighThresholdPercent: 100
 volumePluginDir: {node.state_dir}/volume-plugins
 registerNode: true
-nodeStatusUpdateFrequency: 10s
-nodeStatusReportFrequency: 1m
-volumeStatsAggPeriod: 10s
-# A volume that has grown is looked at with its pod, by default once a minute.
-syncFrequency: 10s
-"""
+{"" if IS_STRICT else _LENIENT_KUBELET_CONFIG}"""
 
 
 def _render_kube_proxy_config(node: Node) -> str:

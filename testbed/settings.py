@@ -3,6 +3,11 @@
 
 """The testbed's names, addresses and ports, defined in one place to avoid collisions."""
 
+import os
+
+# A strict cluster uses Kubernetes' defaults instead of the settings that make tests faster.
+IS_STRICT = os.environ.get("PC_TESTBED_STRICT") == "1"
+
 KUBERNETES_VERSION = "1.37.2"
 RESTIC_VERSION = "0.18.1"
 RCLONE_VERSION = "1.76.0"
@@ -19,6 +24,8 @@ FIRST_POD_ADDRESS = "10.231.0.10"
 SERVICE_SUBNET = "10.232.0.0/16"
 DNS_SERVICE_IP = "10.232.0.10"
 DNS_DOMAIN = "cluster.local"
+KUBERNETES_DNS_CACHE_SECONDS = 30  # in Kubernetes' CoreDNS manifest; CoreDNS's own default is 5
+DNS_CACHE_SECONDS = KUBERNETES_DNS_CACHE_SECONDS if IS_STRICT else 5
 
 # The default Kubernetes ports plus 10000, so that another cluster can run on the same host.
 API_PORT = 16443

@@ -11,7 +11,7 @@ from pathlib import Path
 from testbed import paths
 from testbed.api import ApiClient
 from testbed.processes import Daemon
-from testbed.settings import CSI_DRIVERS, SNAPSHOT_CLASSES
+from testbed.settings import CSI_DRIVERS, IS_STRICT, SNAPSHOT_CLASSES
 from testbed.topology import HOST_NODE, Node
 
 _LOW_MEMORY_GO_ENV = {"GOGC": "60", "GOMEMLIMIT": "60MiB"}
@@ -19,6 +19,11 @@ _LOW_MEMORY_GO_ENV = {"GOGC": "60", "GOMEMLIMIT": "60MiB"}
 # not installed.
 _DISABLE_GROUP_SNAPSHOTS_FLAG = "--feature-gates=CSIVolumeGroupSnapshot=false"
 _SNAPSHOT_API = "/apis/snapshot.storage.k8s.io/v1"
+
+
+def _build_retry_flag(max_seconds: int) -> str:
+    """Return the flag that limits a sidecar's backoff. A strict cluster gets the default of five minutes."""
+    return f"--retry-interval-max={300 if IS_STRICT else max_seconds}s"
 
 
 def apply_objects(api: ApiClient, binaries: Mapping[str, Path], multi_node: bool) -> None:
@@ -82,20 +87,20 @@ def build_host_daemons(binaries: Mapping[str, Path], multi_node: bool) -> list[D
     """Return the host's CSI drivers, plus the sidecars and snapshot controller that are in ``binaries``."""
     flags = [f"--kubeconfig={paths.SYSTEM_KUBECONFIG}", "--leader-election=false"]
     sidecars = {
-        "csi-provisioner": ["--extra-create-metadata", "--default-fstype=ext4", "--retry-interval-max=10s"],
-        "csi-resizer": ["--retry-interval-max=5s", "--handle-volume-inuse-error=false"],
+        "csi-provisioner": ["--extra-create-metadata", "--default-fstype=ext4", _build_retry_flag(10)],
+        "csi-resizer": [_build_retry_flag(5), "--handle-volume-inuse-error=false"],
         "csi-snapshotter": [
             "--extra-create-metadata",
-            "--retry-interval-max=5s",
+            _build_retry_flag(5),
             _DISABLE_GROUP_SNAPSHOTS_FLAG,
         ],
-        "csi-attacher": ["--retry-interval-max=5s"],
+        "csi-attacher": [_build_retry_flag(5)],
     }
 
     controller_command = [
         str(binaries["snapshot-controller"]),
         *flags,
-        "--retry-interval-max=5s",
+        _build_retry_flag(5),
         _DISABLE_GROUP_SNAPSHOTS_FLAG,
     ]
     host_daemons = [Daemon("snapshot-controller", controller_command, _LOW_MEMORY_GO_ENV)]

@@ -16,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from testbed.switches import dns_cache
 from tests.integration.support import shared_cluster
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
@@ -31,6 +32,13 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     yield new_cluster
     save_diagnostics_if_failed(request, new_cluster)
     new_cluster.remove()
+
+
+@pytest.fixture
+def long_dns_cache(cluster: Cluster) -> t.Iterator[None]:
+    """Cache the DNS names of the test's namespace for 30 seconds, as Kubernetes' CoreDNS manifest does."""
+    with dns_cache.use_long_cache(cluster.namespace):
+        yield
 
 
 @pytest.fixture

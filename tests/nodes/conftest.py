@@ -8,13 +8,13 @@ import pytest
 
 from testbed import cluster as testbed
 from testbed import topology
-from tests.integration.conftest import cluster, operator, pytest_runtest_makereport
+from tests.integration.conftest import cluster, long_dns_cache, operator, pytest_runtest_makereport
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.services.slow_storage import apply_storage_class
 
 from .support import NODE_COUNT, SPARE_NODE, STORAGE_CLASSES
 
-__all__ = ["cluster", "operator", "pytest_runtest_makereport"]
+__all__ = ["cluster", "long_dns_cache", "operator", "pytest_runtest_makereport"]
 
 
 @pytest.fixture(autouse=True)

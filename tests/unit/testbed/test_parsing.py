@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from testbed.addons import build_dns_query
 from testbed.api import decode_kubeconfig_field
 from testbed.cleanup import parse_mounts
+from testbed.dns import build_dns_query
 from testbed.images import parse_image_digests
 from testbed.packages import parse_package_list
 from testbed.progress import CommandError
