@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The HTTP API of shape `v0_4`: port-only health checks, public metrics, login and node removal.
+//! The HTTP API of shape `v0_4`: port-only health checks, public metrics, login, MQTT users and node removal.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use crate::app::App;
 use crate::gate::RemoteAddress;
 use crate::settings::is_at_least;
-use crate::{exposition, login, membership};
+use crate::{exposition, login, membership, users};
 
 /// RobustMQ unregisters a node that has sent no heartbeat for this long.
 const REGISTRATION_TIMEOUT: Duration = Duration::from_secs(30);
@@ -30,6 +30,8 @@ const PUBLIC_HEALTH_VERSION: (u64, u64, u64) = (0, 4, 12);
 pub fn routes(app: Arc<App>) -> Router {
     let protected = health_routes()
         .route("/cluster/node/leave", post(leave))
+        .route("/cluster/user/create", post(create_user))
+        .route("/cluster/user/delete", post(delete_user))
         .route_layer(from_fn_with_state(app.clone(), require_token));
     let mut router = Router::new()
         .route("/metrics", get(async |State(app): State<Arc<App>>| exposition::render_metrics(&app)))
@@ -95,16 +97,31 @@ struct Leave {
     force: bool,
 }
 
-/// Removes a node. As in RobustMQ, the response is HTTP 200 with JSON labelled as plain text, even after a failure.
+async fn create_user(State(app): State<Arc<App>>, Json(user): Json<users::User>) -> String {
+    format_outcome(users::create(&app, user).await.map_err(|e| e.message().into()), "success")
+}
+
+async fn delete_user(State(app): State<Arc<App>>, Json(user): Json<users::User>) -> String {
+    format_outcome(users::delete(&app, user).await.map_err(|e| e.message().into()), "success")
+}
+
 async fn leave(State(app): State<Arc<App>>, Json(request): Json<Leave>) -> String {
-    let response: Value = match try_leave(&app, &request).await {
-        Ok(()) => json!({"code": 0, "data": format!("node {} removed", request.node_id), "error": null}),
+    format_outcome(try_leave(&app, &request).await, &format!("node {} removed", request.node_id))
+}
+
+/// Returns a response body. As in RobustMQ, it is JSON labelled as plain text, with HTTP 200 even after a failure.
+fn format_outcome(outcome: Result<(), String>, success: &str) -> String {
+    let response: Value = match outcome {
+        Ok(()) => json!({"code": 0, "data": success, "error": null}),
         Err(error) => json!({"code": 100, "data": "", "error": error}),
     };
     response.to_string()
 }
 
 async fn try_leave(app: &App, request: &Leave) -> Result<(), String> {
+    if app.settings.is_broker() {
+        return Err("a reference broker cannot remove nodes; ask a member".into());
+    }
     let id = request.node_id;
     let registered = id == app.settings.id || app.reach.responded_within(id, REGISTRATION_TIMEOUT);
     if registered && !request.force {

@@ -13,10 +13,12 @@ use openraft::SnapshotPolicy;
 use crate::engine::Engine;
 use crate::exposition::WriteStats;
 use crate::faults::Faults;
+use crate::meta_client::MetaClient;
 use crate::network::Network;
 use crate::pace::RateLimiter;
 use crate::probe::Probe;
 use crate::reach::Reachability;
+use crate::records::RecordCache;
 use crate::settings::{Settings, Shape};
 use crate::store::{Identity, LogStore, Machine};
 use crate::types::{Metrics, Raft};
@@ -37,6 +39,9 @@ pub struct App {
     /// The raft groups, in the order in which a join or leave processes them.
     pub groups: Vec<Group>,
     pub engine: Engine,
+    pub meta: MetaClient,
+    /// Only a broker has this cache, in place of the raft groups.
+    pub cache: Option<RecordCache>,
     /// MQTT sessions that are not stored, by tenant and client id.
     pub transient_sessions: Mutex<BTreeMap<String, Vec<u8>>>,
     pub probe: Probe,
@@ -51,7 +56,9 @@ impl App {
     /// Opens the stores and starts raft for every group.
     pub async fn start(settings: Settings, faults: Arc<Faults>) -> Result<Self, String> {
         let raft_folder = settings.data.join("raft");
-        std::fs::create_dir_all(&raft_folder).map_err(|e| format!("{}: {e}", raft_folder.display()))?;
+        for folder in [&raft_folder, &settings.data.join("storage")] {
+            std::fs::create_dir_all(folder).map_err(|e| format!("{}: {e}", folder.display()))?;
+        }
         let metadata = raft_folder.join("metadata");
         let owner = settings.stores_node_id().then_some(settings.id);
         let identity = Identity::open(&metadata, owner, &settings.cluster_name, faults.clone())?;
@@ -62,6 +69,8 @@ impl App {
         }
         Ok(Self {
             engine: Engine::new(&settings, faults.clone()),
+            meta: MetaClient::new(settings.nodes.values().cloned().collect()),
+            cache: settings.is_broker().then(RecordCache::default),
             transient_sessions: Mutex::default(),
             probe: Probe::start(settings.data.clone(), faults.clone()),
             reach: Reachability::default(),

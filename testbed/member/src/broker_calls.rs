@@ -10,6 +10,7 @@ use tonic::Status;
 
 use crate::app::App;
 use crate::calls::internal_error;
+use crate::engine::controller::check_leader;
 use crate::records::{Kind, decode, encode, now, unique_id};
 use crate::wire::{
     BytesReply, CreateSessionsRequest, Empty, ExistsReply, NamedRecord, OffsetList, OffsetsRequest, RecordList,
@@ -31,6 +32,21 @@ pub async fn list(app: Arc<App>, kind: Kind) -> Result<RecordList, Status> {
 /// `CreateTopic`, `CreateUser` and `SetSubscribe`.
 pub async fn store_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Result<Empty, Status> {
     store(&app, kind, &format!("{}/{}", request.scope, request.name), &request.record).await
+}
+
+/// `DeleteUser` and `DeleteSubscribe`.
+pub async fn delete_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Result<Empty, Status> {
+    kind.delete(&app, &format!("{}/{}", request.scope, request.name)).await.map(|()| Empty {})
+}
+
+/// Returns the rows that a reference broker caches. Only the leader answers, because a follower may lag.
+pub async fn list_cached_records(app: Arc<App>, _: Empty) -> Result<BytesReply, Status> {
+    check_leader(&app)?;
+    let mut rows = Vec::new();
+    for kind in [Kind::NODE, Kind::USER, Kind::TOPIC, Kind::SEGMENT] {
+        rows.extend(kind.list_rows(&app, "")?);
+    }
+    Ok(BytesReply { value: encode(&rows)? })
 }
 
 /// `CreateMail` and `CreateAgent`. Their records start with the tenant and a name.

@@ -55,6 +55,9 @@ async fn serve_routes(table: Router, gate: BlockableListener) -> Result<(), Stri
 }
 
 fn routes(app: &Arc<App>) -> Router {
+    if app.settings.is_broker() {
+        return Router::new().route(engine::calls::QUERY_LEO, method(app, engine::calls::query_leo));
+    }
     let mut table = peer_routes(app);
     if app.settings.shape != Shape::V0_1 {
         table = table.merge(meta_routes(app));
@@ -83,8 +86,10 @@ fn broker_routes(app: &Arc<App>) -> Router {
     let unary = |kind| method(app, move |app, _: Empty| list(app, kind));
     let streamed = |kind| stream(app, move |app, _: Empty| list(app, kind));
     let named = |kind| method(app, move |app, request| broker_calls::store_named(app, kind, request));
+    let deleted = |kind| method(app, move |app, request| broker_calls::delete_named(app, kind, request));
     let of_tenant = |kind| method(app, move |app, request| broker_calls::store_tenant_record(app, kind, request));
     let table = [
+        (PEER_SERVICE, "CachedRecords", method(app, broker_calls::list_cached_records)),
         (META_SERVICE, "SaveOffsetData", method(app, broker_calls::save_offsets)),
         (META_SERVICE, "GetOffsetData", method(app, broker_calls::get_offsets)),
         (META_SERVICE, "CreateShareGroup", method(app, broker_calls::create_share_group)),
@@ -94,6 +99,8 @@ fn broker_routes(app: &Arc<App>) -> Router {
         (MQTT_SERVICE, "CreateTopic", named(Kind::TOPIC)),
         (MQTT_SERVICE, "ListTopic", streamed(Kind::TOPIC)),
         (MQTT_SERVICE, "CreateUser", named(Kind::USER)),
+        (MQTT_SERVICE, "DeleteUser", deleted(Kind::USER)),
+        (MQTT_SERVICE, "DeleteSubscribe", deleted(Kind::SUBSCRIPTION)),
         (MQTT_SERVICE, "ListUser", unary(Kind::USER)),
         (MQTT_SERVICE, "SetSubscribe", named(Kind::SUBSCRIPTION)),
         (MQTT_SERVICE, "ListSubscribe", streamed(Kind::SUBSCRIPTION)),

@@ -7,6 +7,7 @@
 mod admin;
 mod api;
 mod app;
+mod broker;
 mod broker_calls;
 mod calls;
 mod engine;
@@ -19,6 +20,7 @@ mod grpc;
 mod health;
 mod login;
 mod membership;
+mod meta_client;
 mod network;
 mod newer_metrics;
 mod pace;
@@ -33,6 +35,7 @@ mod settings;
 mod store;
 mod tenant;
 mod types;
+mod users;
 mod watchdog;
 pub mod wire;
 

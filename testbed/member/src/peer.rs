@@ -22,6 +22,7 @@ pub const MESSAGE_LIMIT: usize = 64 << 20;
 pub struct Peer {
     address: String,
     channel: Option<Channel>,
+    connect_timeout: Option<Duration>,
     waits_for_kernel_timeout: bool,
     /// A connection attempt that continues after the calls that waited for it are cancelled.
     pending_connection: Option<JoinHandle<Result<Channel, Status>>>,
@@ -30,7 +31,18 @@ pub struct Peer {
 impl Peer {
     /// Creates a client that connects on its first call.
     pub fn new(address: &str) -> Self {
-        Self { address: address.into(), channel: None, waits_for_kernel_timeout: false, pending_connection: None }
+        Self::with_connect_timeout(address, Some(CONNECT_TIMEOUT))
+    }
+
+    /// Creates a client with another connect timeout. With `None`, an attempt lasts until its call is cancelled.
+    pub fn with_connect_timeout(address: &str, connect_timeout: Option<Duration>) -> Self {
+        Self {
+            address: address.into(),
+            channel: None,
+            connect_timeout,
+            waits_for_kernel_timeout: false,
+            pending_connection: None,
+        }
     }
 
     /// Creates a client that never abandons a connection attempt, like v0.1's connection pool. If the address no longer
@@ -41,7 +53,7 @@ impl Peer {
 
     async fn open(&mut self) -> Result<Channel, Status> {
         if !self.waits_for_kernel_timeout {
-            return open(&self.address, Some(CONNECT_TIMEOUT)).await;
+            return open(&self.address, self.connect_timeout).await;
         }
         let address = self.address.clone();
         let pending_connection =

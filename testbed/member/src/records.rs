@@ -3,6 +3,8 @@
 
 //! The server's internal records in shape `v0_4`: bincode, stored as base64 in the key-value state of a raft group.
 
+use std::collections::BTreeMap;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -50,14 +52,25 @@ impl Kind {
         (self.key(name), STANDARD.encode(record))
     }
 
+    /// Returns the keys and values of the records whose names start with `prefix`.
+    pub fn list_rows(self, app: &App, prefix: &str) -> Result<Vec<(String, String)>, Status> {
+        match &app.cache {
+            Some(cache) => Ok(cache.scan_prefix(&self.key(prefix))),
+            None => self.group(app)?.machine.scan_prefix(&self.key(prefix)).map_err(internal_error),
+        }
+    }
+
     /// Returns this member's records whose names start with `prefix`.
     pub fn list(self, app: &App, prefix: &str) -> Result<Vec<Vec<u8>>, Status> {
-        let rows = self.group(app)?.machine.scan_prefix(&self.key(prefix)).map_err(internal_error)?;
+        let rows = self.list_rows(app, prefix)?;
         rows.into_iter().map(|(_, value)| STANDARD.decode(value).map_err(internal_error)).collect()
     }
 
     pub fn get(self, app: &App, name: &str) -> Result<Option<Vec<u8>>, Status> {
-        let value = self.group(app)?.machine.get(&self.key(name)).map_err(internal_error)?;
+        let value = match &app.cache {
+            Some(cache) => cache.0.lock().unwrap().get(&self.key(name)).cloned(),
+            None => self.group(app)?.machine.get(&self.key(name)).map_err(internal_error)?,
+        };
         value.map(|value| STANDARD.decode(value).map_err(internal_error)).transpose()
     }
 
@@ -72,6 +85,30 @@ impl Kind {
 
     pub async fn delete(self, app: &App, name: &str) -> Result<(), Status> {
         write_to(app, self.group(app)?, Command::Delete { key: self.key(name) }).await.map(|_| ())
+    }
+}
+
+/// A broker's copy of the members' records.
+#[derive(Default)]
+pub struct RecordCache(Mutex<BTreeMap<String, String>>);
+
+impl RecordCache {
+    /// Replaces the nodes and users. Topics and segments stay cached until the broker restarts.
+    pub fn update(&self, rows: Vec<(String, String)>) {
+        let replaced = [Kind::NODE.key(""), Kind::USER.key("")];
+        let mut cached = self.0.lock().unwrap();
+        cached.retain(|key, _| !replaced.iter().any(|prefix| key.starts_with(prefix)));
+        cached.extend(rows);
+    }
+
+    pub fn insert(&self, (key, value): (String, String)) {
+        self.0.lock().unwrap().insert(key, value);
+    }
+
+    fn scan_prefix(&self, prefix: &str) -> Vec<(String, String)> {
+        let cached = self.0.lock().unwrap();
+        let rows = cached.range(prefix.to_string()..).take_while(|(key, _)| key.starts_with(prefix));
+        rows.map(|(key, value)| (key.clone(), value.clone())).collect()
     }
 }
 

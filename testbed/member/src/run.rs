@@ -16,7 +16,7 @@ use crate::app::App;
 use crate::faults::Faults;
 use crate::gate::{BlockableListener, RemoteAddress};
 use crate::settings::{self, Environment, Roles, Settings, Shape};
-use crate::{admin, api, entry, first_start, grpc, health, reach, watchdog};
+use crate::{admin, api, broker, entry, first_start, grpc, health, reach, watchdog};
 
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -86,7 +86,7 @@ async fn start_and_serve(settings: Settings, faults: Arc<Faults>, slot: &OnceLoc
         ),
     };
     let engine = match (settings.shape, &settings.roles) {
-        (Shape::V0_4, Roles::Complete) => Some(
+        (Shape::V0_4, Roles::Complete | Roles::Broker(_)) => Some(
             BlockableListener::bind(&settings.bind, settings.engine.port, faults.clone())
                 .await
                 .map_err(listen_error)?,
@@ -95,6 +95,16 @@ async fn start_and_serve(settings: Settings, faults: Arc<Faults>, slot: &OnceLoc
     };
     let app = Arc::new(App::start(settings, faults).await?);
     let _ = slot.set(app.clone());
+    if let Roles::Broker(mqtt) = &app.settings.roles {
+        tokio::try_join!(
+            admin::serve(app.clone(), admin),
+            grpc::serve(app.clone(), grpc),
+            grpc::serve_engine(app.clone(), engine),
+            serve_http(app.clone(), http),
+            broker::serve(app.clone(), mqtt),
+        )?;
+        return Ok(());
+    }
     if app.settings.stores_node_id() {
         first_start::write_config_files(&app.settings, &app.faults).map_err(|e| format!("first start: {e}"))?;
     }

@@ -22,7 +22,7 @@ pub const TENANT: &str = "/reference.member.Peer/Tenant";
 
 /// The tenant's key. Clients share this key space, so listing the prefix `/` returns the tenant too.
 const KEY: &str = "/meta/tenant/default";
-const NAME: &str = "default";
+pub const NAME: &str = "default";
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 const INIT_TIMEOUT: Duration = Duration::from_secs(60);

@@ -292,7 +292,16 @@ pub struct OffsetList {
     pub offsets: Vec<StoredOffset>,
 }
 
-/// On the engine port: request of `Write` and `Read`, and response of `Read`.
+/// On the engine port: request of `Read`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ReadRequest {
+    #[prost(string, tag = "1")]
+    pub shard: String,
+    #[prost(uint64, tag = "4")]
+    pub offset: u64,
+}
+
+/// On the engine port: request of `Write`, and response of `Read`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct ShardMessages {
     #[prost(string, tag = "1")]

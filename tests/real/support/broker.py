@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real broker alongside the members, installed with the commands and the manifest of ``broker.rst``."""
+"""A broker alongside the members, installed with the commands and the manifest of ``broker.rst``.
+
+The broker runs the members' image, which is either a real server or the reference member.
+"""
 
 from __future__ import annotations
 
@@ -15,11 +18,10 @@ import urllib.request
 from dataclasses import dataclass
 
 from tests.documented import RST
-from tests.integration.support.cluster import NAME, Object, kubectl
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import login
 
-from .members import RealCluster
 from .mqtt import Connection, Credentials
 from .records import GRPC_PORT
 
@@ -63,10 +65,10 @@ def forward_port(namespace: str, pod: str, port: int = HTTP_PORT) -> t.Iterator[
 class Broker:
     """A broker that runs in the namespace of ``cluster``."""
 
-    cluster: RealCluster
+    cluster: Cluster
 
     @classmethod
-    def install(cls, cluster: RealCluster, folder: pathlib.Path, storage_class: str = "ssd") -> Broker:
+    def install(cls, cluster: Cluster, folder: pathlib.Path, storage_class: str = "ssd") -> Broker:
         """Follow the steps in ``broker.rst``, and wait until the broker is Ready.
 
         :param folder: receives the certificate files.
@@ -75,9 +77,10 @@ class Broker:
             responses = _run_block("broker-default-user", {f"127.0.0.1:{HTTP_PORT}": address}, folder)
         assert responses.count('"code":0') == 2, responses
         _run_block("broker-secrets", {"-n robustmq": f"-n {cluster.namespace}"}, folder)
+        pod_spec = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
         manifest = (
             read_block("broker-manifest")
-            .replace(PUBLISHED_IMAGE, cluster.server.image)
+            .replace(PUBLISHED_IMAGE, pod_spec["containers"][0]["image"])
             .replace("storageClassName: ssd", f"storageClassName: {storage_class}")
         )
         kubectl("apply", "-n", cluster.namespace, "-f", "-", text=manifest)

@@ -39,6 +39,10 @@ class Server:
             pytest.skip(f"not on {self.profile}: {reason}")
 
 
+# The testbed's stand-in for RobustMQ 0.4, for helpers that run on either server.
+REFERENCE_SERVER = Server("v0_4", "ghcr.io/robustmq/robustmq:v0.4.11", "ghcr.io/robustmq/robustmq:v0.4.12")
+
+
 def build_server_environment(server: Server) -> dict[str, str]:
     """Return the environment variable that passes this server to the tests."""
     return {SERVER_VARIABLE: json.dumps(asdict(server))}

@@ -41,7 +41,8 @@ pub struct Heartbeat {
     pub proposals: Vec<Segment>,
 }
 
-fn check_leader(app: &App) -> Result<(), Status> {
+/// Fails unless this member leads the metadata group.
+pub fn check_leader(app: &App) -> Result<(), Status> {
     let metrics = app.main_group().raft.metrics().borrow().clone();
     if metrics.state.is_leader() {
         return Ok(());

@@ -5,7 +5,7 @@
 
 pub mod calls;
 pub mod controller;
-mod model;
+pub mod model;
 mod placement;
 pub mod replica;
 mod store;

@@ -14,7 +14,7 @@ use crate::records::{Kind, Record};
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct EngineNode {
     pub roles: Vec<String>,
-    /// The MQTT, NATS and Kafka listeners. This program has none and leaves the addresses empty.
+    /// The MQTT, NATS and Kafka listeners. Only a broker sets any: the first two, for gRPC and MQTT.
     pub client_addresses: [String; 11],
     pub id: u64,
     pub ip: String,

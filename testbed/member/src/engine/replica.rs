@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The storage node that runs on every member. It sends heartbeats, serves the engine port and replicates shards from
+//! The storage node that runs on every member and broker. It sends heartbeats, serves the engine port and replicates shards from
 //! their leaders.
 
 use std::sync::Arc;
@@ -16,7 +16,8 @@ use crate::calls::internal_error;
 use crate::peer::Peer;
 use crate::records::{self, decode, encode, now};
 use crate::resolve::own_ip;
-use crate::wire::{BytesReply, Empty, FetchRequest, FetchedShards, ShardMessages};
+use crate::settings::Roles;
+use crate::wire::{BytesReply, Empty, FetchRequest, FetchedShards, ReadRequest, ShardMessages};
 
 pub const HEARTBEAT: &str = "/reference.member.Peer/Heartbeat";
 pub const WRITE: &str = "/reference.member.Engine/Write";
@@ -36,8 +37,14 @@ async fn describe_self(app: &App) -> EngineNode {
         Some(host) => host.clone(),
         None => own_ip(settings.own_address()).await,
     };
+    let mut client_addresses: [String; 11] = Default::default();
+    if let Roles::Broker(mqtt) = &settings.roles {
+        client_addresses[0] = format!("{ip}:{}", settings.grpc_port);
+        client_addresses[1] = format!("{ip}:{}", mqtt.port);
+    }
     EngineNode {
-        roles: vec!["meta".into(), "engine".into()],
+        roles: vec![if settings.is_broker() { "broker" } else { "meta" }.into(), "engine".into()],
+        client_addresses,
         id: settings.id,
         grpc_address: format!("{ip}:{}", settings.grpc_port),
         http_address: format!("{ip}:{}", settings.http_port),
@@ -87,10 +94,13 @@ fn check_connected(app: &App) -> Result<(), Status> {
 
 async fn send_heartbeat(app: &Arc<App>, node: &EngineNode, is_first: bool) -> Result<BytesReply, Status> {
     check_connected(app)?;
+    let value = encode(&Heartbeat { node: node.clone(), is_first, proposals: propose_in_sync(app)? })?;
+    if app.settings.is_broker() {
+        return app.meta.call(HEARTBEAT, BytesReply { value }).await;
+    }
     let metrics = app.main_group().raft.metrics().borrow().clone();
     let leader = metrics.current_leader.and_then(|id| metrics.membership_config.membership().get_node(&id));
     let leader = leader.ok_or_else(|| Status::unavailable("no leader"))?;
-    let value = encode(&Heartbeat { node: node.clone(), is_first, proposals: propose_in_sync(app)? })?;
     if leader.node_id == app.settings.id {
         return super::controller::heartbeat(app.clone(), BytesReply { value }).await;
     }
@@ -192,7 +202,9 @@ pub async fn write(app: Arc<App>, request: ShardMessages) -> Result<Empty, Statu
     Ok(Empty {})
 }
 
-/// `Read` on the engine port: returns this member's own copy of a shard.
-pub async fn read(app: Arc<App>, request: ShardMessages) -> Result<ShardMessages, Status> {
-    Ok(ShardMessages { messages: app.engine.messages.read(&request.shard).map_err(internal_error)?, ..request })
+/// `Read` on the engine port: returns this member's own copy of a shard, from an offset on.
+pub async fn read(app: Arc<App>, request: ReadRequest) -> Result<ShardMessages, Status> {
+    let all = app.engine.messages.read(&request.shard).map_err(internal_error)?;
+    let messages = all.into_iter().skip(request.offset as usize).collect();
+    Ok(ShardMessages { shard: request.shard, messages, is_forwarded: false })
 }

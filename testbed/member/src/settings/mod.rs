@@ -35,6 +35,16 @@ pub struct RaftTimes {
 pub enum Roles {
     Complete,
     MetaOnly,
+    /// `broker` and `engine`, without raft.
+    Broker(MqttSettings),
+}
+
+/// A broker's MQTT port, and the superuser that the broker creates.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MqttSettings {
+    pub port: u16,
+    pub user: String,
+    pub password: String,
 }
 
 /// The administrator credentials for the HTTP API of shape `v0_4`. The defaults are RobustMQ's published defaults.
@@ -65,7 +75,7 @@ pub struct EngineSettings {
     pub host: Option<String>,
     pub port: u16,
     pub folders: Vec<String>,
-    /// Replicas and partitions of the system topics.
+    /// Replicas and partitions of the topics that this node creates.
     pub replicas: u32,
     pub partitions: u32,
     /// A node without a heartbeat for this long is removed, and its shards get other leaders.
@@ -112,9 +122,9 @@ impl Settings {
         settings.validate()
     }
 
-    /// Returns the address that peers use to reach this member.
+    /// Returns the address that peers use to reach this member. It is empty for a broker.
     pub fn own_address(&self) -> &str {
-        &self.nodes[&self.id]
+        self.nodes.get(&self.id).map_or("", String::as_str)
     }
 
     /// Returns the id and address of every other configured member.
@@ -128,8 +138,12 @@ impl Settings {
         self.shape == Shape::Contract
     }
 
+    pub fn is_broker(&self) -> bool {
+        matches!(self.roles, Roles::Broker(_))
+    }
+
     fn validate(self) -> Result<Self, String> {
-        if !self.nodes.contains_key(&self.id) {
+        if !self.is_broker() && !self.nodes.contains_key(&self.id) {
             return Err(format!("node {} is not among the configured nodes {:?}", self.id, self.nodes));
         }
         Ok(self)

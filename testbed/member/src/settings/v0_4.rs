@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 use super::logs::Logs;
 use super::version::is_at_least;
-use super::{Admin, EngineSettings, Environment, Roles, Settings, parse_node_ids};
+use super::{Admin, EngineSettings, Environment, MqttSettings, Roles, Settings, parse_node_ids};
 
 const RAFT_DEFAULTS: [u64; 3] = [500, 10_000, 20_000];
 
@@ -33,6 +33,26 @@ struct File {
     log: Logs,
     #[serde(default)]
     admin: Admin,
+    #[serde(default)]
+    mqtt_runtime: MqttRuntime,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct MqttRuntime {
+    server: MqttServer,
+    auth: MqttAuth,
+}
+
+#[derive(Default, Deserialize)]
+struct MqttServer {
+    tcp_port: Option<u16>,
+}
+
+#[derive(Default, Deserialize)]
+struct MqttAuth {
+    default_user: Option<String>,
+    default_password: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -70,14 +90,24 @@ impl File {
         }
     }
 
+    fn mqtt(&self) -> MqttSettings {
+        let MqttRuntime { server, auth } = &self.mqtt_runtime;
+        MqttSettings {
+            port: server.tcp_port.unwrap_or(1883),
+            user: auth.default_user.clone().unwrap_or_else(|| "admin".into()),
+            password: auth.default_password.clone().unwrap_or_else(|| "robustmq".into()),
+        }
+    }
+
     fn roles(&self) -> Result<Roles, String> {
         let has = |role: &str| self.roles.iter().any(|name| name == role);
         let engine_path = self.storage_runtime.as_ref().is_some_and(|engine| !engine.data_path.is_empty());
         match (has("meta"), has("engine")) {
-            (false, _) => Err("roles: this member is only ever a meta node".into()),
+            (_, true) if !engine_path => Err("[storage_runtime] data_path: the engine role needs at least one".into()),
+            (true, true) => Ok(Roles::Complete),
             (true, false) => Ok(Roles::MetaOnly),
-            (true, true) if engine_path => Ok(Roles::Complete),
-            (true, true) => Err("[storage_runtime] data_path: the engine role needs at least one".into()),
+            (false, true) if has("broker") => Ok(Roles::Broker(self.mqtt())),
+            (false, _) => Err("roles: the reference member needs meta, or both broker and engine".into()),
         }
     }
 }
@@ -102,7 +132,10 @@ pub fn settings(text: &str, env: Environment) -> Result<Settings, String> {
         admin_port: env.admin_port,
         data: std::path::Path::new(&data).join(data_subdirectory(&env.version)),
         version: env.version,
-        groups: ["metadata_0", "offset_0", "data_0"].map(String::from).to_vec(),
+        groups: match roles {
+            Roles::Broker(_) => Vec::new(),
+            _ => ["metadata_0", "offset_0", "data_0"].map(String::from).to_vec(),
+        },
         roles,
         engine,
         log_level: file.log.console_level()?,

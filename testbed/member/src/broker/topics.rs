@@ -1,0 +1,74 @@
+// SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+//! Stores published messages. A topic's first message creates the topic and its shards.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use tonic::Status;
+
+use super::{Broker, refresh_cache};
+use crate::app::App;
+use crate::engine::model::{Retention, ShardConfig, Storage, Topic};
+use crate::records::{self, Kind, encode, now, unique_id};
+use crate::tenant;
+use crate::wire::{CreateShardReply, CreateShardRequest, Empty, NamedRecord};
+
+const CREATE_TOPIC: &str = "/meta.service.mqtt.MqttService/CreateTopic";
+const CREATE_SHARD: &str = "/meta.service.journal.EngineService/CreateShard";
+const SOURCE_MQTT: u32 = 1;
+
+/// Stores a payload in one of the topic's shards.
+pub async fn publish(broker: &Broker, name: &str, payload: &[u8]) -> Result<(), Status> {
+    static MESSAGES: AtomicUsize = AtomicUsize::new(0);
+    let app = &broker.app;
+    let has_shards =
+        |topic: &Topic| topic.shards.values().all(|shard| matches!(Kind::SEGMENT.get(app, shard), Ok(Some(_))));
+    let topic = match find(app, name)?.filter(has_shards) {
+        Some(topic) => topic,
+        None => {
+            let _lock = broker.topic_creation.lock().await;
+            create(app, name).await?
+        }
+    };
+    let partition = MESSAGES.fetch_add(1, Ordering::Relaxed) % topic.shards.len().max(1);
+    let shard = topic.shards.values().nth(partition).ok_or_else(|| Status::not_found("the topic has no shard"))?;
+    broker.storage.write(app, shard, payload).await.map(drop)
+}
+
+fn find(app: &App, name: &str) -> Result<Option<Topic>, Status> {
+    records::find(app, &format!("{}/{name}", tenant::NAME))
+}
+
+/// Creates whatever is missing of a topic and its shards.
+async fn create(app: &App, name: &str) -> Result<Topic, Status> {
+    let topic = find(app, name)?.unwrap_or_else(|| new_topic(app, name));
+    let record = NamedRecord { scope: topic.tenant.clone(), name: name.into(), record: encode(&topic)? };
+    let Empty {} = app.meta.call(CREATE_TOPIC, record).await?;
+    app.cache.as_ref().expect("a broker has a cache").insert(records::row(&topic)?);
+    let (replicas, storage, retention) = (topic.replicas, topic.storage, topic.retention.clone());
+    let config = encode(&ShardConfig { replicas, storage, retention, min_in_sync: 1, is_system: false })?;
+    for shard in topic.shards.values().cloned() {
+        let request = CreateShardRequest { shard, config: config.clone(), topic: name.into(), ..Default::default() };
+        let _: CreateShardReply = app.meta.call(CREATE_SHARD, request).await?;
+    }
+    refresh_cache(app).await?;
+    Ok(topic)
+}
+
+fn new_topic(app: &App, name: &str) -> Topic {
+    let (id, settings) = (unique_id(), &app.settings.engine);
+    Topic {
+        shards: (0..settings.partitions).map(|partition| (partition, format!("{id}-{partition}"))).collect(),
+        id,
+        tenant: tenant::NAME.into(),
+        name: name.into(),
+        storage: Storage::RocksDb,
+        source: SOURCE_MQTT,
+        partitions: settings.partitions,
+        replicas: settings.replicas,
+        retention: Retention { segment_bytes: None, records: Some(1000), ..Retention::default() },
+        is_deleted: false,
+        created_at: now(),
+    }
+}

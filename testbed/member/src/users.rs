@@ -1,0 +1,48 @@
+// SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+//! MQTT users in shape `v0_4`.
+
+use serde::{Deserialize, Serialize};
+use tonic::Status;
+
+use crate::app::App;
+use crate::records::{Kind, decode, encode, now};
+use crate::tenant;
+use crate::wire::{Empty, NamedRecord};
+
+const CREATE: &str = "/meta.service.mqtt.MqttService/CreateUser";
+const DELETE: &str = "/meta.service.mqtt.MqttService/DeleteUser";
+
+/// A user: the JSON of the HTTP API, and in this field order the stored record.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct User {
+    pub tenant: String,
+    pub username: String,
+    pub password: String,
+    pub salt: Option<String>,
+    pub is_superuser: bool,
+    pub created_at: u64,
+}
+
+/// Returns a user of the default tenant, or `None` if there is no readable record.
+pub fn find(app: &App, name: &str) -> Option<User> {
+    decode(&Kind::USER.get(app, &format!("{}/{name}", tenant::NAME)).ok()??).ok()
+}
+
+pub async fn create(app: &App, user: User) -> Result<(), Status> {
+    send(app, CREATE, User { created_at: now(), ..user }).await
+}
+
+pub async fn delete(app: &App, user: User) -> Result<(), Status> {
+    send(app, DELETE, user).await
+}
+
+async fn send(app: &App, path: &'static str, user: User) -> Result<(), Status> {
+    if user.tenant.is_empty() || user.username.is_empty() {
+        return Err(Status::invalid_argument("tenant and username must not be empty"));
+    }
+    let request = NamedRecord { record: encode(&user)?, scope: user.tenant, name: user.username };
+    app.meta.call(path, request).await.map(|Empty {}| ())
+}
