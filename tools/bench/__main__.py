@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make bench [PARTS="NAME ..."] [ROUNDS=N]`: measure the cost of the collection's operations.
+"""`make bench [PARTS="NAME ..."] [ROUNDS=N] [SERVER=PATH]`: measure the cost of the collection's operations.
 
 Times are compared as ratios of two measurements from the same run, never as absolute values. The
-exception is the time that comparing records adds to a health check.
+exceptions are the time that comparing records adds to a health check, and the waits of MQTT clients.
 """
 
 from __future__ import annotations
@@ -12,7 +12,17 @@ import os
 import sys
 import typing as t
 
-from tools.bench import alerts, all_volumes, backup, deploy, fleet, health, kubeconfig_reader, upgrade
+from tools.bench import (
+    alerts,
+    all_volumes,
+    backup,
+    clients,
+    deploy,
+    fleet,
+    health,
+    kubeconfig_reader,
+    upgrade,
+)
 
 # Each benchmark gets a namespace and the number of rounds, and yields whether each figure meets its target.
 BENCHMARKS: dict[str, t.Callable[[str, int], t.Iterable[bool]]] = {
@@ -28,6 +38,11 @@ BENCHMARKS: dict[str, t.Callable[[str, int], t.Iterable[bool]]] = {
     "alerts": lambda _namespace, rounds: alerts.measure(rounds),
     "fleet": lambda _namespace, rounds: fleet.measure_fleet_playbook(rounds),
     "forks": lambda _namespace, rounds: fleet.measure(rounds),
+    "clients-image": lambda _namespace, rounds: clients.measure_gap("image", rounds),
+    "clients-config": lambda _namespace, rounds: clients.measure_gap("configuration", rounds),
+    "clients-delay": lambda _namespace, rounds: clients.measure_delay(rounds),
+    "clients-reported": lambda _namespace, rounds: clients.measure_reported_gap(rounds),
+    "clients-loss": lambda _namespace, _rounds: clients.measure_loss(),
 }
 
 
@@ -49,8 +64,17 @@ def main(names: list[str]) -> int:
     """Run the named benchmarks, or all of them. Return 1 if any misses a target."""
     if unknown := [name for name in names if name not in BENCHMARKS]:
         sys.exit(f"bench: unknown part {', '.join(unknown)}. The parts are: {' '.join(BENCHMARKS)}")
+    selected = names or list(BENCHMARKS)
+    if not os.environ.get("SERVER") and (
+        omitted := [name for name in selected if name.startswith("clients-")]
+    ):
+        message = f"bench: Cannot run {' '.join(omitted)} without a real server. Set SERVER=PATH."
+        if names:
+            sys.exit(message)
+        print(message)
+        selected = [name for name in selected if name not in omitted]
     rounds = int(os.environ.get("ROUNDS", "3"))
-    missed = [name for name in names or BENCHMARKS if not run_benchmark(name, rounds)]
+    missed = [name for name in selected if not run_benchmark(name, rounds)]
     print(f"Missed a target: {' '.join(missed)}" if missed else "All targets are met.")
     return int(bool(missed))
 

@@ -1,0 +1,200 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Benchmark what MQTT clients see during ``upgrade``, on a real server with a 30-second DNS cache.
+
+The environment selects the server (``SERVER``, ``NEXT``), the load (``SENSORS``, ``UPGRADES``) and further
+variables for ``deploy`` (``DEPLOY_VARIABLES``, as JSON). The parts of one command share their upgrades, and
+each reports the worst round.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import json
+import os
+import pathlib
+import sys
+import tempfile
+import time
+import typing as t
+
+from testbed.progress import CommandError
+from testbed.switches import dns_cache
+from tests.integration.support.cluster import NAME, Object
+from tests.real.support.broker import Broker
+from tests.real.support.members import RealCluster, RealWriter
+from tests.real.support.sensor_log import SensorFigures
+from tests.real.support.sensors import Sensors
+from tests.real.support.servers import Server
+from tools import real
+from tools.bench import deploy
+from tools.bench.report import report_ratio, report_result
+from tools.environment import ROOT
+
+Change = t.Literal["image", "configuration"]
+MAX_GAP_SECONDS = 5
+MAX_GAP_RATIO = 0.2
+MAX_DELAY_SECONDS = 5
+MAX_REPORT_ERROR_SECONDS = 2
+WRITES_PER_SECOND = 50
+
+
+class Upgrade(t.NamedTuple):
+    """One run of the playbook."""
+
+    figures: SensorFigures
+    has_succeeded: bool
+    reported_gap_seconds: float | None  # None: the playbook did not measure clients
+
+    @property
+    def is_intact(self) -> bool:
+        """Whether the playbook succeeded, and every acknowledged message arrived on its own topic."""
+        return self.has_succeeded and not self.figures.missing and not self.figures.wrong_topic
+
+
+class _PacedWriter(RealWriter):
+    """A key-value writer that keeps its rate despite write latency. It makes up for at most one second."""
+
+    _due = 0.0
+
+    def _put(self, hosts: list[str], number: int) -> bool:
+        is_acknowledged = super()._put(hosts, number)
+        now = time.monotonic()
+        self._due = max(self._due + 1 / WRITES_PER_SECOND, now - 1)
+        self.pause = max(0.0, self._due - now) if is_acknowledged else 0.1
+        return is_acknowledged
+
+
+@functools.cache
+def _import_server() -> Server:
+    path, next_path = os.environ["SERVER"], os.environ.get("NEXT")
+    try:
+        selection = real.validate_servers(pathlib.Path(path), pathlib.Path(next_path) if next_path else None)
+        if selection.server.generation.profile != "v0_4":
+            raise CommandError(f"The client benchmarks need RobustMQ 0.4, and {path} is another version.")
+        return real.import_images(selection)
+    except CommandError as error:
+        sys.exit(f"bench: {error}")
+
+
+@contextlib.contextmanager
+def _start_workload(name: str, **variables: object) -> t.Iterator[tuple[RealCluster, Sensors]]:
+    """Yield new members with a broker and running sensors. Save their logs and delete them afterwards."""
+    cluster = RealCluster.for_server(_import_server(), f"bench-clients-{name}")
+    settings = json.loads(os.environ.get("DEPLOY_VARIABLES", "{}")) | variables
+    deploy.delete_namespace(cluster.namespace)
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(dns_cache.use_long_cache(cluster.namespace))
+        stack.callback(deploy.delete_namespace, cluster.namespace)
+        stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
+        cluster.play_successfully("deploy", **settings)
+        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        broker = Broker.install(cluster, folder, settings.get("pc_storage_class", "ssd"))
+        sensors = Sensors(broker.address, broker.superuser, int(os.environ.get("SENSORS", "100")))
+        yield cluster, stack.enter_context(sensors)
+
+
+def _run_upgrade(cluster: RealCluster, sensors: Sensors, change: Change, index: int) -> Upgrade:
+    variables: Object = {"pc_config": {"admin": {"token_ttl_hours": 9 + index}}}
+    if change == "image":
+        variables = {"pc_image": cluster.server.image if index % 2 else cluster.server.next}
+    start = time.monotonic()
+    run = cluster.play("upgrade", quick=False, **variables)
+    seconds = time.monotonic() - start
+    figures = sensors.measure()
+    print(f"  upgrade {index + 1} of the {change}, {seconds:.0f} s: {figures}", flush=True)
+    log_file = ROOT / "tests/output" / cluster.namespace / f"upgrade-{index + 1}.log"
+    log_file.parent.mkdir(parents=True, exist_ok=True)
+    log_file.write_text(run.output)
+    receipts = [task["receipt"] for task in run.tasks if task.get("receipt")]
+    if run.exit_code or not receipts:
+        print(f"  The upgrade failed or changed nothing. See {log_file}.", flush=True)
+        return Upgrade(figures, False, None)
+    gap_ms = receipts[-1].get("clients", {}).get("publish_gap_ms")
+    return Upgrade(figures, True, None if gap_ms is None else gap_ms / 1000)
+
+
+def _run_upgrades(cluster: RealCluster, sensors: Sensors, change: Change, count: int) -> list[Upgrade]:
+    """Run ``count`` upgrades, but none after a failure."""
+    upgrades: list[Upgrade] = []
+    while len(upgrades) < count and all(upgrade.has_succeeded for upgrade in upgrades):
+        upgrades.append(_run_upgrade(cluster, sensors, change, len(upgrades)))
+    return upgrades
+
+
+@functools.cache
+def _measure_upgrades(change: Change, rounds: int) -> list[Upgrade]:
+    with _start_workload(change) as (cluster, sensors):
+        return _run_upgrades(cluster, sensors, change, rounds)
+
+
+@functools.cache
+def _measure_kubectl_rollout() -> SensorFigures:
+    """Roll out the next image without member Services. There is one round, as it can damage a member."""
+    with _start_workload("kubectl", pc_member_services=False) as (cluster, sensors):
+        target = ("statefulset", NAME, "-n", cluster.namespace)
+        changes = {
+            "/spec/updateStrategy": {"type": "RollingUpdate"},
+            "/spec/template/spec/containers/0/image": cluster.server.next,
+        }
+        patch = [{"op": "replace", "path": path, "value": value} for path, value in changes.items()]
+        deploy.run_command("kubectl", "patch", *target, "--type=json", "-p", json.dumps(patch))
+        deploy.run_command("kubectl", "rollout", "status", *target, "--timeout=600s")
+        figures = sensors.measure()
+    print(f"  plain kubectl rollout: {figures}", flush=True)
+    return figures
+
+
+def _report_limit(name: str, seconds: float, limit: float, upgrades: list[Upgrade]) -> bool:
+    is_met = seconds <= limit and all(upgrade.is_intact for upgrade in upgrades)
+    return report_result(f"{name}: {seconds:.1f} s (limit {limit} s, without a failure or loss)", is_met)
+
+
+def measure_gap(change: Change, rounds: int) -> t.Iterator[bool]:
+    """Yield whether a sensor's longest gap meets its limit, and its ratio to a plain rollout."""
+    upgrades = _measure_upgrades(change, rounds)
+    name = f"a sensor's longest gap, new {change}"
+    seconds = max(upgrade.figures.longest_gap_seconds for upgrade in upgrades)
+    yield _report_limit(name, seconds, MAX_GAP_SECONDS, upgrades)
+    baseline_seconds = _measure_kubectl_rollout().longest_gap_seconds
+    yield report_ratio(name, seconds, baseline_seconds, "a plain kubectl rollout", MAX_GAP_RATIO)
+
+
+def measure_delay(rounds: int) -> t.Iterator[bool]:
+    """Yield whether the longest delivery delay meets its limit."""
+    upgrades = _measure_upgrades("image", rounds)
+    seconds = max(upgrade.figures.longest_delay_seconds for upgrade in upgrades)
+    yield _report_limit("longest delivery delay", seconds, MAX_DELAY_SECONDS, upgrades)
+
+
+def measure_reported_gap(rounds: int) -> t.Iterator[bool]:
+    """Yield, for each upgrade, whether the receipt's publish gap is close to the sensors' gap."""
+    for upgrade in _measure_upgrades("image", rounds):
+        reported, observed = upgrade.reported_gap_seconds, upgrade.figures.longest_gap_seconds
+        yield report_result(
+            f"reported gap: {'none' if reported is None else f'{reported:.1f} s'} against the sensors'"
+            f" {observed:.1f} s (limit {MAX_REPORT_ERROR_SECONDS} s apart)",
+            reported is not None and abs(reported - observed) <= MAX_REPORT_ERROR_SECONDS,
+        )
+
+
+def measure_loss() -> t.Iterator[bool]:
+    """Yield whether repeated upgrades under a key-value writer lose nothing and need no repair."""
+    count = int(os.environ.get("UPGRADES", "10"))
+    with _start_workload("loss") as (cluster, sensors):
+        start = time.monotonic()
+        with _PacedWriter(cluster) as writer:
+            upgrades = _run_upgrades(cluster, sensors, "image", count)
+        rate = len(writer.acknowledged) / (time.monotonic() - start - writer.stalled_seconds)
+        lost_records = sum(writer.count_lost_by_member().values())
+    lost_messages = sum(upgrade.figures.missing for upgrade in upgrades)
+    yield report_result(
+        f"{sum(upgrade.has_succeeded for upgrade in upgrades)} of {count} upgrades succeeded;"
+        f" {lost_messages} messages and {lost_records} records missing",
+        not lost_records and all(upgrade.is_intact for upgrade in upgrades),
+    )
+    yield report_result(
+        f"key-value writes outside write gaps: {rate:.0f} a second (target {WRITES_PER_SECOND})",
+        rate >= 0.95 * WRITES_PER_SECOND,
+    )
