@@ -18,6 +18,7 @@ sections:
       - content
       - message_shards
       - node_addresses
+      - member_services
       - nodes
       - network
       - profiles

@@ -112,14 +112,15 @@ options:
         type: str
       probes:
         description:
-          - Probes of the member container. Give the name of a preset, one of V(tcp), V(basic), V(tuned) and
-            V(update).
+          - Probes of the member container. Give the name of a preset, one of V(tcp), V(basic), V(tuned),
+            V(update) and V(quick).
+          - Without a preset, a new cluster with O(profile=v0_4) gets V(quick) and keeps it. Every other
+            cluster gets V(tuned).
           - To adjust a preset, give a dictionary with the key C(preset), and with Kubernetes probe fields
             under C(readiness), C(liveness) and C(startup). These fields override the preset.
           - With O(profile=v0_4), the readiness probe requests C(/health/ready) if the image tag is v0.4.12 or
             newer. Otherwise it checks the port.
         type: raw
-        default: tuned
       resources:
         description: Resource requests and limits of the member container. By default it requests 512Mi of
           memory and 500m of CPU, with limits of 1Gi and 1000m.
@@ -142,8 +143,16 @@ options:
           - Kubernetes lifecycle handler (C(preStop)) that runs before a member receives its stop signal. An
             empty dictionary means no handler.
           - If unset, O(profile=v0_1) gets a handler that sends SIGINT from a shell, because that server
-            ignores SIGTERM. The other profiles need no handler.
+            ignores SIGTERM. With member Services, the handler sleeps for 2 seconds. Otherwise there is none.
         type: dict
+      member_services:
+        description:
+          - Give each member a ClusterIP Service, to which its DNS name resolves, so that a restart does not
+            stall MQTT clients. Only for O(profile=v0_4). A change restarts the members one at a time.
+          - If unset, an existing cluster keeps its addresses. A new cluster gets the Services, or a warning
+            that says why it cannot have them.
+        type: bool
+        version_added: 0.3.0
       spread:
         description:
           - What the scheduler does if it cannot spread the members across nodes (C(whenUnsatisfiable)).

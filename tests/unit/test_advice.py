@@ -17,13 +17,14 @@ import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admin_credentials
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.render import PROBE_PRESETS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.probes import PROBE_PRESETS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     KUBECTL_COMMAND_PATTERN,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
+from testbed import packages
 from tools import reason_page, reference
 from tools.role_options import ROLES, list_module_calls, load_yaml, read_module_options, read_role_options
 
@@ -75,7 +76,7 @@ EXTERNAL_NAMES = {
 }
 PROGRAMS = (
     *("ansible-vault", "curl", "date", "dos2unix", "echo", "kubeadm", "kubectl", "ls", "openssl", "printf"),
-    *("restic", "sed"),
+    *("ansible-galaxy", "restic", "sed"),
 )
 # Quoted texts whose name is filled in at run time, so that it cannot be checked here.
 DYNAMIC_NAMES = {PLACEHOLDER, f"pc_{PLACEHOLDER}", f'{PLACEHOLDER}: ""'}
@@ -247,6 +248,7 @@ def test_the_suggested_command_removes_windows_line_endings(tmp_path: pathlib.Pa
 
 @pytest.mark.parametrize("code", ["jwt_secret_weak", "admin_published"])
 def test_the_suggested_command_generates_an_accepted_secret(code: str) -> None:
+    packages.install_missing("openssl")
     value = base64.b64encode(run_shell(find_command(code, "openssl")).encode()).decode()
     login = admin_credentials.parse_credentials(
         {"metadata": {"name": "admin"}, "data": dict.fromkeys(admin_credentials.SECRET_KEYS, value)}

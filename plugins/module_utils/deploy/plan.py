@@ -31,6 +31,7 @@ from ..volumes import data_annotations
 from ..volumes.data_annotations import DataAnnotation
 from . import existing_objects, field_ownership
 from .admin_credentials import AdminSecret
+from .member_services import AddressPlan
 from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
 from .storage import leftover_volumes, storage_class
@@ -72,10 +73,16 @@ class DeployFacts:
     network_policies: tuple[Object, ...] = ()  # NetworkPolicies of the namespace
     admin_secret: AdminSecret | None = None  # None if the server has no administrator account
     active_configs: ActiveConfigs = NO_ACTIVE_CONFIGS  # of the StatefulSet and its pods, or the orphaned pods
+    addresses: AddressPlan = field(default_factory=AddressPlan)
 
     def list_member_pvcs(self, cluster: ClusterSpec) -> list[Object]:
         """Return the member PVCs that exist."""
         return [self.pvcs[name] for name in cluster.pvcs if name in self.pvcs]
+
+    def get_member_pod_spec(self) -> Object | None:
+        """Return the spec of the pod template or of an orphaned pod; None if no member has been started."""
+        pods = [self.statefulset["spec"]["template"]] if self.statefulset else [*self.orphaned_pods.values()]
+        return pods[0]["spec"] if pods and not self.server_never_ran else None
 
     def list_reusable_pvcs(self, cluster: ClusterSpec) -> list[Object]:
         """Return the member PVCs that the deployment would reuse.

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ..cluster import evaluation, report, shard_loss
 from ..cluster.custom_checks import CustomChecks
-from ..cluster.findings import tolerate_missing_volume_stats
+from ..cluster.findings import list_client_stall_warnings, tolerate_missing_volume_stats
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.observe import COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF, Observer
 from ..cluster.policy_reader import check_network_policy
@@ -25,7 +25,7 @@ from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
 from ..timing import STUCK_TIMEOUT_SPEC
-from ..wait import Clock, StuckDetector, WaitResult, wait_until_stable
+from ..wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
 from .causes import explain_health_problems
 
 ObservedHealth = tuple[Observation, Health]
@@ -113,6 +113,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         health = evaluation.add_health_problems(
             health, checks.find_failures(report.build_health_result(observation, health))
         )
+        describe_wait_by_reasons(health.reasons)
         if expiry_message := ctx.kube.describe_expiring_credentials():
             health = evaluation.add_health_warning(health, Reason("login_ends", expiry_message))
         if params["wait_timeout"]:
@@ -158,6 +159,7 @@ def _explain_and_report(
         config = read_pod_template_config(ctx.kube, observer.profile, statefulset)
         broker = read_broker_connection_info(ctx.kube, observer.profile, statefulset["metadata"], config)
         warnings += node_address.list_unsafe_restart_warnings(observer.profile, config, bool(single_copies))
+        warnings += list_client_stall_warnings(observation, observer.profile)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
     notes = [broker["summary"]] if broker else []
     details = {
