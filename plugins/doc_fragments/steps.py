@@ -19,6 +19,7 @@ options:
     type: bool
     default: true
   mqtt_secret:
+    version_added: "0.3.0"
     description:
       - Name of a Secret in the broker's namespace, with the MQTT credentials for O(write_probe) in the keys
         C(username) and C(password). If empty, the module uses the credentials that the broker's pod

@@ -42,6 +42,7 @@ argument_specs:
         description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
         type: raw
       restart_mqtt_secret:
+        version_added: "0.3.0"
         description: Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's own.
         type: str
       restart_write_probe:

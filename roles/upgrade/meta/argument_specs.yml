@@ -119,6 +119,7 @@ argument_specs:
         description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
         type: str
       upgrade_mqtt_secret:
+        version_added: "0.3.0"
         description: Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's own.
         type: str
       upgrade_write_probe:
