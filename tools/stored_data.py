@@ -4,7 +4,8 @@
 """Run the playbooks of a release on the test cluster, and save what they store as test fixtures.
 
 ``python -m tools.stored_data COMMIT STEP...`` runs steps in the namespace ``stored-COMMIT``, which stays
-between calls. The last step, ``remove``, deletes that namespace.
+between calls. The last step, ``remove``, deletes that namespace. With ``--profile v0_4``, the steps use a
+namespace of their own, and their files go into the subfolder ``v0_4``.
 """
 
 import argparse
@@ -19,17 +20,22 @@ from collections.abc import Iterator
 from typing import Any
 
 from tests.integration.support.cluster import NAME, XFS, Cluster, Object
+from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks import backup_runs
 from tests.integration.support.playbooks.releases import install_release
 from tools.interface import KEY_PREFIX, RELEASES
 
-KINDS = ("statefulset", "configmap", "pvc", "pdb", "pv", "volumesnapshotcontent")
+KINDS = (
+    *("statefulset", "configmap", "pvc", "pdb", "pv", "volumesnapshotcontent"),
+    *("lease", "networkpolicy", "service"),
+)
 STATE_CONFIG_MAP = re.compile(r"-(receipts|restore|recreate|b-\d{8}-\d{6}-[0-9a-f]{4})$")
 UPGRADE = {"pc_image": "robustmq/placement-center:0.4.0", "pc_order": "ordinal"}
 # Step -> playbook and variables, in the order in which the steps can run.
 STEPS: dict[str, tuple[str, Object]] = {
     "deploy": ("deploy", {**XFS, "pc_guard_claims": True}),
     "backup": ("backup", {"pc_allow_small": True}),
+    "monitoring": ("monitoring", {}),
     "canary": ("upgrade", {**UPGRADE, "pc_canary": True}),
     "rollback": ("rollback", {}),
     "pause": ("pause", {}),
@@ -47,6 +53,16 @@ STEPS: dict[str, tuple[str, Object]] = {
     "wake": ("wake", {}),
     "scale": ("scale", {"pc_replicas": 5}),
     "destroy": ("destroy", {"pc_confirm": NAME}),
+}
+V0_4_UPGRADE = {"pc_image": "ghcr.io/robustmq/robustmq:v0.4.12"}
+# Step -> the variables that differ with the profile v0_4, whose ordinals start at 1.
+V0_4_VARIABLES: dict[str, Object] = {
+    "deploy": {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"},
+    "canary": V0_4_UPGRADE,
+    "upgrade": V0_4_UPGRADE,
+    "replace": {"pc_ordinal": 3, "pc_discard": f"{NAME}-3"},
+    "fence": {"pc_ordinal": 3},
+    "unfence": {"pc_ordinal": 3},
 }
 
 
@@ -119,20 +135,30 @@ def watch(namespace: str, objects: list[Object]) -> Iterator[None]:
             objects += select_versions(output.read(), namespace)
 
 
-def record_step(cluster: Cluster, folder: pathlib.Path, step: str) -> None:
+def record_step(cluster: Cluster, release_folder: pathlib.Path, step: str) -> None:
     """Run one playbook, and save what it stores."""
     playbook, variables = STEPS[step]
     variables = {"pc_stable_seconds": 1, "pc_step_timeout": 120, **variables}
-    if playbook in ("backup", "drill", "restore"):
-        variables["pc_backup_signing_key_file"] = str(folder / "signing-key.txt")
+    folder = release_folder
+    if cluster.profile == "v0_4":
+        variables |= V0_4_VARIABLES.get(step, {})
+        folder = release_folder / "v0_4"
+        folder.mkdir(exist_ok=True)
+        if step == "backup":  # so that the manifest has shards
+            Messages(cluster).publish(topics=3, replicas=2)
+    if playbook in ("backup", "drill", "monitoring", "restore"):
+        variables["pc_backup_signing_key_file"] = str(release_folder / "signing-key.txt")
     if playbook in ("drill", "restore"):
-        labels = json.loads((folder / "backup.json").read_text())[-1]["metadata"]["labels"]
+        saved = json.loads((folder / "backup.json").read_text())
+        labels = next(obj for obj in saved if obj["kind"] == "VolumeSnapshotContent")["metadata"]["labels"]
         variables["pc_backup_id"] = variables["pc_confirm_backup"] = labels[f"{KEY_PREFIX}backup"]
     if step == "restic":
         backup_runs.create_repository(cluster)
 
     objects: list[Object] = []
-    with watch(cluster.namespace, objects):
+    with watch(cluster.namespace, objects), tempfile.TemporaryDirectory() as scratch:
+        if step == "monitoring":
+            variables["pc_monitoring_dest"] = scratch
         run = cluster.play(playbook, quick=step == "deploy", **variables)
     if run.exit_code:
         raise SystemExit(f"{run.output}\nStep {step} failed.")
@@ -144,6 +170,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("commit", help="the released commit; also the name of its folder")
     parser.add_argument("steps", nargs="+", choices=[*STEPS, "remove"])
+    parser.add_argument("--profile", choices=["contract", "v0_4"], default="contract")
     arguments = parser.parse_args()
     folder = RELEASES / arguments.commit
     if not (folder / "signing-key.txt").exists():
@@ -151,6 +178,8 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as installation:
         environment = install_release(arguments.commit, pathlib.Path(installation))
         cluster = Cluster(f"stored-{arguments.commit}", environment)
+        if arguments.profile == "v0_4":
+            cluster = Cluster(f"{cluster.namespace}-v04", environment, "v0_4", (1, 2, 3))
         for step in arguments.steps:
             if step == "remove":
                 cluster.remove()
