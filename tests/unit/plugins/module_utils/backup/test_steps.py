@@ -64,7 +64,9 @@ def test_the_disk_gets_everything_before_the_cut(monkeypatch: pytest.MonkeyPatch
         yield
         done.append("no longer")
 
-    waiter = SimpleNamespace(timeout_seconds=1, check=lambda: None, sleep=done.append)
+    waiter = SimpleNamespace(
+        timeout_seconds=1, check=lambda: None, sleep=lambda seconds, _purpose: done.append(seconds)
+    )
     runner = SimpleNamespace(run_in_background=beside, log=print, waiter=waiter)
     snapshots = SimpleNamespace(create_and_wait_until_taken=lambda name, *_claim: done.append(name))
     backup = run(settling=75, runner=runner, snapshots=snapshots, raft_monitor=None)

@@ -252,7 +252,7 @@ def test_a_set_whose_configuration_is_of_an_older_release_keeps_its_template() -
     older = deploy_config.render_config_files(cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION)
     there = plan.DeployFacts(
         None,
-        {"spec": {"updateStrategy": {}, "template": {"spec": {}}}},
+        {"spec": {"updateStrategy": {}, "template": {"spec": {"containers": [{"name": "server"}]}}}},
         None,
         {"data": older},
         admin_secret=admin_credentials.AdminSecret(secret(**GOOD)),
@@ -276,7 +276,7 @@ def test_it_gets_the_login_with_the_next_change_that_is_asked_for(change: dict[s
     older = deploy_config.render_config_files(cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION)
     there = plan.DeployFacts(
         None,
-        {"spec": {"updateStrategy": {}, "template": {"spec": {}}}},
+        {"spec": {"updateStrategy": {}, "template": {"spec": {"containers": [{"name": "server"}]}}}},
         None,
         {"data": older},
         admin_secret=admin_credentials.AdminSecret(secret(**GOOD)),
