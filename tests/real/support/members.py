@@ -65,7 +65,7 @@ class RealCluster(Cluster):
         """Start a playbook in the background, with the server's profile and short timeouts."""
         return PlaybookProcess(self, playbook, {"pc_profile": self.profile, **STEP_TIMEOUTS, **variables})
 
-    def run_module(self, name: str, *flags: str, **options: t.Any) -> Object:
+    def run_module(self, name: str, /, *flags: str, **options: t.Any) -> Object:
         """Run one module with the server's profile, and return its result."""
         return super().run_module(name, *flags, **{"profile": self.profile, **options})
 

@@ -117,7 +117,7 @@ class Connection:
         self._client.subscribe(topic_filter, qos=qos)
 
     def _build_properties(self, packet_type: int) -> Properties:
-        properties = Properties(packet_type)  # type: ignore[no-untyped-call]
+        properties = Properties(packet_type)
         properties.SessionExpiryInterval = self._session_seconds
         return properties
 

@@ -62,7 +62,7 @@ class _Client:
 
 
 def _build_expiry(packet_type: int, session_seconds: int) -> Properties:
-    properties = Properties(packet_type)  # type: ignore[no-untyped-call]
+    properties = Properties(packet_type)
     properties.SessionExpiryInterval = session_seconds
     return properties
 
@@ -94,7 +94,7 @@ class _Subscriber(_Client):
         self._filter = f"{prefix}/#"
         self.mqtt.on_connect = lambda *_details: self._subscribe()
         self.mqtt.on_message = lambda _client, _data, message: self.log.record_delivery(
-            message.topic, message.payload, time.monotonic()
+            message.topic, bytes(message.payload), time.monotonic()
         )
 
     def _subscribe(self) -> None:
