@@ -93,7 +93,10 @@ statefulset_config_versioned: "{{ pc_shared_versioned }}"
 statefulset_user: "{{ pc_user | default('') | robustmq.placement_center.given(omit) }}"
 statefulset_grace_period: "{{ pc_shared_grace_period }}"
 statefulset_pre_stop: "{{ pc_shared_pre_stop }}"
-statefulset_member_services: "{{ pc_member_services | default('') | robustmq.placement_center.given(omit) }}"
+# This boolean has no default. Only an unset variable gives different results for the two defaults.
+pc_shared_member_services: "{{ pc_member_services | default('') | robustmq.placement_center.given(true) }}"
+statefulset_member_services: >-
+  {{ pc_shared_member_services if pc_shared_member_services == pc_member_services | default('') | robustmq.placement_center.given(false) else omit }}
 statefulset_network_policy: "{{ pc_network_policy | default('') | robustmq.placement_center.given(true) }}"
 statefulset_clients: "{{ pc_clients | default('') | robustmq.placement_center.structured(omit) }}"
 statefulset_http_clients: "{{ pc_http_clients | default('') | robustmq.placement_center.structured([]) }}"

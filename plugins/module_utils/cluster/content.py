@@ -8,6 +8,7 @@ leader's applied index and lag 0 (measured on RobustMQ v0.4.11 and v0.1.28).
 
 from __future__ import annotations
 
+import itertools
 import json
 import re
 import typing as t
@@ -408,6 +409,15 @@ class WriteRate(t.NamedTuple):
     measured_at: float = 0.0  # Unix seconds
     last_log_indexes: t.Mapping[str, int] = {}  # raft group -> its last log index at that time
     entries_per_second: tuple[float, ...] = ()  # oldest sample first
+    group_rates: tuple[t.Mapping[str, float], ...] = ()  # for each sample, the rate of each raft group
+
+    def add_writes(self, group: str, writes_per_second: float) -> WriteRate:
+        """Return the samples with further writes to one raft group. An unknown group counts as busiest."""
+        samples = tuple(
+            max(sample, (rates or {}).get(group, sample) + writes_per_second)
+            for sample, rates in itertools.zip_longest(self.entries_per_second, self.group_rates)
+        )
+        return self._replace(entries_per_second=samples)
 
 
 def get_leader_log_indexes(observation: Observation, health: Health) -> dict[str, int]:
@@ -423,17 +433,17 @@ def measure_write_rate(previous: WriteRate, observation: Observation, health: He
         return previous
 
     indexes = get_leader_log_indexes(observation, health)
-    new_entry_counts = [
-        index - previous.last_log_indexes[group]
+    rates = {
+        group: max(0, index - previous.last_log_indexes[group]) / elapsed_seconds
         for group, index in indexes.items()
         if group in previous.last_log_indexes
-    ]
-    if not new_entry_counts:
-        return WriteRate(observation.timestamp, indexes, previous.entries_per_second)
+    }
+    if not rates:
+        return previous._replace(measured_at=observation.timestamp, last_log_indexes=indexes)
 
-    rate = max(0.0, *new_entry_counts) / elapsed_seconds
-    samples = (*previous.entries_per_second, rate)
-    return WriteRate(observation.timestamp, indexes, samples[-MAX_RATE_SAMPLES:])
+    samples = (*previous.entries_per_second, max(rates.values()))[-MAX_RATE_SAMPLES:]
+    group_rates = (*previous.group_rates, rates)[-MAX_RATE_SAMPLES:]
+    return WriteRate(observation.timestamp, indexes, samples, group_rates)
 
 
 def has_incomplete_snapshots(snapshots: RaftSnapshotBehavior) -> bool:

@@ -76,6 +76,7 @@ class MemberRestartRecord:
     write_latency_ms: t.Mapping[str, float] | None = None
     publish_gap_ms: int | None = None  # None if MQTT clients were not measured
     delivery_delay_ms: int | None = None
+    stop_delay_seconds: float = 0.0  # how long the member still served after the step began
 
     def record_phase_reached(self, phase: str, at: float) -> MemberRestartRecord:
         """Return a copy that records when the member's restart reached ``phase``.
@@ -110,11 +111,11 @@ class MemberRestartRecord:
 
     @property
     def downtime_ms(self) -> int | None:
-        """Milliseconds until the member rejoined its raft groups; None if it has not rejoined."""
+        """Milliseconds from the member's stop until it rejoined its raft groups; None until it has."""
         if "joined" not in self.phase_reached_at:
             return None
-        seconds = self.phase_reached_at["joined"] - self.started_at
-        return round(1000 * seconds)
+        seconds = self.phase_reached_at["joined"] - self.started_at - self.stop_delay_seconds
+        return max(0, round(1000 * seconds))
 
 
 @dataclass(frozen=True)

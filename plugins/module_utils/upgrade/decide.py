@@ -56,6 +56,8 @@ class UpgradeOptions(Timing):
     final_stable_seconds: float | None = None  # replaces ``stable_seconds`` after the last member
     has_write_probe: bool = False
     probes_clients: bool = True  # whether the write probe also sends MQTT messages
+    probe_raft_group: str = ""  # the raft group that gets the write probe's entries
+    dns_cache_seconds: int = 0  # how long a restarted member may stay unreachable at its new address
 
     @property
     def probe_writes_per_second(self) -> float:
@@ -65,6 +67,7 @@ class UpgradeOptions(Timing):
         downtime_seconds = self.member_downtime.max_seconds
         if downtime_seconds and self.node_changes.moving_ordinals:
             downtime_seconds = max(downtime_seconds, self.node_changes.costs.limits.max_seconds)
+        downtime_seconds += self.dns_cache_seconds
         if downtime_seconds <= FULL_SPEED_PROBE_SECONDS:
             return FULL_SPEED_PROBE_RATE
         return SLOW_PROBE_ENTRIES / downtime_seconds
@@ -472,8 +475,7 @@ def check_write_rate_allows_restarts(
     """
     write_rate = state.stability.write_rate
     if not state.is_probe_running:
-        samples = tuple(rate + options.probe_writes_per_second for rate in write_rate.entries_per_second)
-        write_rate = write_rate._replace(entries_per_second=samples)
+        write_rate = write_rate.add_writes(options.probe_raft_group, options.probe_writes_per_second)
     policy = CatchUpPolicy(
         options.member_downtime, options.max_write_pause_seconds, options.is_rollback, options.node_changes
     )

@@ -123,6 +123,7 @@ def _build_member_restart_record(
         before=_capture_member_state(member, observation, health),
         phase_reached_at={"gate": observation.timestamp},
         led_groups=tuple(group.name for group in health.groups if member and group.leader == member.id),
+        stop_delay_seconds=member.pod.stop_delay_seconds if member and member.pod and member.raft else 0,
     )
     return _record_lag_and_leaders(step, observation, health)
 

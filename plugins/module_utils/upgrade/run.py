@@ -102,7 +102,12 @@ def adapt_options_to_cluster(
     if not has_incomplete_snapshots(ctx.profile.raft_snapshots):
         return options
     limits = read_downtime_limits(ctx.kube, ctx.namespace, observation, ctx.profile)
-    return replace(options, member_downtime=limits)
+    return replace(
+        options,
+        member_downtime=limits,
+        probe_raft_group=ctx.profile.kv_raft_group,
+        dns_cache_seconds=observation.snapshot_behavior.dns_cache_seconds,
+    )
 
 
 def build_nothing_to_roll_back_result(ctx: ModuleContext) -> dict[str, t.Any]:

@@ -65,6 +65,7 @@ argument_specs:
           SIGTERM. With member Services, the handler sleeps for 2 seconds. Otherwise there is none.
         type: dict
       statefulset_member_services:
+        version_added: "0.3.0"
         description: >-
           Give each member of the profile C(v0_4) a Service with a fixed address, so that a restart does not stall MQTT clients. By default, a new
           cluster gets these Services, and an existing cluster stays as it is. A change restarts the members one at a time.

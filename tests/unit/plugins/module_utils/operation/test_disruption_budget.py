@@ -20,6 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
     RunContext,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 Object = dict[str, t.Any]
 LABELS = {"app": "robustmq"}
@@ -82,6 +83,7 @@ def run(cluster: Cluster, closes: bool = True) -> list[str]:
     """An operation that writes; what it says."""
     said: list[str] = []
     job = t.cast(t.Any, SimpleNamespace(kube=cluster, namespace="ns", name="pc"))
+    job.profile = PROFILES["contract"]
     job.progress = SimpleNamespace(log=said.append)
     with RunContext(job, "restart", blocks_evictions=closes) as lease:
         lease.take_lease()

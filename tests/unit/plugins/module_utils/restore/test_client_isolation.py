@@ -30,7 +30,7 @@ def told(ingress: list[Object], policies: list[Object] | None, *servers: str) ->
     nobody = t.cast(t.Any, None)
     kube = t.cast(t.Any, SimpleNamespace(list_objects=find))
     return RestoreExecutor(
-        kube, nobody, nobody, t.cast(t.Any, journal), servers, {}
+        kube, nobody, nobody, t.cast(t.Any, journal), servers, {}, nobody
     ).describe_clients_not_blocked()
 
 

@@ -46,7 +46,7 @@ def discarded(kube: Volumes) -> None:
     """A restore that is undone lets go what its journal names as new."""
     look = SimpleNamespace(journal=JOURNAL, volumes={"pv-1": parse_persistent_volume(kube.live)})
     parts = t.cast(t.Any, None)
-    executor = RestoreExecutor(t.cast(Kube, kube), parts, parts, JOURNAL, (), {})
+    executor = RestoreExecutor(t.cast(Kube, kube), parts, parts, JOURNAL, (), {}, parts)
     executor.act(model.DeleteRestoredVolume("pv-1"), t.cast(t.Any, look))
 
 
