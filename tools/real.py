@@ -26,6 +26,7 @@ TEST_FOLDERS = (
     "tests/real",
     "tests/integration/membership",
     "tests/integration/upgrade/test_client_probe.py",
+    "tests/integration/upgrade/test_address_migration.py",
 )
 NO_SERVER_MESSAGE = "real: No tests ran, because SERVER is not set. Run: make real SERVER=PATH [NEXT=PATH]"
 

@@ -74,5 +74,5 @@ def test_what_clients_of_a_broker_feel(
     for what, begin, seconds in spans:
         row(what, told(clients, begin, begin + seconds))
     row("steady messages", f"{len(clients.sent)} sent, {len(clients.arrived)} arrived")
-    assert any("MQTT clients" in note for note in run.last_result("pc_partition_step")["receipt"]["notes"])
+    assert run.last_result("pc_partition_step")["receipt"]["clients"]["measured"]
     assert clients.arrived, "no message ever came through, so nothing was measured"

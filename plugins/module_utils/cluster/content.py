@@ -399,6 +399,7 @@ def format_write_rate_warning(snapshots: RaftSnapshotBehavior, downtime_seconds:
 MIN_RATE_SAMPLE_SECONDS = 2.0  # shorter samples are too noisy
 MAX_RATE_SAMPLES = 20  # old samples matter: clients that paused for a restart resume at their earlier rate
 SUSTAINED_RATE_SAMPLES = 5  # the latest samples, which show the current rate
+MAX_AVERAGED_SECONDS = 10.0  # a longer mean would include the time in which a restart stalled clients
 MEMBER_START_SECONDS = 8.0  # from allowing a member to start until it follows the leader
 DOWNTIME_SAFETY_FACTOR = 1.5  # both the write rate and a member's downtime vary
 
@@ -410,6 +411,17 @@ class WriteRate(t.NamedTuple):
     last_log_indexes: t.Mapping[str, int] = {}  # raft group -> its last log index at that time
     entries_per_second: tuple[float, ...] = ()  # oldest sample first
     group_rates: tuple[t.Mapping[str, float], ...] = ()  # for each sample, the rate of each raft group
+    sample_seconds: tuple[float, ...] = ()  # for each sample, its length
+
+    def compute_peak(self, seconds: float) -> float:
+        """Return the highest mean rate over any period of this length.
+
+        A short burst, such as a backlog after a restart, thus counts only with its size. The oldest and the
+        latest samples count in full, because their rate may last beyond the measured time.
+        """
+        samples = list(itertools.zip_longest(self.entries_per_second, self.sample_seconds, fillvalue=seconds))
+        periods = (ordered[start:] for ordered in (samples, samples[::-1]) for start in range(len(samples)))
+        return max((_compute_mean_rate(period, seconds) for period in periods), default=0.0)
 
     def add_writes(self, group: str, writes_per_second: float) -> WriteRate:
         """Return the samples with further writes to one raft group. An unknown group counts as busiest."""
@@ -418,6 +430,16 @@ class WriteRate(t.NamedTuple):
             for sample, rates in itertools.zip_longest(self.entries_per_second, self.group_rates)
         )
         return self._replace(entries_per_second=samples)
+
+
+def _compute_mean_rate(samples: t.Sequence[tuple[float, float]], max_seconds: float) -> float:
+    """Return the mean rate during the first ``max_seconds`` of these pairs of rate and length."""
+    entries = seconds = 0.0
+    for rate, length in samples:
+        counted_seconds = min(length, max_seconds - seconds)
+        entries += rate * counted_seconds
+        seconds += counted_seconds
+    return entries / seconds if seconds else samples[0][0]
 
 
 def get_leader_log_indexes(observation: Observation, health: Health) -> dict[str, int]:
@@ -443,7 +465,8 @@ def measure_write_rate(previous: WriteRate, observation: Observation, health: He
 
     samples = (*previous.entries_per_second, max(rates.values()))[-MAX_RATE_SAMPLES:]
     group_rates = (*previous.group_rates, rates)[-MAX_RATE_SAMPLES:]
-    return WriteRate(observation.timestamp, indexes, samples, group_rates)
+    lengths = (*previous.sample_seconds, elapsed_seconds)[-MAX_RATE_SAMPLES:]
+    return WriteRate(observation.timestamp, indexes, samples, group_rates, lengths)
 
 
 def has_incomplete_snapshots(snapshots: RaftSnapshotBehavior) -> bool:
@@ -479,7 +502,7 @@ def check_write_rate(
     """
     if not has_incomplete_snapshots(snapshots) or not write_rate.entries_per_second:
         return None
-    rate = max(write_rate.entries_per_second)
+    rate = write_rate.compute_peak(min(downtime_seconds, MAX_AVERAGED_SECONDS))
     downtime_seconds += snapshots.dns_cache_seconds
     if rate * downtime_seconds < snapshots.lag_threshold_entries:
         return None

@@ -56,6 +56,8 @@ def build_services(cluster: ClusterSpec, has_member_services: bool = False) -> l
     headless = {"clusterIP": "None", "publishNotReadyAddresses": True, **shared}
     if has_member_services:
         del headless["selector"]
+        # The default without a selector is dual-stack, which most clusters reject once a selector is added.
+        headless["ipFamilyPolicy"] = "SingleStack"
     return [
         build_service(cluster, cluster.headless_service_name, headless),
         build_service(cluster, cluster.name, shared),

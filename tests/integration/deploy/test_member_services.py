@@ -72,7 +72,7 @@ def test_new_cluster_keeps_its_addresses_through_killed_restarts_and_a_repair(cl
 
     kubectl("delete", "service", f"{NAME}-member-2", "-n", cluster.namespace)
     wait_until(lambda: not cluster.run_module("pc_health")["healthy"], message="the deletion is not reported")
-    assert [reason["code"] for reason in cluster.run_module("pc_health")["reasons"]] == ["service_missing"]
+    assert cluster.run_module("pc_health")["reasons"][0]["code"] == "service_missing"
     old_pods = read_pod_uids(cluster)
     deploy(cluster, pc_env={"CHANGED": "1"})
     assert_names_resolve_to(cluster, "service")

@@ -27,6 +27,8 @@ from tests.integration.support.eventually import wait_until
 from .mqtt import PORT, SESSION_SECONDS, TIMEOUT_SECONDS, Credentials
 from .sensor_log import Reading, SensorFigures, SensorLog
 
+KEEPALIVE_SECONDS = 120  # RobustMQ 0.4 closes a connection after 180 s without a ping, however busy it is
+
 
 class _Client:
     """A paho client whose socket is served by a shared selector."""
@@ -39,7 +41,11 @@ class _Client:
         self.mqtt.on_socket_close = lambda _client, _data, stream: self._forget(stream)
         properties = _build_expiry(PacketTypes.CONNECT, session_seconds)
         self.mqtt.connect_async(
-            workload.address, PORT, keepalive=600, clean_start=not session_seconds, properties=properties
+            workload.address,
+            PORT,
+            keepalive=KEEPALIVE_SECONDS,
+            clean_start=not session_seconds,
+            properties=properties,
         )
 
     def keep_connected(self) -> None:

@@ -107,3 +107,22 @@ def test_writers_who_wait_for_a_restart_are_as_fast_as_before_it() -> None:
     assert check_write_rate(
         waiting, EMPTY_SNAPSHOTS, 2, downtime_seconds=2.5
     ) and not is_write_rate_persistently_high(waiting, EMPTY_SNAPSHOTS, 2.5)
+
+
+@pytest.mark.parametrize(
+    "rates, peak",
+    [
+        pytest.param((100, 100, 100, 20, 180, 100, 100, 100), 120, id="a backlog counts with its size"),
+        pytest.param((100, 100, 100, 100, 180), 180, id="a rise may last"),
+        pytest.param((300, 0, 0, 0, 0), 300, id="stalled clients may resume"),
+        pytest.param((0, 200, 200, 200, 200, 0), 200, id="a burst as long as the downtime"),
+    ],
+)
+def test_the_peak_rate_is_the_mean_over_the_downtime(rates, peak):
+    assert WriteRate(entries_per_second=rates, sample_seconds=(2,) * len(rates)).compute_peak(8) == peak
+
+
+@pytest.mark.parametrize("group, rate", [("metadata", 100), ("data", 110), ("offset", 120), ("unknown", 120)])
+def test_probe_writes_add_only_to_their_raft_group(group, rate):
+    measured = WriteRate(entries_per_second=(100,), group_rates=({"metadata": 5, "data": 90, "offset": 100},))
+    assert measured.add_writes(group, 20).entries_per_second == (rate,)

@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster of release 0.2.0 gets member Services under load. ``make real`` runs this on the real server."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.membership.support import REAL_SERVER
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks import releases
+from tests.real.support.broker import POD, Broker
+from tests.real.support.members import RealCluster
+from tests.real.support.sensors import Sensors
+from tests.real.support.servers import REFERENCE_SERVER
+
+STORAGE_TIMEOUT_SECONDS = 30
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("long_dns_cache")
+def test_migration_loses_nothing_and_the_unchanged_broker_no_longer_stalls(cluster, tmp_path):
+    members = RealCluster.for_server(REAL_SERVER or REFERENCE_SERVER, cluster.namespace)
+    cluster.profile, cluster.ordinals = members.profile, members.ordinals
+    members.env = releases.install_release(releases.THIRD, tmp_path)
+    members.play_successfully("deploy")
+    broker = Broker.install(members, tmp_path)
+    broker_uid = members.get("pod", POD)["metadata"]["uid"]
+    members.env = {}
+    assert members.play_successfully("deploy").changed == 0
+
+    with Sensors(broker.address, broker.superuser) as sensors, Writer(members, pause=0.02) as writer:
+        members.play_successfully("deploy", pc_member_services=True)
+        migration = sensors.measure()
+        members.play_successfully("upgrade", pc_image=members.server.next)
+        upgrade = sensors.measure()
+
+    print(f"migration: {migration}", f"next upgrade: {upgrade}", sep="\n")
+    assert (migration.missing, upgrade.missing, upgrade.wrong_topic) == (0, 0, 0)
+    assert max(upgrade.longest_gap_seconds, upgrade.longest_delay_seconds) < STORAGE_TIMEOUT_SECONDS
+    assert writer.find_lost_writes() == []
+    assert members.get("pod", POD)["metadata"]["uid"] == broker_uid
