@@ -60,7 +60,7 @@ V0_4_VARIABLES: dict[str, Object] = {
     "deploy": {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"},
     "canary": V0_4_UPGRADE,
     "upgrade": V0_4_UPGRADE,
-    "replace": {"pc_ordinal": 3, "pc_discard": f"{NAME}-3"},
+    "replace": {"pc_ordinal": 3, "pc_discard": f"{NAME}-3", "pc_discard_messages": f"{NAME}-3"},
     "fence": {"pc_ordinal": 3},
     "unfence": {"pc_ordinal": 3},
 }

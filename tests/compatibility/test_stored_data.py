@@ -41,14 +41,22 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes 
 
 from tools.interface import RELEASES
 
-FIRST, SECOND = "a44cf7e2", "eb03803c"
+FIRST, SECOND, THIRD = "a44cf7e2", "eb03803c", "92c95649"
+THIRD_V0_4 = f"{THIRD}/v0_4"
 NAME = "placement-center"
 OLD_IMAGE, NEW_IMAGE = "robustmq/placement-center:0.3.0", "robustmq/placement-center:0.4.0"
-BACKUP_IDS = {FIRST: "20261226-011339-8985", SECOND: "20261226-011604-eef3"}
+BACKUP_IDS = {
+    FIRST: "20261226-011339-8985",
+    SECOND: "20261226-011604-eef3",
+    THIRD: "20261229-225633-3d8d",
+    THIRD_V0_4: "20261229-225533-475a",
+}
 PVC_NAMES = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 NEW_KEY = b"a-key-that-was-added-later"
 
-each_release = pytest.mark.parametrize("release", [FIRST, SECOND])
+each_release = pytest.mark.parametrize("release", [FIRST, SECOND, THIRD])
+schema_1_releases = pytest.mark.parametrize("release", [FIRST, SECOND])
+third_release = pytest.mark.parametrize("release, ordinals", [(THIRD, (0, 1, 2)), (THIRD_V0_4, (1, 2, 3))])
 
 
 def load(release, step, kind, name_suffix=""):
@@ -65,7 +73,7 @@ def annotations_of(obj):
 
 def read_keys(release, new_first_line=b""):
     return key_files.parse_key_file(
-        new_first_line + (RELEASES / release / "signing-key.txt").read_bytes()
+        new_first_line + (RELEASES / release.partition("/")[0] / "signing-key.txt").read_bytes()
     ).keys
 
 
@@ -77,7 +85,7 @@ def load_backup(release, step="backup"):
 # Backups
 
 
-@each_release
+@schema_1_releases
 def test_a_backup_counts_with_the_key_file_of_two_lines_that_signed_it(release):
     row = catalog.build_backup_row(load_backup(release), read_keys(release), now=0)
     expected = {"id": BACKUP_IDS[release], "reason": "", "counts": True, "complete": True, "proven": ""}
@@ -92,7 +100,7 @@ def test_a_backup_counts_after_a_new_key_became_the_first_line(release):
     assert catalog.find_problem_code(load_backup(release), (NEW_KEY,)) == "signature_bad"
 
 
-@each_release
+@schema_1_releases
 def test_a_manifest_has_what_a_restore_needs(release):
     stored = load_backup(release).manifest
     assert manifests.is_well_formed(stored)
@@ -417,3 +425,83 @@ def test_a_hibernating_cluster():
 def test_the_receipt_of_an_operation_without_steps(step, kind, subject):
     receipt = load_newest_receipt(SECOND, step)
     assert (receipt.kind, receipt.state, receipt.target_name) == (kind, "done", subject)
+
+
+# Release 0.2.0, with both profiles
+
+
+@pytest.mark.parametrize(
+    "step, method", [("backup", "snapshot"), ("drill", "snapshot"), ("restic", "restic")]
+)
+@third_release
+def test_a_backup_of_0_2_0_counts_and_has_a_volume_for_each_member(release, ordinals, step, method):
+    config_map = load(release, step, "ConfigMap")[-1]
+    backup_id = config_map["metadata"]["name"].removeprefix(f"{NAME}-b-")
+    stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
+    row = catalog.build_backup_row(stored, read_keys(release), now=0)
+    assert (row["counts"], row["method"], bool(row["proven"])) == (True, method, step == "drill")
+    assert stored.manifest["schema"] == (2 if release == THIRD_V0_4 else 1)
+    assert manifests.is_well_formed(stored.manifest)
+    sources = [
+        manifests.find_volume_for_member(stored.manifest, each)["source"]["ordinal"] for each in ordinals
+    ]
+    assert sources == (list(ordinals) if release == THIRD_V0_4 else sources[:1] * 3)
+
+
+@third_release
+def test_every_journal_of_0_2_0_has_a_valid_signature(release, ordinals):
+    config_maps = load_journals(release)
+    signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(release))
+    *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
+    assert {each.ended for each in unfinished} == {""}
+    assert (finished.ended, finished.backup, len(finished.new)) == (
+        journal.DONE,
+        BACKUP_IDS[release],
+        len(ordinals),
+    )
+
+
+@third_release
+def test_the_receipts_of_0_2_0(release, ordinals):
+    for step in (
+        "rollback",
+        "restore",
+        "expand",
+        "restart",
+        "fence",
+        "unfence",
+        "hibernate",
+        "wake",
+        "scale",
+    ):
+        receipt = load_newest_receipt(release, step)
+        assert (receipt.kind, receipt.state) == (step, "done")
+    canary = load_newest_receipt(release, "canary")
+    assert (canary.member_ordinals, [step.ordinal for step in canary.steps]) == (ordinals, [ordinals[-1]])
+
+
+@third_release
+def test_the_unfinished_operations_of_0_2_0(release, ordinals):
+    def read_records(step, record_type, key):
+        versions = map(annotations_of, load(release, step, "StatefulSet"))
+        return [state_annotations.read_record_from_annotation(record_type, each, key) for each in versions]
+
+    last = ordinals[-1]
+    assert (
+        read_records("fence", state_annotations.StoppedMemberRecord, names.FENCED_ANNOTATION)[0].ordinal
+        == last
+    )
+    scaling = read_records("scale", state_annotations.ScalingRecord, names.SCALING_ANNOTATION)
+    assert {each.joining for each in scaling if each} == {state_annotations.NO_ORDINAL, last + 1, last + 2}
+    asleep = read_records("hibernate", state_annotations.HibernationRecord, names.HIBERNATION_ANNOTATION)[0]
+    assert tuple(asleep.ordinals) == ordinals
+    replacements = [
+        names.parse_replacement_annotation(annotations_of(each))
+        for each in load(release, "replace", "StatefulSet")
+    ]
+    assert {each.ordinal for each in replacements} == {last} and replacements[-1].phase == names.PHASE_DONE
+    canary = load(release, "canary", "StatefulSet")[-1]
+    assert history.has_unfinished_rollout(canary)
+    assert annotations_of(canary)[names.STAGED_ANNOTATION] == views.hash_pod_template(
+        canary["spec"]["template"]
+    )
