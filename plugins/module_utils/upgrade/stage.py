@@ -276,6 +276,8 @@ def build_changed_config_maps(
     unsupported_key = find_unsupported_key(
         spec.profile, upgrade_template.parse_server_config(spec, current_data), version
     )
+    if version == versions.parse_image_version(current_image):
+        unsupported_key = ""  # the members already ignore that setting
     if unsupported_key and not overrides and not log_level:
         message = (
             f"Cannot update to image {image}: that version would silently ignore the setting"

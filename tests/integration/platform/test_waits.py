@@ -68,7 +68,7 @@ def test_an_upgrade_reports_that_a_burst_of_writes_delays_its_first_restart(clus
 def test_deploy_reports_a_failing_probe_and_destroy_a_finalizer(cluster, cleanup):
     probes = build_probes(httpGet={"path": "/", "port": 9})
     deploy = PlaybookProcess(
-        cluster, "deploy", {**QUICK_VARIABLES, "pc_probes": probes, "pc_wait_timeout": 120}
+        cluster, "deploy", {**QUICK_VARIABLES, "pc_probes": probes, "pc_step_timeout": 120}
     )
     cleanup.callback(deploy.kill)
     follow_until_line(deploy, f"- Pod {NAME}-0", "Readiness probe failed", "refused", count=2)

@@ -15,6 +15,8 @@ from tests.real.support.sensors import Sensors
 from tests.real.support.servers import REFERENCE_SERVER
 
 STORAGE_TIMEOUT_SECONDS = 30
+# Other tests run alongside the reference member, whose broker then delivers under 100 messages a second.
+SENSOR_COUNT = 100 if REAL_SERVER else 25
 
 
 @pytest.mark.long
@@ -29,7 +31,10 @@ def test_migration_loses_nothing_and_the_unchanged_broker_no_longer_stalls(clust
     members.env = {}
     assert members.play_successfully("deploy").changed == 0
 
-    with Sensors(broker.address, broker.superuser) as sensors, Writer(members, pause=0.02) as writer:
+    with (
+        Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors,
+        Writer(members, pause=0.02) as writer,
+    ):
         members.play_successfully("deploy", pc_member_services=True)
         migration = sensors.measure()
         members.play_successfully("upgrade", pc_image=members.server.next)

@@ -10,6 +10,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ...aliases import Object
+from ...errors import Forbidden
 from ...k8s.client import Kube
 from ...redact import format_safe_excerpt
 from ...server import shard_calls
@@ -70,7 +71,10 @@ class BrokerLookup:
 
         @functools.cache
         def read_data(kind: str, name: str) -> dict[str, str]:
-            data: Object = (self.kube.get(kind, name, namespace) or {}).get("data") or {}
+            try:
+                data: Object = (self.kube.get(kind, name, namespace) or {}).get("data") or {}
+            except Forbidden as error:
+                raise ProbeUnusable(f"This account may not read {kind} {namespace}/{name}.") from error
             if kind != "Secret":
                 return data
             return {key: base64.b64decode(value).decode(errors="replace") for key, value in data.items()}
