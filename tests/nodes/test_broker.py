@@ -16,6 +16,7 @@ from tests.real.support.broker import Broker
 from tests.real.support.members import RealCluster
 from tests.real.support.message_check import compare
 from tests.real.support.messages import Sample
+from tests.real.support.sensors import STORAGE_TIMEOUT_SECONDS, Sensors
 from tools import real
 
 from .support import (
@@ -66,6 +67,25 @@ def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
     print(f"drain: {result.seconds:.0f} s", *result.format(), sep="\n")
     assert node not in read_member_nodes(members).values()
     assert result.list_losses() == []
+
+
+@pytest.mark.usefixtures("long_dns_cache")
+def test_an_upgrade_and_a_drain_do_not_stall_sensors(members, tmp_path):
+    broker = Broker.install(members, tmp_path, storage_class=str(MOVABLE_STORAGE["pc_storage_class"]))
+    drain = {"pc_node": read_member_nodes(members)[3], "pc_cordon": True}
+    # A move takes longer than a restart, so the drain allows fewer writes.
+    for playbook, variables, count in (
+        ("upgrade", {"pc_image": members.server.next}, 100),
+        ("drain", drain, 25),
+    ):
+        with Sensors(broker.address, broker.superuser, count) as sensors:
+            run = members.play_successfully(playbook, quick=False, **variables)
+            figures = sensors.measure()
+        print(f"{playbook}: {figures}")
+        assert next(task["receipt"] for task in run.tasks if task.get("receipt"))["clients"]["measured"]
+        assert max(figures.longest_gap_seconds, figures.longest_delay_seconds) < STORAGE_TIMEOUT_SECONDS
+        assert (figures.missing, figures.wrong_topic) == (0, 0)
+        kubectl("uncordon", SPARE_NODE)
 
 
 def test_a_drain_moves_a_follower_and_the_leader_under_load(members: RealCluster) -> None:

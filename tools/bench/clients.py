@@ -85,10 +85,11 @@ def _start_workload(name: str, **variables: object) -> t.Iterator[tuple[RealClus
     settings = json.loads(os.environ.get("DEPLOY_VARIABLES", "{}")) | variables
     deploy.delete_namespace(cluster.namespace)
     with contextlib.ExitStack() as stack:
-        stack.enter_context(dns_cache.use_long_cache(cluster.namespace))
         stack.callback(deploy.delete_namespace, cluster.namespace)
         stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
         cluster.play_successfully("deploy", **settings)
+        # Without member Services, the first start can fail with the long cache.
+        stack.enter_context(dns_cache.use_long_cache(cluster.namespace))
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
         broker = Broker.install(cluster, folder, settings.get("pc_storage_class", "ssd"))
         sensors = Sensors(broker.address, broker.superuser, int(os.environ.get("SENSORS", "100")))

@@ -11,21 +11,20 @@ from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks import releases
 from tests.real.support.broker import POD, Broker
 from tests.real.support.members import RealCluster
-from tests.real.support.sensors import Sensors
+from tests.real.support.sensors import STORAGE_TIMEOUT_SECONDS, Sensors
 from tests.real.support.servers import REFERENCE_SERVER
 
-STORAGE_TIMEOUT_SECONDS = 30
 # Other tests run alongside the reference member, whose broker then delivers under 100 messages a second.
 SENSOR_COUNT = 100 if REAL_SERVER else 25
 
 
 @pytest.mark.long
-@pytest.mark.usefixtures("long_dns_cache")
-def test_migration_loses_nothing_and_the_unchanged_broker_no_longer_stalls(cluster, tmp_path):
+def test_migration_loses_nothing_and_the_unchanged_broker_no_longer_stalls(cluster, tmp_path, request):
     members = RealCluster.for_server(REAL_SERVER or REFERENCE_SERVER, cluster.namespace)
     cluster.profile, cluster.ordinals = members.profile, members.ordinals
     members.env = releases.install_release(releases.THIRD, tmp_path)
     members.play_successfully("deploy")
+    request.getfixturevalue("long_dns_cache")  # with that cache, 0.2.0 can fail to start the real server
     broker = Broker.install(members, tmp_path)
     broker_uid = members.get("pod", POD)["metadata"]["uid"]
     members.env = {}

@@ -11,10 +11,9 @@ import pytest
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.playbooks.upgrade_runs import STEP_TIMEOUTS
 from tests.real.support.broker import POD, Broker
-from tests.real.support.sensors import Sensors
+from tests.real.support.sensors import STORAGE_TIMEOUT_SECONDS, Sensors
 from tests.real.support.servers import REFERENCE_SERVER
 
-STORAGE_TIMEOUT_SECONDS = 30
 # New shards go to the least loaded node, and member 1 starts with the seven system shards. So the other
 # three nodes get seven topics each before member 1 gets its first.
 SENSOR_COUNT = 22

@@ -27,6 +27,7 @@ from tests.integration.support.eventually import wait_until
 from .mqtt import PORT, SESSION_SECONDS, TIMEOUT_SECONDS, Credentials
 from .sensor_log import Reading, SensorFigures, SensorLog
 
+STORAGE_TIMEOUT_SECONDS = 30  # how long clients stall if the broker dials a dead address
 KEEPALIVE_SECONDS = 120  # RobustMQ 0.4 closes a connection after 180 s without a ping, however busy it is
 
 
