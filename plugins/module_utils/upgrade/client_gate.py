@@ -71,7 +71,7 @@ class ClientGate:
             self._probe, self._skip_reason = None, status.problem
             if not isinstance(status.failure, NoBrokerRegistered):
                 hint = get_rule("clients_not_measured").hint.replace("``", "")
-                self._warn(f"MQTT clients are not measured. {status.problem} {hint}")
+                self._warn_not_measured(f"MQTT clients are not measured. {status.problem} {hint}")
         return check or NO_CLIENT_WAIT
 
     def record_restart(self) -> None:
@@ -96,9 +96,8 @@ class ClientGate:
         deadline = time.monotonic() + seconds
         while (status := probe.get_status(self._disturbed_at)).problem:
             if status.failure or time.monotonic() > deadline or ctx.progress.abandoned:
-                self._warn(
-                    f"MQTT messages do not flow after the rollback. {status.problem}", "clients_stalled"
-                )
+                message = f"MQTT messages do not flow after the rollback. {status.problem}"
+                self._add_warning(Reason("clients_stalled", message))
                 return
             time.sleep(POLL_SECONDS)
 
@@ -139,15 +138,20 @@ class ClientGate:
         if self._measured_since is None:
             self._measured_since = time.monotonic()
             if self._restarted_at is not None:
-                self._warn("MQTT clients were not measured until the broken members were repaired.")
+                self._warn_not_measured(
+                    "MQTT clients were not measured until the broken members were repaired."
+                )
         figures = probe.measure(self._measured_since)
         self._run.log(f"MQTT messages flow through the broker in pod {figures['broker']}.")
         if uncovered := {member.ordinal for member in observation.members} - set(figures["members"]):
-            self._warn(
+            self._warn_not_measured(
                 f"The topics on member {', '.join(map(str, sorted(uncovered)))} are not measured, because the"
                 " server places the probe's topics on nodes with fewer shards."
             )
 
-    def _warn(self, message: str, code: str = "clients_not_measured") -> None:
-        self._run.log(f"warning: {code}: {message}")
-        self.warnings.append(Reason(code, message))
+    def _warn_not_measured(self, message: str) -> None:
+        self._add_warning(Reason("clients_not_measured", message))
+
+    def _add_warning(self, warning: Reason) -> None:
+        self._run.log(f"warning: {warning.code}: {warning.message}")
+        self.warnings.append(warning)
