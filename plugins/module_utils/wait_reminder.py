@@ -36,7 +36,7 @@ def remind_while_silent(ctx: ModuleContext, silence_seconds: float = SILENCE_SEC
 
     def remind_until_ended() -> None:
         reminded_at = 0.0
-        lookup = threading.Thread()
+        lookup: threading.Thread | None = None
         while not ended.wait(max(reminded_at, progress.last_line_at) + silence_seconds - time.monotonic()):
             waited_seconds = time.monotonic() - progress.last_line_at
             if waited_seconds < silence_seconds:
@@ -47,7 +47,7 @@ def remind_while_silent(ctx: ModuleContext, silence_seconds: float = SILENCE_SEC
                 write(f"still waiting after {waited_seconds:.0f} s: {text}")
 
             # The requests get their own thread, so that a slow API server cannot delay the next reminder.
-            if ctx.is_connected and not lookup.is_alive():
+            if ctx.is_connected and not (lookup and lookup.is_alive()):
                 namespace = next((wait.namespace for wait in waits if wait.namespace), ctx.namespace)
                 lookup = threading.Thread(
                     target=_report_unready_objects, args=(ctx, namespace, write), daemon=True

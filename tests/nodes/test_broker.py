@@ -21,6 +21,7 @@ from tools import real
 
 from .support import (
     BUSY_CLIENT_PAUSE_SECONDS,
+    LOCAL_STORAGE,
     MOVABLE_STORAGE,
     SPARE_NODE,
     can_connect,
@@ -32,15 +33,21 @@ MQTT, GRPC, ENGINE, HTTP, KAFKA, NATS = PORTS = (1883, 1228, 1778, 58080, 9092, 
 
 
 @pytest.fixture
-def members(nodes: None, cluster: Cluster) -> RealCluster:
-    """Three members of the real server, on volumes that can move between nodes."""
+def storage():
+    """Volumes that can move between nodes, unless the test has a parameter of this name."""
+    return MOVABLE_STORAGE
+
+
+@pytest.fixture
+def members(nodes: None, cluster: Cluster, storage) -> RealCluster:
+    """Three members of the real server."""
     path = os.environ.get("SERVER")
     assert path, "no real server is given: make nodes SERVER=PATH"
     server = real.import_images(real.validate_servers(pathlib.Path(path), None))
     server.skip_unless_profile("v0_4", "its broker is another program")
     made = RealCluster.for_server(server, cluster.namespace)
     cluster.profile, cluster.ordinals = made.profile, made.ordinals
-    made.play_successfully("deploy", **MOVABLE_STORAGE)
+    made.play_successfully("deploy", **storage)
     return made
 
 
@@ -70,22 +77,25 @@ def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
 
 
 @pytest.mark.usefixtures("long_dns_cache")
-def test_an_upgrade_and_a_drain_do_not_stall_sensors(members, tmp_path):
-    broker = Broker.install(members, tmp_path, storage_class=str(MOVABLE_STORAGE["pc_storage_class"]))
-    drain = {"pc_node": read_member_nodes(members)[3], "pc_cordon": True}
-    # A move takes longer than a restart, so the drain allows fewer writes.
-    for playbook, variables, count in (
-        ("upgrade", {"pc_image": members.server.next}, 100),
-        ("drain", drain, 25),
-    ):
-        with Sensors(broker.address, broker.superuser, count) as sensors:
-            run = members.play_successfully(playbook, quick=False, **variables)
-            figures = sensors.measure()
-        print(f"{playbook}: {figures}")
-        assert next(task["receipt"] for task in run.tasks if task.get("receipt"))["clients"]["measured"]
-        assert max(figures.longest_gap_seconds, figures.longest_delay_seconds) < STORAGE_TIMEOUT_SECONDS
-        assert (figures.missing, figures.wrong_topic) == (0, 0)
+@pytest.mark.parametrize(
+    "playbook, storage, sensor_count",
+    # The write rate limit includes the time to attach a movable volume, and then rejects 100 sensors.
+    [("upgrade", LOCAL_STORAGE, 100), ("upgrade", MOVABLE_STORAGE, 25), ("drain", MOVABLE_STORAGE, 25)],
+)
+def test_restarts_do_not_stall_sensors(members, tmp_path, playbook, storage, sensor_count):
+    broker = Broker.install(members, tmp_path, storage_class=storage["pc_storage_class"])
+    variables = {"pc_image": members.server.next}
+    if playbook == "drain":
         kubectl("uncordon", SPARE_NODE)
+        variables = {"pc_node": read_member_nodes(members)[3], "pc_cordon": True}
+    with Sensors(broker.address, broker.superuser, sensor_count) as sensors:
+        run = members.play_successfully(playbook, quick=False, **variables)
+        figures = sensors.measure()
+
+    print(figures)
+    assert next(task["receipt"] for task in run.tasks if task.get("receipt"))["clients"]["measured"]
+    assert max(figures.longest_gap_seconds, figures.longest_delay_seconds) < STORAGE_TIMEOUT_SECONDS
+    assert (figures.missing, figures.wrong_topic) == (0, 0)
 
 
 def test_a_drain_moves_a_follower_and_the_leader_under_load(members: RealCluster) -> None:
