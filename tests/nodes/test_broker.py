@@ -79,7 +79,6 @@ def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
 @pytest.mark.usefixtures("long_dns_cache")
 @pytest.mark.parametrize(
     "playbook, storage, sensor_count",
-    # The write rate limit includes the time to attach a movable volume, and then rejects 100 sensors.
     [("upgrade", LOCAL_STORAGE, 100), ("upgrade", MOVABLE_STORAGE, 25), ("drain", MOVABLE_STORAGE, 25)],
 )
 def test_restarts_do_not_stall_sensors(members, tmp_path, playbook, storage, sensor_count):
