@@ -74,7 +74,7 @@ def test_the_cluster_stays_manageable_and_an_unfinished_update_is_rolled_back(cl
     assert cluster.run_module("pc_partition_step", to="all")["reason"] == "storage_format_moved"
     assert "storage_format_moved" in play(cluster, "rollback").output
     assert read_member_versions(cluster) == [OLD] * 3 and messages.count_lost() == {}
-    assert_rejected(cluster, "rollback")  # the previous revision is now the new version
+    assert play(cluster, "rollback").changed == 0  # a repeated rollback must not return to the new version
 
 
 def test_a_backup_is_restored_with_its_own_image_after_a_finished_update(cluster, messages):
