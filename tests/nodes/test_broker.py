@@ -79,7 +79,7 @@ def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
 @pytest.mark.usefixtures("long_dns_cache")
 @pytest.mark.parametrize(
     "playbook, storage, sensor_count",
-    [("upgrade", LOCAL_STORAGE, 100), ("upgrade", MOVABLE_STORAGE, 25), ("drain", MOVABLE_STORAGE, 25)],
+    [("upgrade", LOCAL_STORAGE, 100), ("upgrade", MOVABLE_STORAGE, 100), ("drain", MOVABLE_STORAGE, 25)],
 )
 def test_restarts_do_not_stall_sensors(members, tmp_path, playbook, storage, sensor_count):
     broker = Broker.install(members, tmp_path, storage_class=storage["pc_storage_class"])

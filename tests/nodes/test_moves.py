@@ -90,6 +90,30 @@ def test_the_released_roles_assume_a_slow_move_and_a_killed_write_pause_ends_by_
     }
 
 
+def list_mount_pods(cluster):
+    return [pod for pod in cluster.get("pods")["items"] if "-seed-mount-" in pod["metadata"]["name"]]
+
+
+def kill_restart_at_mount_pod(cluster):
+    killed = start_upgrade(cluster, playbook="restart", pc_ordinal=3)
+    killed.wait_until(lambda: list_mount_pods(cluster), "a helper pod mounts the volume")
+    killed.kill()
+    assert list_mount_pods(cluster)
+
+
+def test_a_restart_keeps_volumes_mounted_and_a_killed_one_blocks_no_later_operation(cluster):
+    nodes = deploy_v0_4(cluster, **MOVABLE_STORAGE)
+    backup_id = run_successfully(cluster, "backup").last_result("pc_backup")["id"]
+    with expect_no_lost_writes(cluster):
+        kill_restart_at_mount_pod(cluster)
+        run_successfully(cluster, "restart", pc_ordinal=3)
+    assert read_member_nodes(cluster) == nodes and not list_mount_pods(cluster)
+
+    kill_restart_at_mount_pod(cluster)
+    run_successfully(cluster, "restore", pc_backup_id=backup_id, pc_confirm=NAME, pc_confirm_backup=backup_id)
+    assert not list_mount_pods(cluster)
+
+
 def test_a_member_with_a_zonal_volume_moves_only_within_its_zone(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     drained = {"pc_node": "node-1", "pc_cordon": True}

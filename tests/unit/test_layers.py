@@ -176,6 +176,7 @@ IO_FILES = {
     "upgrade.moves.move_helpers",
     "upgrade.moves.move_preparation",
     "upgrade.moves.move_trial",
+    "upgrade.moves.volume_keeper",
     "upgrade.pause",
     "upgrade.pull",
     "upgrade.recorder",

@@ -316,6 +316,8 @@ DEFAULT_SCRAPER_PEER: Object = {
 # On every object that is created to clone one member's volume for another member (a seed). The value is the
 # StatefulSet's name.
 SEED_LABEL = f"{KEY_PREFIX}seed"
+ROLE_LABEL = f"{KEY_PREFIX}move"  # the purpose of a helper pod of a restart
+MOUNT_ROLE = "mount"  # keeps a member's volume mounted
 SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in deletion order
 
 

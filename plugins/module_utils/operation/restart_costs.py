@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ..aliases import Object
 from ..cluster.model import Observation
 from ..errors import PcError
@@ -15,15 +17,22 @@ from .downtime_estimates import DowntimeLimits, RestartCosts
 
 
 def read_restart_costs(
-    kube: Kube, namespace: str, observation: Observation, profile: Profile, config_map_name: str
+    kube: Kube,
+    namespace: str,
+    observation: Observation,
+    profile: Profile,
+    config_map_name: str,
+    keeps_volumes: bool = False,
 ) -> RestartCosts:
     """Return how long a member restart and a raft election take in this cluster.
 
     The values come from the server configuration and from receipts (records of earlier operations). If those
     cannot be read, return estimates from the server profile and the pods. The values are used only for a
     forecast, so a failed read must not fail the operation.
+
+    :param keeps_volumes: the volumes stay mounted, so a new pod does not wait for its volume.
     """
-    initial_estimate_ms = _estimate_downtime_ms(profile, observation)
+    initial_estimate_ms = _estimate_downtime_ms(profile, observation, keeps_volumes)
     receipts = _read_receipts(kube, namespace, observation)
     return RestartCosts(
         downtime_estimates.estimate_downtime_ms_from_receipts(
@@ -38,16 +47,21 @@ def read_restart_costs(
 
 
 def read_downtime_limits(
-    kube: Kube, namespace: str, observation: Observation, profile: Profile
+    kube: Kube, namespace: str, observation: Observation, profile: Profile, keeps_volumes: bool = False
 ) -> DowntimeLimits:
     """Return how long a restarted member of this cluster may be down."""
     return downtime_estimates.compute_downtime_limits(
-        _estimate_downtime_ms(profile, observation), _read_receipts(kube, namespace, observation)
+        _estimate_downtime_ms(profile, observation, keeps_volumes),
+        _read_receipts(kube, namespace, observation),
     )
 
 
-def _estimate_downtime_ms(profile: Profile, observation: Observation) -> int:
-    pods = [member.pod for member in observation.members]
+def _estimate_downtime_ms(profile: Profile, observation: Observation, keeps_volumes: bool) -> int:
+    pods = [member.pod for member in observation.members if member.pod]
+    if keeps_volumes:
+        pods = [
+            replace(pod, sandbox_setup_seconds=downtime_estimates.BASELINE_POD_SETUP_SECONDS) for pod in pods
+        ]
     return downtime_estimates.estimate_restart_downtime_ms(profile.restart_downtime_ms, pods)
 
 

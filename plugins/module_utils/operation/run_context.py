@@ -10,10 +10,11 @@ from functools import cached_property
 
 from ..aliases import Log
 from ..cluster import members
+from ..cluster.names import MOUNT_ROLE, ROLE_LABEL, SEED_LABEL
 from ..cluster.observe import Observer
 from ..cluster.raft import MAX_LAG_SPEC
 from ..context import ModuleContext
-from ..errors import Refused, raise_first
+from ..errors import Forbidden, Refused, raise_first
 from ..k8s.client import Kube
 from ..timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC
 from ..wait import Waiter
@@ -114,6 +115,15 @@ class RunContext(contextlib.ExitStack):
             )
         if self._stops_members:
             self.enter_context(service_removal.remove_terminating_pods_from_services(self.ctx))
+        if self._lease_scope == self.ctx.name:
+            self._release_volumes_of_killed_run()
+
+    def _release_volumes_of_killed_run(self) -> None:
+        """Delete helper pods that keep a volume mounted. Even a terminated one blocks the PVC's deletion."""
+        selector = f"{SEED_LABEL}={self.ctx.name},{ROLE_LABEL}={MOUNT_ROLE}"
+        with contextlib.suppress(Forbidden):
+            for pod in self.kube.list_objects("Pod", self.ctx.namespace, selector).items:
+                self.kube.delete({**pod, "kind": "Pod"})
 
     def annotate_lease_on_release(self, annotations: t.Mapping[str, str]) -> None:
         """Add annotations to the Lease when it is released. Do nothing if this run has not taken it."""

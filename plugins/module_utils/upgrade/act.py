@@ -28,12 +28,14 @@ from ..operation import model
 from ..operation.lease import LeaseHolder
 from ..operation.model import Hold, Stability, Wait
 from ..operation.reconcile import Iteration, LoopListener, Operation, ProgressLogger
+from ..operation.restart_costs import read_downtime_limits
 from . import candidates, template
 from .client_gate import ClientGate
 from .client_rules import NO_CLIENT_WAIT
 from .decide import (
     Action,
     Done,
+    KeepVolumesMounted,
     RaisePartition,
     ReachedTarget,
     ReplacePod,
@@ -44,6 +46,7 @@ from .decide import (
     update_stability_and_progress,
 )
 from .moves.move_control import MoveControl
+from .moves.volume_keeper import VolumeKeeper
 from .progress import LoggedProgress, build_progress_lines
 from .write_pause import SecondPodToRestart
 
@@ -85,6 +88,7 @@ class RollingUpdate(Operation[UpgradeState]):
     move_control: MoveControl | None = None  # only needed if members can change their node
     initial_stability: Stability = field(default_factory=Stability)  # from observations before the loop
     client_gate: ClientGate | None = None
+    volume_keeper: VolumeKeeper | None = None
     has_restarted_member: bool = False
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     final_action_types = (Done, ReachedTarget)
@@ -107,7 +111,15 @@ class RollingUpdate(Operation[UpgradeState]):
             stability, observation, health, self.options, did_write, clients
         )
         stop_reasons = self.recorder.list_stop_reasons()
-        return UpgradeState(observation, health, stability, stop_reasons, self.has_restarted_member, clients)
+        self._release_unneeded_volumes(observation)
+        mounted = self.volume_keeper.mounted_ordinals if self.volume_keeper else frozenset()
+        return UpgradeState(
+            observation, health, stability, stop_reasons, self.has_restarted_member, clients, mounted
+        )
+
+    def _release_unneeded_volumes(self, observation: Observation) -> None:
+        if self.volume_keeper and self.lease.has_lease:
+            self.volume_keeper.release_if_unneeded(observation)
 
     def handle_failed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
         """Reset the counters of healthy time to zero after the cluster could not be observed.
@@ -198,6 +210,7 @@ class RollingUpdate(Operation[UpgradeState]):
             except Unreachable:
                 break
 
+            self._release_unneeded_volumes(observation)
             health = evaluation.evaluate_health(observation, self.limits)
             latest_stability = model.update_stability(stability, observation, health)
             if query_raft:
@@ -218,7 +231,9 @@ class RollingUpdate(Operation[UpgradeState]):
             self.progress.log(line)
         self.recorder.on_iteration(state, no_action)
 
-    def act(self, action: ReplacePod | RaisePartition | RestoreStrategy, state: UpgradeState) -> bool:
+    def act(
+        self, action: KeepVolumesMounted | ReplacePod | RaisePartition | RestoreStrategy, state: UpgradeState
+    ) -> bool:
         """Carry out the action, with the observed resourceVersion as a precondition.
 
         Return False, without writing anything, if the StatefulSet does not exist.
@@ -226,6 +241,9 @@ class RollingUpdate(Operation[UpgradeState]):
         sts = state.observation.sts
         if sts is None:
             return False
+        if isinstance(action, KeepVolumesMounted):
+            self._keep_volumes_mounted(action, state.observation)
+            return True
         if isinstance(action, ReplacePod):
             self.has_restarted_member = True
             if self.move_control and action.companion and action.companion.max_stopped_seconds:
@@ -257,6 +275,14 @@ class RollingUpdate(Operation[UpgradeState]):
             {**patch, "spec": {"updateStrategy": _build_partition_strategy(action.partition)}}
         )
         return True
+
+    def _keep_volumes_mounted(self, action: KeepVolumesMounted, observation: Observation) -> None:
+        """Mount the volumes in helper pods. If that fails, assume slow restarts for the rest of the run."""
+        if not (self.volume_keeper and self.volume_keeper.mount(observation, action.ordinals)):
+            limits = read_downtime_limits(
+                self.kube, self.observer.namespace, observation, self.observer.profile
+            )
+            self.options = replace(self.options, keeps_volumes=False, member_downtime=limits)
 
     def _delete_pod(self, ordinal: int, uid: str) -> None:
         meta = {"name": f"{self.observer.name}-{ordinal}", "namespace": self.observer.namespace, "uid": uid}

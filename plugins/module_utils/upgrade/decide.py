@@ -58,6 +58,7 @@ class UpgradeOptions(Timing):
     probes_clients: bool = True  # whether the write probe also sends MQTT messages
     probe_raft_group: str = ""  # the raft group that gets the write probe's entries
     dns_cache_seconds: int = 0  # how long a restarted member may stay unreachable at its new address
+    keeps_volumes: bool = False  # helper pods keep the volumes mounted; ``member_downtime`` relies on that
 
     @property
     def probe_writes_per_second(self) -> float:
@@ -83,6 +84,7 @@ class UpgradeState:
     write_gap_reasons: tuple[Reason, ...] = ()  # the write probe's reasons to stop before the next member
     is_probe_running: bool = False  # the write probe starts with the first restart
     clients: ClientCheck = NO_CLIENT_WAIT
+    mounted_ordinals: frozenset[int] = frozenset()  # members whose volumes a helper pod has mounted
 
     @property
     def at(self) -> float | None:
@@ -104,6 +106,13 @@ class ReplacePod:
     uid: str = ""
     companion: SecondPodToRestart | None = None
     anchored_ordinals: tuple[int, ...] = ()  # restarted members that the scheduler should not move
+
+
+@dataclass(frozen=True)
+class KeepVolumesMounted:
+    """The action that mounts these members' volumes in helper pods, before the members restart."""
+
+    ordinals: frozenset[int]
 
 
 @dataclass(frozen=True)
@@ -139,9 +148,12 @@ class Done:
     """The end of a full update: all members are updated, healthy and stable, and the strategy is restored."""
 
 
-Action: t.TypeAlias = ReplacePod | RaisePartition | RestoreStrategy | Wait | Hold | ReachedTarget | Done
+Action: t.TypeAlias = (
+    KeepVolumesMounted | ReplacePod | RaisePartition | RestoreStrategy | Wait | Hold | ReachedTarget | Done
+)
 # The values of ``next_action`` in a module's result. They are public, so they do not follow the class names.
 NEXT_ACTION_NAMES: t.Mapping[type, str] = {
+    KeepVolumesMounted: "move",
     ReplacePod: "move",
     RaisePartition: "park",
     RestoreStrategy: "rest",
@@ -159,7 +171,7 @@ def decide_next_upgrade_action(state: UpgradeState, options: UpgradeOptions) -> 
     partition is always allowed, because it restarts no member.
     """
     action = _choose_action_ignoring_stall(state, options)
-    if isinstance(action, (ReplacePod, RestoreStrategy)):
+    if isinstance(action, (KeepVolumesMounted, ReplacePod, RestoreStrategy)):
         return (
             model.check_for_stall(state.stability.stall, options.step_timeout + options.stable_seconds)
             or action
@@ -440,8 +452,18 @@ def _replace_pod_if_safe(
         precaution = check_write_rate_allows_restarts(
             state, options, _list_pending_members(state, options, sts, member)
         )
+        # This wait needs a timeout: with bursts of writes, the rate is never low and never persistently high.
+        if isinstance(precaution, Wait):
+            return _wait_or_time_out(state, options, *precaution.reasons)
+        if isinstance(precaution, Hold):
+            return precaution
+        if options.keeps_volumes and not options.node_changes.will_move(member.ordinal, state.observation):
+            restarted = frozenset({member.ordinal, (precaution or member).ordinal})
+            if not restarted <= state.mounted_ordinals:
+                return KeepVolumesMounted(restarted)
+
         anchored_ordinals = _select_members_to_anchor(state, options, member.ordinal)
-        if isinstance(precaution, SecondPodToRestart) and member.pod:
+        if precaution and member.pod:
             explanation = (
                 f"{explanation}; member {precaution.ordinal} is restarted too, to pause writes so that"
                 " neither member falls behind"
@@ -450,11 +472,6 @@ def _replace_pod_if_safe(
             return ReplacePod(
                 member.ordinal, partition, explanation, member.pod.uid, precaution, anchored_ordinals
             )
-        # This wait needs a timeout: with bursts of writes, the rate is never low and never persistently high.
-        if isinstance(precaution, Wait):
-            return _wait_or_time_out(state, options, *precaution.reasons)
-        if isinstance(precaution, Hold):
-            return precaution
 
     if not members.can_update_in_any_order(sts) and not members.is_at_or_above_partition(member.ordinal, sts):
         return ReplacePod(member.ordinal, partition, explanation, anchored_ordinals=anchored_ordinals)
@@ -497,10 +514,13 @@ def _list_pending_members(
 
 
 def _select_members_to_anchor(state: UpgradeState, options: UpgradeOptions, ordinal: int) -> tuple[int, ...]:
-    """Return the ordinal if the member is expected to keep its node, but the scheduler could move it."""
+    """Return the ordinal if the member is expected to keep its node, but the scheduler could move it.
+
+    A helper pod that keeps the volume mounted already anchors the member.
+    """
     changes = options.node_changes
     can_stay = ordinal in changes.movable_ordinals and not changes.will_move(ordinal, state.observation)
-    return (ordinal,) if can_stay else ()
+    return (ordinal,) if can_stay and ordinal not in state.mounted_ordinals else ()
 
 
 def _build_not_caught_up_reason(ordinal: int) -> Reason:

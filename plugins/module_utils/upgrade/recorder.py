@@ -167,7 +167,9 @@ class UpgradeRecorder:
         ctx = self._ctx
         options = self._options
         config_map = observation.sts.config_map if observation.sts else ""
-        costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
+        costs = read_restart_costs(
+            ctx.kube, ctx.namespace, observation, ctx.profile, config_map, options.keeps_volumes
+        )
         changes = options.node_changes
         if changes.will_move(action.ordinal, observation):
             costs = replace(costs, downtime_ms=round(1000 * changes.costs.expected_seconds))

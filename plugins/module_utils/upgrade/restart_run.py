@@ -27,6 +27,7 @@ from .moves.drain_gate import wait_until_write_rate_allows_drain
 from .moves.move_control import MoveControl
 from .moves.move_preparation import MovePreparation
 from .moves.node_changes import NodeChanges
+from .moves.volume_keeper import can_keep_volumes_mounted
 from .run import adapt_options_to_cluster, build_upgrade_options, run_rollout, validate_timing_options
 
 # The value of the StatefulSet's state annotation while each operation runs.
@@ -227,7 +228,8 @@ def _check_preconditions(
 
 def _read_costs(ctx: ModuleContext, observation: Observation) -> RestartCosts:
     config_map = observation.sts.config_map if observation.sts else ""
-    return read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
+    keeps_volumes = can_keep_volumes_mounted(ctx, observation)
+    return read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map, keeps_volumes)
 
 
 def _build_plan(

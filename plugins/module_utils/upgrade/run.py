@@ -29,6 +29,7 @@ from .act import RollingUpdate
 from .client_gate import ClientGate
 from .decide import (
     NEXT_ACTION_NAMES,
+    KeepVolumesMounted,
     ReplacePod,
     RestoreStrategy,
     UpgradeOptions,
@@ -38,6 +39,7 @@ from .decide import (
 )
 from .moves.move_control import MoveControl
 from .moves.move_preparation import MovePreparation
+from .moves.volume_keeper import VolumeKeeper, can_keep_volumes_mounted
 from .recorder import UpgradeRecorder
 from .restart import RestartPlan, plan_restart
 
@@ -101,10 +103,12 @@ def adapt_options_to_cluster(
         options = replace(options, rest_partition=max(options.rest_partition, observation.sts.replicas))
     if not has_incomplete_snapshots(ctx.profile.raft_snapshots):
         return options
-    limits = read_downtime_limits(ctx.kube, ctx.namespace, observation, ctx.profile)
+    keeps_volumes = can_keep_volumes_mounted(ctx, observation)
+    limits = read_downtime_limits(ctx.kube, ctx.namespace, observation, ctx.profile, keeps_volumes)
     return replace(
         options,
         member_downtime=limits,
+        keeps_volumes=keeps_volumes,
         probe_raft_group=ctx.profile.kv_raft_group,
         dns_cache_seconds=observation.snapshot_behavior.dns_cache_seconds,
     )
@@ -191,6 +195,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self.watchers = [self._recorder]
         self.initial_stability = Stability()
         self._move_control = MoveControl(self.run)
+        self._volume_keeper = VolumeKeeper(self.run)
         self._final_state = ""
         self._lost_writes: tuple[Reason, ...] = ()
 
@@ -219,7 +224,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             preview["ordinal"] = action.ordinal
         if hasattr(action, "reason"):
             preview["reason"] = action.reason.code if isinstance(action.reason, Reason) else action.reason
-        return Plan(isinstance(action, (ReplacePod, RestoreStrategy)), preview)
+        return Plan(isinstance(action, (KeepVolumesMounted, ReplacePod, RestoreStrategy)), preview)
 
     def start(self) -> RollingUpdate:
         """Return the rolling update to run, with its options adapted to the cluster."""
@@ -259,6 +264,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             self._move_control,
             self.initial_stability,
             self._client_gate,
+            self._volume_keeper,
         )
         return self._rolling_update
 
@@ -266,6 +272,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         """Delete the helper pods. Only servers with incomplete raft snapshots need any."""
         if self.run.has_lease and has_incomplete_snapshots(self._ctx.profile.raft_snapshots):
             self._move_control.delete_helper_pods()
+            self._volume_keeper.release()
 
     def update_result(self, ended: LoopResult[UpgradeState]) -> None:
         """Add the cluster's health to the module's result after the update has ended.

@@ -26,6 +26,7 @@ from ..progress import Progress
 from . import checks, member_settings, repair, resize_run, stage
 from . import template as upgrade_template
 from .forecast import build_rollout_plan, format_rollout_plan
+from .moves.volume_keeper import can_keep_volumes_mounted
 from .pull import pre_pull_image
 
 
@@ -67,7 +68,8 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     observation, health = stage.observe_health_after_transient_problems(
         ctx, records_installs=not ctx.check_mode
     )
-    costs = read_restart_costs(kube, ctx.namespace, observation, ctx.profile, config_map_name)
+    keeps_volumes = can_keep_volumes_mounted(ctx, observation)
+    costs = read_restart_costs(kube, ctx.namespace, observation, ctx.profile, config_map_name, keeps_volumes)
     container = views.find_server_container(
         staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
     )

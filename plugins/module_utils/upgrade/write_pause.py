@@ -19,7 +19,7 @@ from ..cluster.model import Member, Observation, Reason, StatefulSetView
 from ..errors import end_sentence
 from ..operation.downtime_estimates import DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
-from .moves.node_changes import NO_NODE_CHANGES, NodeChanges
+from .moves.node_changes import NO_NODE_CHANGES, NodeChanges, can_share_volume_with_helper_pod
 
 REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, restarting two members is not enough to pause writes
 
@@ -174,7 +174,7 @@ def _choose_second_pod_to_restart(
     if sts is None or len(observation.members) != REQUIRED_MEMBER_COUNT:
         return None
     will_move = node_changes.will_move(member.ordinal, observation)
-    if will_move and not all(map(_can_share_volume_with_helper_pod, observation.members)):
+    if will_move and not all(map(can_share_volume_with_helper_pod, observation.members)):
         return None
 
     choices = []
@@ -194,10 +194,6 @@ def _choose_second_pod_to_restart(
         rank = -groups_led if will_move else groups_led
         choices.append((rank, SecondPodToRestart(other.ordinal, other.pod.uid, needs_partition)))
     return min(choices)[1] if choices else None
-
-
-def _can_share_volume_with_helper_pod(member: Member) -> bool:
-    return member.pvc is not None and "ReadWriteOncePod" not in member.pvc.modes
 
 
 def _would_partition_update_only_member(

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ...aliases import Object
-from ...cluster.names import KEY_PREFIX, SEED_LABEL
+from ...cluster.names import ROLE_LABEL, SEED_LABEL
 from ...cluster.scheduling import HOSTNAME_LABEL, REQUIRED_AFFINITY_FIELD
 from ...copies.isolation import build_helper_pod
 from ...k8s.objects import get_container_status
@@ -19,7 +19,6 @@ from ...k8s.selectors import matches_selector
 from ...operation import pod_specs
 from ...server.profiles import Profile
 
-ROLE_LABEL = f"{KEY_PREFIX}move"
 TRIAL_ROLE, ANCHOR_ROLE, PAUSE_ROLE = "trial", "anchor", "pause"
 CONTAINER_NAME = "wait"
 
@@ -51,13 +50,15 @@ def build_trial_pod(statefulset: Object, profile: Profile, settings: HelperPod) 
     return _build_pod(statefulset, profile, TRIAL_ROLE, settings)
 
 
-def build_anchor_pod(statefulset: Object, profile: Profile, settings: HelperPod, ordinal: int) -> Object:
+def build_anchor_pod(
+    statefulset: Object, profile: Profile, settings: HelperPod, ordinal: int, role: str = ANCHOR_ROLE
+) -> Object:
     """Return a pod that makes the scheduler prefer its node for the member's next pod.
 
     The scheduler also scores a node by the affinities of the pods that are already there. If the anchor pod
     mounts the member's PVC, the volume stays attached while the member has no running pod.
     """
-    pod = _build_pod(statefulset, profile, ANCHOR_ROLE, settings)
+    pod = _build_pod(statefulset, profile, role, settings)
     member_labels = {pod_specs.POD_NAME_LABEL: f"{statefulset['metadata']['name']}-{ordinal}"}
     term = {"labelSelector": {"matchLabels": member_labels}, "topologyKey": HOSTNAME_LABEL}
     preference = {

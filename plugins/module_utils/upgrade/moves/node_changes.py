@@ -12,9 +12,10 @@ import math
 import typing as t
 
 from ...aliases import Object
-from ...cluster import scheduling
+from ...cluster import members, scheduling
 from ...cluster.content import DOWNTIME_SAFETY_FACTOR
-from ...cluster.model import Observation
+from ...cluster.model import Member, Observation
+from ...cluster.pvc_findings import needs_remount_to_resize
 from ...nodes.drain import MemberMove, NodeLayout
 from ...operation.downtime_estimates import DowntimeLimits, RestartCosts
 
@@ -125,6 +126,39 @@ def needs_detach(layout: NodeLayout, move: MemberMove) -> bool:
     attached = (layout.nodes[move.node].get("status") or {}).get("volumesAttached") or ()
     volume_id = f"kubernetes.io/csi/{spec['csi']['driver']}^{spec['csi']['volumeHandle']}"
     return any(entry["name"] == volume_id for entry in attached)
+
+
+def can_share_volume_with_helper_pod(member: Member) -> bool:
+    """Return whether a second pod on the member's node may mount the member's PVC."""
+    return member.pvc is not None and "ReadWriteOncePod" not in member.pvc.modes
+
+
+def should_keep_volumes_mounted(layout: NodeLayout, observation: Observation) -> bool:
+    """Return whether a restart on the same node is shorter if a helper pod keeps the volume mounted.
+
+    Return False while a volume is being resized, because a file system may need a new mount to grow.
+    """
+    if any(member.pvc and needs_remount_to_resize(member.pvc) for member in observation.members):
+        return False
+    return all(map(can_share_volume_with_helper_pod, observation.members)) and any(
+        needs_detach(layout, MemberMove(member.ordinal, member.pod.node, ()))
+        for member in observation.members
+        if member.pod and member.pod.node
+    )
+
+
+def needs_mounted_volumes(before_restart: t.Iterable[Member], observation: Observation) -> bool:
+    """Return whether one of these members has no running new pod yet, and none of them has left its node."""
+    is_waiting = False
+    for old in before_restart:
+        new = members.find_member(observation, old.ordinal)
+        if not (old.pod and new and new.pod and new.pod.node) or new.pod.uid == old.pod.uid:
+            is_waiting = True
+        elif new.pod.node != old.pod.node:
+            return False
+        else:
+            is_waiting |= not new.pod.container_running
+    return is_waiting
 
 
 def find_slowest_completed_move(before: Observation, after: Observation) -> float | None:

@@ -55,6 +55,9 @@ class Cluster:
     def get(self, kind: str, _name: str, _namespace: str) -> Object | None:
         return copy.deepcopy(self.kept.get(kind))
 
+    def list_objects(self, *_arguments):
+        return SimpleNamespace(items=[])
+
     def create(self, obj: Object) -> Object:
         self.kept[obj["kind"]] = merged(obj, {"metadata": {"resourceVersion": "1"}})
         return self.kept[obj["kind"]]

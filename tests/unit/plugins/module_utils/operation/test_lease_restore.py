@@ -31,6 +31,9 @@ class Cluster:
     def get(self, kind: str, _name: str, _namespace: str) -> dict[str, t.Any] | None:
         return self.note if kind == "ConfigMap" else None
 
+    def list_objects(self, *_arguments):
+        return SimpleNamespace(items=[])
+
     def create(self, obj: dict[str, t.Any]) -> dict[str, t.Any]:
         self.note = self.coming
         return {**obj, "metadata": {**obj["metadata"], "resourceVersion": "1"}}

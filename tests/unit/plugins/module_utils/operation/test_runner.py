@@ -57,6 +57,9 @@ class FakeKube:
     def get(self, kind, *_where):
         return STATEFULSET if kind == "StatefulSet" else None
 
+    def list_objects(self, *_arguments):
+        return SimpleNamespace(items=[])
+
     def create(self, obj):
         if obj["kind"] in self.rejected_kinds:
             raise Forbidden("Not allowed.")

@@ -15,7 +15,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     RestartCosts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import ReplacePod
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
+    KeepVolumesMounted,
+    ReplacePod,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.moves import node_changes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.moves.node_changes import (
     NodeChanges,
@@ -75,6 +78,51 @@ def test_a_member_that_the_scheduler_could_move_is_anchored() -> None:
     anchored, free = decided(look("aaa"), 100.0, options), decided(look("aab", 2), 100.0, options)
     assert isinstance(anchored, ReplacePod) and anchored.anchored_ordinals == (2,)
     assert isinstance(free, ReplacePod) and free.anchored_ordinals == ()
+
+
+def test_a_volume_is_mounted_in_a_helper_pod_before_its_member_restarts():
+    options = replace(GOES, keeps_volumes=True, node_changes=NodeChanges(movable_ordinals=frozenset({2})))
+    assert decided(look("aaa"), 100.0, options) == KeepVolumesMounted(frozenset({2}))
+    action = decided(look("aaa"), 100.0, options, mounted_ordinals=frozenset({2}))
+    assert isinstance(action, ReplacePod) and action.anchored_ordinals == ()
+
+
+def test_the_volume_of_a_member_that_moves_is_not_kept_mounted():
+    options = replace(GOES, keeps_volumes=True, node_changes=NodeChanges(frozenset({2}), costs=MOVE_COSTS))
+    assert isinstance(decided(look("aaa"), 1.0, options), ReplacePod)
+
+
+@pytest.mark.parametrize(
+    "pvc_fields, is_kept",
+    [
+        ({}, True),
+        ({"modes": frozenset({"ReadWriteOncePod"})}, False),
+        ({"conditions": {"NodeResizeError": "code = FailedPrecondition"}}, False),
+    ],
+)
+def test_which_volumes_can_stay_mounted(pvc_fields, is_kept):
+    observation = look("aaa")
+    members = tuple(replace(member, pvc=replace(member.pvc, **pvc_fields)) for member in observation.members)
+    assert (
+        node_changes.should_keep_volumes_mounted(around(), replace(observation, members=members)) == is_kept
+    )
+
+
+@pytest.mark.parametrize(
+    "pod_fields, is_needed",
+    [
+        ({"terminating": True}, True),
+        ({"uid": "new", "node": "", "container_running": False}, True),
+        ({"uid": "new", "container_running": False}, True),
+        ({"uid": "new", "node": "another", "container_running": False}, False),
+        ({"uid": "new"}, False),
+    ],
+)
+def test_a_volume_is_released_when_the_new_pod_runs_or_gets_another_node(pod_fields, is_needed):
+    before = look("aaa")
+    first, *others = before.members
+    after = replace(before, members=(replace(first, pod=replace(first.pod, **pod_fields)), *others))
+    assert node_changes.needs_mounted_volumes([first], after) == is_needed
 
 
 def test_an_upgrade_stops_before_its_first_member_if_a_later_member_could_not_move() -> None:

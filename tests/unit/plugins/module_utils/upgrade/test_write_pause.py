@@ -50,7 +50,7 @@ MAY = dataclasses.replace(GOES, max_write_pause_seconds=3.0)
 BACK, MAY_BACK = (dataclasses.replace(goal, is_rollback=True) for goal in (GOES, MAY))
 
 
-def decided(seen: Observation, rate: float, goal: t.Any) -> Action:
+def decided(seen: Observation, rate: float, goal: t.Any, **state) -> Action:
     """What follows when all has been well for long enough, and so much is written."""
     seen = dataclasses.replace(seen, snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
     memory = Stability()
@@ -58,7 +58,9 @@ def decided(seen: Observation, rate: float, goal: t.Any) -> Action:
         seen = dataclasses.replace(seen, timestamp=at)
         memory = update_stability_and_progress(memory, seen, evaluate_health(seen, LIMITS), goal)
     memory = dataclasses.replace(memory, write_rate=WriteRate(entries_per_second=(rate,) * 5))
-    return decide_next_upgrade_action(UpgradeState(seen, evaluate_health(seen, LIMITS), memory), goal)
+    return decide_next_upgrade_action(
+        UpgradeState(seen, evaluate_health(seen, LIMITS), memory, **state), goal
+    )
 
 
 BY_HAND = {"strategy": "OnDelete"}
