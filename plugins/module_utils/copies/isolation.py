@@ -18,25 +18,6 @@ import typing as t
 from ..aliases import Object
 from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, get_network_policy_name_for_copies
 from ..cluster.views import find_server_container
-from ..operation.pod_specs import build_owner_reference
-
-# An injected service mesh proxy could not reach its mesh from the isolated pod, and the server would wait
-# for that proxy.
-MESH_OPT_OUT_METADATA = {
-    "labels": {"sidecar.istio.io/inject": "false"},
-    "annotations": {"sidecar.istio.io/inject": "false", "linkerd.io/inject": "disabled"},
-}
-
-
-def disable_mesh_injection(metadata: Object) -> Object:
-    """Return pod metadata that opts out of service mesh injection, even if the namespace enables it."""
-    return {
-        **metadata,
-        **{
-            section: {**(metadata.get(section) or {}), **opt_outs}
-            for section, opt_outs in MESH_OPT_OUT_METADATA.items()
-        },
-    }
 
 
 def strip_sidecars(spec: Object) -> Object:
@@ -138,20 +119,3 @@ def explain_why_isolation_would_fail(groups: t.Mapping[str, t.Mapping[str, t.Any
                     " the copy could reach the running cluster and act as a duplicate member."
                 )
     return ""
-
-
-def build_helper_pod(statefulset: Object, metadata: Object, pod_spec: Object) -> Object:
-    """Return a pod that the StatefulSet owns and that opts out of service mesh injection.
-
-    :param metadata: the pod's name, labels and annotations.
-    """
-    ownership = {
-        "namespace": statefulset["metadata"]["namespace"],
-        "ownerReferences": [build_owner_reference(statefulset)],
-    }
-    return {
-        "apiVersion": "v1",
-        "kind": "Pod",
-        "metadata": disable_mesh_injection(metadata | ownership),
-        "spec": pod_spec,
-    }

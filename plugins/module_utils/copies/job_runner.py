@@ -19,17 +19,17 @@ from ..k8s.lookups import list_object_events
 from ..k8s.objects import get_exit_code, get_true_condition_types
 from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_abnormal_termination
 from ..kubectl_commands import format_secret_patch_command
-from ..reasons import get_hint, get_rule
-from ..wait import Waiter, describe_wait, wait_scope
-from . import jobs, mover_output
-from .jobs import BACKOFF_LIMIT, DataMoverConfig, DataMoverTask
-from .pending_pods import (
+from ..operation.pending_pods import (
     FAILED_CREATE_REASON,
     RUNTIME_TIMEOUT_TEXTS,
     choose_pending_timeout,
     explain_pending_pod,
     find_hint_for_error,
 )
+from ..reasons import get_hint, get_rule
+from ..wait import Waiter, describe_wait, wait_scope
+from . import jobs, mover_output
+from .jobs import BACKOFF_LIMIT, DataMoverConfig, DataMoverTask
 
 POLL_SECONDS = 1.0
 LOG_TAIL_LINES = 5

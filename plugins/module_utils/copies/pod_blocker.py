@@ -1,10 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stops the source member of a seed, blocks its restart for a limited time, and recreates member pods."""
+"""Keeps the source member of a seed stopped for a limited time."""
 
 from __future__ import annotations
 
-import contextlib
 import time
 import typing as t
 from dataclasses import dataclass
@@ -13,18 +12,15 @@ from ..aliases import Object
 from ..cluster import names, views
 from ..cluster.model import Member, Pod
 from ..cluster.observe import Observer
-from ..errors import Conflict, Refused, TimedOut, Unreachable, end_sentence
+from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube, require_statefulset
-from ..k8s.lookups import list_object_events
-from ..operation import pod_specs
-from ..operation.stepwise import build_member_pod_at_expected_revision
-from ..wait import describe_wait, poll_until_timeout
-from .isolation import build_helper_pod
-from .pending_pods import explain_pending_pod
+from ..operation import helper_pods, pod_specs
+from ..operation.member_pods import MemberPods
+from ..operation.pending_pods import is_idle
+from ..wait import poll_until_timeout
 
 POLL_SECONDS = 0.1
 CHECK_INTERVAL_SECONDS = 1.0
-SCHEDULING_WAIT_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
@@ -39,6 +35,11 @@ class PodSchedulingBlocker:
     replaced_ordinal: int
     timeout_seconds: float
 
+    @property
+    def pods(self) -> MemberPods:
+        """The members' pods."""
+        return MemberPods(self.kube, self.observer, self.timeout_seconds)
+
     def find_blocker_pod(self) -> Pod | None:
         """Return the blocker pod, or None if it does not exist or this collection did not create it."""
         pod = self._read_pod(names.get_clone_blocker_pod_name(self.observer.name))
@@ -51,7 +52,7 @@ class PodSchedulingBlocker:
         :raises PcError: one of the two pods would be rejected.
         """
         self._create_blocker_pod(source, 1, dry_run=True)
-        self._dry_run_member_pod(source)
+        self.pods.dry_run(source.ordinal)
 
     def block_pod_scheduling(self, source: Member, seconds: int) -> Object:
         """Create and return a blocker pod that keeps a new pod of the source member from being scheduled.
@@ -62,36 +63,8 @@ class PodSchedulingBlocker:
         """
         blocker_pod = self._create_blocker_pod(source, seconds)
         self._wait_until_node_accepts_pod(blocker_pod, seconds / 2)
-        self._dry_run_member_pod(source)
+        self.pods.dry_run(source.ordinal)
         return blocker_pod
-
-    def recreate_pod(self, ordinal: int, pod: Pod) -> None:
-        """Delete a member's pod and wait until its replacement exists.
-
-        :raises TimedOut: the old pod does not terminate.
-        """
-        self._delete_pod(pod)
-        self._ensure_pod_exists(ordinal)
-
-    def _ensure_pod_exists(self, ordinal: int) -> None:
-        """Wait until the member has a pod that is not terminating, and create the pod if needed.
-
-        This wait continues even if the run is aborted, because the StatefulSet controller might not create
-        the pod.
-        """
-        name = f"{self.observer.name}-{ordinal}"
-        for _attempt in poll_until_timeout(self.timeout_seconds, POLL_SECONDS):
-            describe_wait(f"Pod {name} has not been replaced yet.")
-            with contextlib.suppress(Conflict, Unreachable):
-                pod = self._read_pod(name)
-                if pod is None:
-                    self.create_member_pod(ordinal)
-                if pod is None or not names.is_terminating(pod):
-                    return
-        raise TimedOut(
-            f"Timed out waiting for pod {name} to terminate and be recreated.",
-            "Check the pod's node, then run the playbook again.",
-        )
 
     def require_source_still_stopped(self, source: Member) -> None:
         """Check that the source member is still stopped: its pod must exist and must not be scheduled yet.
@@ -126,30 +99,8 @@ class PodSchedulingBlocker:
         blocker_pod = self.find_blocker_pod()
         if blocker_pod is None:
             return
-        self._delete_pod(blocker_pod)
-        self._ensure_pod_exists(source_ordinal)
-
-        # Some schedulers do not notice that a pod with anti-affinity is gone (kubernetes/kubernetes#134393).
-        for _attempt in poll_until_timeout(SCHEDULING_WAIT_SECONDS, POLL_SECONDS):
-            if not self._find_unscheduled_pods(source_ordinal):
-                return
-        for ordinal, pod in self._find_unscheduled_pods(source_ordinal).items():
-            self.recreate_pod(ordinal, pod)
-
-    def _find_unscheduled_pods(self, source_ordinal: int) -> dict[int, Pod]:
-        pod_by_ordinal = {}
-        for ordinal in (source_ordinal, self.replaced_ordinal):
-            pod = self._read_pod(f"{self.observer.name}-{ordinal}")
-            if pod and not pod["spec"].get("nodeName"):
-                pod_by_ordinal[ordinal] = views.parse_pod(pod, self.observer.profile.container_name)
-        return pod_by_ordinal
-
-    def create_member_pod(self, ordinal: int) -> None:
-        """Create a member's pod as the StatefulSet controller would.
-
-        :raises Conflict: the controller has already created the pod.
-        """
-        self.kube.create(self._build_member_pod(ordinal))
+        self.pods.delete(blocker_pod)
+        self.pods.start_unblocked(source_ordinal, [self.replaced_ordinal])
 
     def unfence_replaced_member(self) -> None:
         """Remove the fence, that is, the pod and the annotation that kept the replaced member stopped.
@@ -178,19 +129,11 @@ class PodSchedulingBlocker:
         The pod's ``activeDeadlineSeconds`` is counting down from then on. The blocker pod uses the source
         member's image, so this also shows that the node can still get that image.
         """
-        name = blocker_pod["metadata"]["name"]
-        for _attempt in poll_until_timeout(timeout_seconds, POLL_SECONDS):
-            describe_wait(f"The node has not accepted helper pod {name} yet.")
-            blocker_pod = self._read_pod(name) or blocker_pod
-            if views.parse_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME).problem_code == "pod_config":
-                return
-
-        events = list_object_events(self.kube, self.observer.namespace, blocker_pod["metadata"]["uid"])
-        cause = (
-            explain_pending_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME, events)
-            or views.parse_pod(blocker_pod, pod_specs.BLOCKER_CONTAINER_NAME).message
-            or "Kubernetes reports no reason"
-        )
+        attempts = poll_until_timeout(timeout_seconds, POLL_SECONDS)
+        blocker_pod = helper_pods.wait_for_pod(self.kube, blocker_pod, is_idle, attempts)
+        if is_idle(blocker_pod):
+            return
+        name, cause = blocker_pod["metadata"]["name"], helper_pods.explain_failure(self.kube, blocker_pod)
         raise Refused(
             "pause_impossible",
             end_sentence(
@@ -198,10 +141,6 @@ class PodSchedulingBlocker:
                 f" the source member stopped: {cause}"
             ),
         )
-
-    def _dry_run_member_pod(self, source: Member) -> None:
-        with contextlib.suppress(Conflict):  # the name conflict is reported only after admission has passed
-            self.kube.create(self._build_member_pod(source.ordinal), dry_run=True)
 
     def _build_blocker_pod(self, source: Member, seconds: int) -> Object:
         statefulset = self._read_statefulset()
@@ -211,17 +150,12 @@ class PodSchedulingBlocker:
             "name": names.get_clone_blocker_pod_name(self.observer.name),
             "labels": {names.SEED_LABEL: self.observer.name},
         }
-        return build_helper_pod(
+        return pod_specs.build_helper_pod(
             statefulset,
             metadata,
             pod_specs.build_pod_spec_to_block_scheduling(
                 statefulset, self.observer.profile, blocked_ordinals, pod, seconds
             ),
-        )
-
-    def _build_member_pod(self, ordinal: int) -> Object:
-        return build_member_pod_at_expected_revision(
-            self.kube, self._read_statefulset(), self.observer.profile, ordinal
         )
 
     def _create_blocker_pod(self, source: Member, seconds: int, dry_run: bool = False) -> Object:
@@ -242,7 +176,3 @@ class PodSchedulingBlocker:
 
     def _read_pod(self, name: str) -> Object | None:
         return self.kube.get("Pod", name, self.observer.namespace)
-
-    def _delete_pod(self, pod: Pod) -> None:
-        metadata = {"name": pod.name, "namespace": self.observer.namespace, "uid": pod.uid}
-        self.kube.delete({"kind": "Pod", "metadata": metadata})

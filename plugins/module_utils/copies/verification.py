@@ -24,13 +24,14 @@ from ..k8s.objects import DISABLED_DNS_SETTINGS, get_exit_code
 from ..k8s.pod_diagnosis import describe_abnormal_termination
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..nodes import spread
+from ..operation.pending_pods import choose_pending_timeout, explain_pending_pod
+from ..operation.pod_specs import disable_mesh_injection
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter, describe_wait, wait_scope
 from . import isolation, jobs, mover_output
 from .job_runner import JobRunner
 from .mover_output import HashedFile
-from .pending_pods import choose_pending_timeout, explain_pending_pod
 
 T = t.TypeVar("T")
 # How a block-level copy fails if it is missing unsynced writes: its log ends early, or a file is empty.
@@ -151,7 +152,7 @@ def build_verification_pod(
     return {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": isolation.disable_mesh_injection(metadata),
+        "metadata": disable_mesh_injection(metadata),
         "spec": spec,
     }
 

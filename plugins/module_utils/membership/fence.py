@@ -15,7 +15,6 @@ from ..aliases import Object
 from ..cluster import content, members, names, views
 from ..cluster.model import Member, Reason
 from ..copies import jobs
-from ..copies.isolation import build_helper_pod
 from ..errors import end_sentence
 from ..operation import pod_specs, state_annotations, steps
 from ..operation.model import Hold
@@ -196,7 +195,9 @@ def _build_volume_inspection_pod(state: StepState, member: Member, mover: jobs.D
     )
     template = jobs.build_job(mover, task)["spec"]["template"]
     metadata = {**template["metadata"], "name": task.name}
-    return build_helper_pod(state.statefulset, metadata, {**template["spec"], "restartPolicy": "Always"})
+    return pod_specs.build_helper_pod(
+        state.statefulset, metadata, {**template["spec"], "restartPolicy": "Always"}
+    )
 
 
 def needs_cloned_volume(state: StepState, ordinal: int) -> bool:

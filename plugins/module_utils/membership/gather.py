@@ -17,7 +17,6 @@ from ..aliases import Object
 from ..cluster import content, members, names, views
 from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
-from ..copies.isolation import build_helper_pod
 from ..operation import pod_specs, state_annotations, steps
 from ..operation.downtime_estimates import RestartCosts
 from ..operation.model import Hold
@@ -334,7 +333,7 @@ def _start_election_round(state: StepState, options: GatherLeadersOptions, leade
     return Create(
         f"round {_get_election_round_number(state, options)}:"
         f" {_describe_write_outage(state, options, leader)}",
-        build_helper_pod(state.statefulset, metadata, spec),
+        pod_specs.build_helper_pod(state.statefulset, metadata, spec),
     )
 
 

@@ -17,6 +17,14 @@ ALL_NODES_TOPOLOGY_KEY = "kubernetes.io/os"  # has the same value on every node 
 BLOCKER_CONTAINER_NAME = "hold"
 
 
+# An injected service mesh proxy could not reach its mesh from the isolated pod, and the server would wait
+# for that proxy.
+MESH_OPT_OUT_METADATA = {
+    "labels": {"sidecar.istio.io/inject": "false"},
+    "annotations": {"sidecar.istio.io/inject": "false", "linkerd.io/inject": "disabled"},
+}
+
+
 def build_member_pod(statefulset: Object, template: Object, revision: str, ordinal: int) -> Object:
     """Return a member's pod as the StatefulSet controller would create it.
 
@@ -84,6 +92,40 @@ def build_owner_reference(statefulset: Object) -> Object:
     return {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": metadata["name"], "uid": metadata["uid"]}
 
 
+def disable_mesh_injection(metadata: Object) -> Object:
+    """Return pod metadata that opts out of service mesh injection, even if the namespace enables it."""
+    return {
+        **metadata,
+        **{
+            section: {**(metadata.get(section) or {}), **opt_outs}
+            for section, opt_outs in MESH_OPT_OUT_METADATA.items()
+        },
+    }
+
+
+def build_helper_pod(statefulset: Object, metadata: Object, pod_spec: Object) -> Object:
+    """Return a pod that the StatefulSet owns and that opts out of service mesh injection.
+
+    :param metadata: the pod's name, labels and annotations.
+    """
+    ownership = {
+        "namespace": statefulset["metadata"]["namespace"],
+        "ownerReferences": [build_owner_reference(statefulset)],
+    }
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": disable_mesh_injection(metadata | ownership),
+        "spec": pod_spec,
+    }
+
+
+def build_idle_container(statefulset: Object, name: str, image: str) -> Object:
+    """Return the fields of a container that never starts, because its ConfigMap does not exist."""
+    missing_name = f"never-{statefulset['metadata']['uid']}"
+    return {"name": name, "image": image, "envFrom": [{"configMapRef": {"name": missing_name}}]}
+
+
 def build_short_lived_pod_spec(
     statefulset: Object, profile: Profile, container_fields: Object, node: str, deadline_seconds: int
 ) -> Object:
@@ -92,7 +134,7 @@ def build_short_lived_pod_spec(
     The pod copies the members' security contexts, so it passes the same admission checks. The kubelet
     terminates it after ``deadline_seconds``.
 
-    :param container_fields: the container's name and image, and any additional fields.
+    :param container_fields: the container's name and image, and any other fields, such as another command.
     """
     template = statefulset["spec"]["template"]["spec"]
     server_container = find_server_container(template, profile.container_name)
@@ -111,7 +153,7 @@ def build_short_lived_pod_spec(
         "enableServiceLinks": False,
         "automountServiceAccountToken": False,
         "containers": [
-            {**container_fields, **version_command_fields, **_extract_security_context(server_container)}
+            {**version_command_fields, **container_fields, **_extract_security_context(server_container)}
         ],
     }
 
@@ -134,16 +176,11 @@ def build_pod_spec_to_block_scheduling(
     """Return the spec of a blocker pod, whose anti-affinity keeps the given members from being scheduled.
 
     The block applies to new pods on all nodes. The kubelet terminates the blocker pod after
-    ``deadline_seconds``, so the block ends even if the run is killed. The pod's container never starts,
-    because it refers to a ConfigMap that does not exist.
+    ``deadline_seconds``, so the block ends even if the run is killed.
 
     :param member_pod: a member's pod, whose image and node the blocker pod uses.
     """
-    container_fields = {
-        "name": BLOCKER_CONTAINER_NAME,
-        "image": member_pod.image,
-        "envFrom": [{"configMapRef": {"name": f"never-{member_pod.uid}"}}],
-    }
+    container_fields = build_idle_container(statefulset, BLOCKER_CONTAINER_NAME, member_pod.image)
     spec = build_short_lived_pod_spec(
         statefulset, profile, container_fields, member_pod.node, deadline_seconds
     )

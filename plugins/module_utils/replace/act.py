@@ -342,7 +342,7 @@ class VolumeReplacement(Operation[ReplaceState]):
         )
         self.copier.waiter.check()
         self.options = replace(self.options, max_write_pause_seconds=0)  # the user allowed only one pause
-        self.pod_blocker.recreate_pod(source.ordinal, source_pod)
+        self.pod_blocker.pods.recreate(source.ordinal, source_pod)
 
         copier = replace(
             self.copier,
@@ -424,7 +424,7 @@ class VolumeReplacement(Operation[ReplaceState]):
         elif isinstance(action, LiftFence):
             self.pod_blocker.unfence_replaced_member()
         elif isinstance(action, CreatePod):
-            self.pod_blocker.create_member_pod(action.ordinal)
+            self.pod_blocker.pods.create(action.ordinal)
         elif isinstance(action, CreatePvc):
             self.pod_blocker.create_member_pvc()
 

@@ -24,6 +24,7 @@ from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.quantities import parse_quantity
 from ..k8s.security import OPENSHIFT_SCC_ANNOTATION_PREFIX
 from ..k8s.storage.volume_specs import build_pvc
+from ..operation.pod_specs import disable_mesh_injection
 from ..server.profiles import Profile
 from ..volumes import data_annotations
 from . import verify
@@ -312,7 +313,7 @@ def build_drill_statefulset(
     drill_statefulset["metadata"]["namespace"] = namespace
     spec = drill_statefulset["spec"]
     pod_spec = isolation.strip_sidecars(spec["template"]["spec"])
-    pod_metadata = isolation.disable_mesh_injection(spec["template"].get("metadata") or {})
+    pod_metadata = disable_mesh_injection(spec["template"].get("metadata") or {})
     spec["template"] = {"metadata": pod_metadata, "spec": pod_spec}
     data_template_name = find_data_pvc_template(statefulset)
     pod_spec["volumes"] += isolation.build_placeholder_volumes(statefulset, data_template_name)

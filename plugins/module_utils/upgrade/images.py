@@ -10,17 +10,13 @@ from ..aliases import Object
 from ..cluster.model import Pod
 from ..cluster.names import KEY_PREFIX
 from ..k8s.objects import get_container_status, get_exit_code
-from ..operation.pod_specs import build_owner_reference, build_short_lived_pod_spec
+from ..operation.pending_pods import IMAGE_UNAVAILABLE_REASONS
+from ..operation.pod_specs import build_helper_pod, build_short_lived_pod_spec
 from ..server.profiles import Profile
 
 PULL_POD_LABEL = f"{KEY_PREFIX}pull"
 
 
-# A container's waiting reasons that mean that the image cannot be pulled.
-IMAGE_UNAVAILABLE_REASONS = {
-    *("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull"),
-    *("ImageInspectError", "RegistryUnavailable", "SignatureValidationFailed"),
-}
 # A container's waiting reasons that occur only after the image has been pulled.
 IMAGE_PRESENT_REASONS = {
     *("CreateContainerConfigError", "PreCreateHookError", "CreateContainerError", "PreStartHookError"),
@@ -75,28 +71,12 @@ def build_image_puller_pod(
 
     The pod is not a member and mounts no volume. The StatefulSet owns it, so both are deleted together.
     """
-    meta = statefulset["metadata"]
-
-    return {
-        "apiVersion": "v1",
-        "kind": "Pod",
-        "metadata": {
-            "generateName": f"{meta['name']}-pull-",
-            "namespace": meta["namespace"],
-            "labels": {PULL_POD_LABEL: meta["name"]},
-            "ownerReferences": [build_owner_reference(statefulset)],
-        },
-        "spec": build_short_lived_pod_spec(
-            statefulset, profile, {"name": PULL_CONTAINER, "image": image}, node, deadline_seconds
-        ),
-    }
-
-
-def has_image_error(pod: Object) -> bool:
-    """Return whether a container of the pod is waiting because its image cannot be pulled."""
-    statuses = pod.get("status", {}).get("containerStatuses") or ()
-    reasons = {status.get("state", {}).get("waiting", {}).get("reason") for status in statuses}
-    return bool(reasons & IMAGE_UNAVAILABLE_REASONS)
+    name, container = statefulset["metadata"]["name"], {"name": PULL_CONTAINER, "image": image}
+    return build_helper_pod(
+        statefulset,
+        {"generateName": f"{name}-pull-", "labels": {PULL_POD_LABEL: name}},
+        build_short_lived_pod_spec(statefulset, profile, container, node, deadline_seconds),
+    )
 
 
 def read_image_pull_status(pod: Object | None) -> ImagePullStatus:

@@ -8,13 +8,13 @@ raft election.
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 
 from ..aliases import Log, Object
 from ..cluster.views import parse_pod
 from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
+from ..operation import helper_pods
 from ..server.profiles import Profile, find_server_container
 from ..wait import Clock, describe_wait, wait_scope
 from . import images
@@ -43,7 +43,8 @@ def pre_pull_image(
     :raises Refused: ``image_unavailable`` or ``image_not_brought``, with the node and Kubernetes' message.
     """
     meta = statefulset["metadata"]
-    _delete_image_puller_pods(kube, _list_leftover_image_puller_pods(kube, meta["namespace"], meta["name"]))
+    selector = f"{PULL_POD_LABEL}={meta['name']}"
+    helper_pods.delete_pods(kube, meta["namespace"], selector)
     deadline_seconds = max(1, round(timeout)) + POD_DEADLINE_MARGIN_SECONDS
     desired_pods = {
         node: images.build_image_puller_pod(statefulset, profile, image, node, deadline_seconds)
@@ -65,7 +66,7 @@ def pre_pull_image(
             pod_by_node[node] = _create_image_puller_pod(kube, pod, node)
         return _wait_for_image_pulls(kube, meta["namespace"], meta["name"], image, pod_by_node, timeout, log)
     finally:
-        _delete_image_puller_pods(kube, pod_by_node.values())
+        helper_pods.delete_pods(kube, meta["namespace"], selector)
 
 
 def pre_pull_rollback_image(
@@ -194,15 +195,3 @@ def _is_image_cached_on_node(kube: Kube, node: str, image: str) -> bool:
         return images.is_image_on_node(kube.get("Node", node) or {}, image)
     except (Forbidden, Unreachable):
         return False  # the pre-pull pod will find out
-
-
-def _list_leftover_image_puller_pods(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Return the pre-pull pods that an interrupted run left behind."""
-    return kube.list_objects("Pod", namespace, f"{PULL_POD_LABEL}={name}").items
-
-
-def _delete_image_puller_pods(kube: Kube, pods: t.Iterable[Object]) -> None:
-    for pod in pods:
-        # A leftover pod terminates by itself. The next run deletes it, and so does deleting the StatefulSet.
-        with contextlib.suppress(PcError):
-            kube.delete({**pod, "kind": "Pod"})

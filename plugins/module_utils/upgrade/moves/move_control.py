@@ -15,10 +15,11 @@ import typing as t
 from ...aliases import Object
 from ...cluster import members, views
 from ...cluster.model import Member, Observation, Pod
-from ...errors import Conflict, Forbidden, InvalidObject, PcError, Refused, TimedOut, Unreachable
+from ...errors import Forbidden, InvalidObject, PcError, Refused, TimedOut, Unreachable
 from ...k8s.client import require_statefulset
+from ...operation.member_pods import MemberPods
+from ...operation.pending_pods import has_ended
 from ...operation.run_context import RunContext
-from ...operation.stepwise import build_member_pod_at_expected_revision
 from ...wait import describe_wait, poll_until_timeout
 from . import move_helpers, move_pods
 from .move_helpers import POLL_SECONDS
@@ -27,7 +28,6 @@ from .move_pods import ANCHOR_ROLE, PAUSE_ROLE, HelperPod
 ANCHOR_SECONDS = 300  # long enough for an old pod to terminate and for its successor to be scheduled
 ANCHOR_MOUNT_TIMEOUT_SECONDS = 60.0
 NEW_POD_TIMEOUT_SECONDS = 60.0
-SCHEDULING_WAIT_SECONDS = 1.0
 
 
 class MoveControl:
@@ -37,6 +37,7 @@ class MoveControl:
         self._run = run
         self._ctx = run.ctx
         self._kube = run.kube
+        self._pods = MemberPods(run.kube, run.observer, NEW_POD_TIMEOUT_SECONDS)
 
     def keep_on_nodes(self, observation: Observation, ordinals: t.Iterable[int]) -> None:
         """Make the scheduler prefer these members' current nodes for their next pods.
@@ -79,8 +80,7 @@ class MoveControl:
                 statefulset, moving, _require_pod(observation, moving), stopped, seconds
             )
             self._kube.create(pause_pod, dry_run=True)
-            with contextlib.suppress(Conflict):  # the name conflict is reported only after admission
-                self._kube.create(self._build_member_pod(stopped), dry_run=True)
+            self._pods.dry_run(stopped)
             move_helpers.wait_for_mount(self._run, anchor, ANCHOR_MOUNT_TIMEOUT_SECONDS)
         except (Forbidden, InvalidObject, TimedOut) as error:
             raise Refused(
@@ -107,8 +107,8 @@ class MoveControl:
         log(f"pausing writes: member {stopped} stops until member {moving} runs on node {new_pod.node}")
         started_at = time.monotonic()
         try:
-            self._delete_pod(old_pod)
-            if not self._wait_for_end_of_move(pause_pod, seconds, stopped, new_pod.name):
+            self._pods.delete(old_pod)
+            if not self._wait_for_end_of_move(pause_pod, seconds, stopped, moving):
                 log(
                     f"warning: Member {moving} did not start within {seconds} s, so the write pause ends now."
                 )
@@ -150,13 +150,13 @@ class MoveControl:
         for _attempt in poll_until_timeout(NEW_POD_TIMEOUT_SECONDS, POLL_SECONDS / 2):
             describe_wait(f"The new pod of member {ordinal} has no node yet.")
             with contextlib.suppress(Unreachable):
-                pod = self._read_pod(f"{self._ctx.name}-{ordinal}")
+                pod = self._pods.read(ordinal)
                 if pod and pod.uid != old_uid and pod.node:
                     return pod
         return None
 
     def _wait_for_end_of_move(
-        self, pause_pod: Object, seconds: float, stopped: int, moving_pod: str = ""
+        self, pause_pod: Object, seconds: float, stopped: int, moving: int | None = None
     ) -> bool:
         """Wait until the moved volume has arrived, and return False on a timeout.
 
@@ -164,51 +164,32 @@ class MoveControl:
         """
         for _attempt in poll_until_timeout(seconds, POLL_SECONDS):
             describe_wait("Writes are paused until the moving member's volume is attached to its new node.")
+            with contextlib.suppress(PcError):  # the next round tries again
+                if self._pods.read(stopped) is None:
+                    self._pods.create(stopped)
             with contextlib.suppress(Unreachable):
-                self._create_pod_if_missing(stopped)
                 current = self._kube.get("Pod", pause_pod["metadata"]["name"], self._ctx.namespace)
-                if current is None or move_pods.has_ended(current):
+                if current is None or has_ended(current):
                     return True
-                if moving_pod and (pod := self._read_pod(moving_pod)) and pod.container_running:
+                if moving is not None and (pod := self._pods.read(moving)) and pod.container_running:
                     return True
         return False
 
     def _start_stopped_member(self, ordinal: int) -> None:
         """End the pause, and remove the anchor pod once the stopped member runs again."""
         move_helpers.delete_helper_pods(self._run, PAUSE_ROLE)
-        pod_name, released_at, was_recreated = f"{self._ctx.name}-{ordinal}", time.monotonic(), False
+        with contextlib.suppress(PcError):  # the rolling update reports a member that stays down
+            self._pods.start_unblocked(ordinal)
         for _attempt in poll_until_timeout(NEW_POD_TIMEOUT_SECONDS, POLL_SECONDS / 2):
-            with contextlib.suppress(Unreachable, Conflict):
-                self._create_pod_if_missing(ordinal)
-                pod = self._read_pod(pod_name)
-                if pod is None or pod.terminating:
-                    continue
-                if pod.container_running or (pod.node and not self._has_anchor_on(pod.node)):
+            with contextlib.suppress(Unreachable):
+                pod = self._pods.read(ordinal)
+                if pod and (pod.container_running or (pod.node and not self._has_anchor_on(pod.node))):
                     break
-                # Some schedulers do not notice that a pod with anti-affinity is gone (kubernetes#134393).
-                if (
-                    not pod.node
-                    and not was_recreated
-                    and time.monotonic() - released_at > SCHEDULING_WAIT_SECONDS
-                ):
-                    self._delete_pod(pod)
-                    was_recreated = True
         self.delete_helper_pods()
 
     def _has_anchor_on(self, node: str) -> bool:
         anchors = move_helpers.list_helper_pods(self._run, ANCHOR_ROLE)
         return any(anchor["spec"].get("nodeName") == node for anchor in anchors)
-
-    def _create_pod_if_missing(self, ordinal: int) -> None:
-        """Create the member's pod, because the controller does not while a lower ordinal is not Ready."""
-        if self._kube.get("Pod", f"{self._ctx.name}-{ordinal}", self._ctx.namespace) is None:
-            with contextlib.suppress(PcError):  # the caller tries again
-                self._kube.create(self._build_member_pod(ordinal))
-
-    def _build_member_pod(self, ordinal: int) -> Object:
-        return build_member_pod_at_expected_revision(
-            self._kube, self._read_statefulset(), self._ctx.profile, ordinal
-        )
 
     def _build_pause_pod(
         self, statefulset: Object, moving: int, pod: Pod, stopped: int, seconds: int
@@ -219,14 +200,6 @@ class MoveControl:
 
     def _read_statefulset(self) -> Object:
         return require_statefulset(self._kube, self._ctx.namespace, self._ctx.name)
-
-    def _read_pod(self, name: str) -> Pod | None:
-        pod = self._kube.get("Pod", name, self._ctx.namespace)
-        return views.parse_pod(pod, self._ctx.profile.container_name) if pod else None
-
-    def _delete_pod(self, pod: Pod) -> None:
-        metadata = {"name": pod.name, "namespace": self._ctx.namespace, "uid": pod.uid}
-        self._kube.delete({"kind": "Pod", "metadata": metadata})
 
 
 def _require_pod(observation: Observation, ordinal: int) -> Pod:

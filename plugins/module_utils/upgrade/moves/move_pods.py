@@ -13,10 +13,9 @@ import typing as t
 from ...aliases import Object
 from ...cluster.names import ROLE_LABEL, SEED_LABEL
 from ...cluster.scheduling import HOSTNAME_LABEL, REQUIRED_AFFINITY_FIELD
-from ...copies.isolation import build_helper_pod
-from ...k8s.objects import get_container_status
 from ...k8s.selectors import matches_selector
 from ...operation import pod_specs
+from ...operation.pending_pods import has_ended
 from ...server.profiles import Profile
 
 TRIAL_ROLE, ANCHOR_ROLE, PAUSE_ROLE = "trial", "anchor", "pause"
@@ -89,11 +88,7 @@ def build_pause_pod(
 
 def _build_pod(statefulset: Object, profile: Profile, role: str, settings: HelperPod) -> Object:
     metadata = statefulset["metadata"]
-    container: Object = {
-        "name": CONTAINER_NAME,
-        "image": settings.image,
-        "envFrom": [{"configMapRef": {"name": f"never-{metadata['uid']}"}}],
-    }
+    container = pod_specs.build_idle_container(statefulset, CONTAINER_NAME, settings.image)
     volumes = []
     if settings.pvc_name:
         container["volumeMounts"] = [{"name": "data", "mountPath": "/volume", "readOnly": True}]
@@ -101,13 +96,9 @@ def _build_pod(statefulset: Object, profile: Profile, role: str, settings: Helpe
     spec = pod_specs.build_short_lived_pod_spec(
         statefulset, profile, container, settings.node, settings.deadline_seconds
     )
-    return build_helper_pod(statefulset, build_metadata(metadata["name"], role), {**spec, "volumes": volumes})
-
-
-def has_mounted_volume(pod: Object) -> bool:
-    """Return whether the kubelet has mounted the pod's volume and has tried to start its container."""
-    waiting = get_container_status(pod, CONTAINER_NAME).get("state", {}).get("waiting", {})
-    return waiting.get("reason") == "CreateContainerConfigError"
+    return pod_specs.build_helper_pod(
+        statefulset, build_metadata(metadata["name"], role), {**spec, "volumes": volumes}
+    )
 
 
 def is_blocking_pod(pause_pod: Object, pod_name: str) -> bool:
@@ -118,8 +109,3 @@ def is_blocking_pod(pause_pod: Object, pod_name: str) -> bool:
         matches_selector(term.get("labelSelector"), labels)
         for term in anti_affinity.get(REQUIRED_AFFINITY_FIELD) or ()
     )
-
-
-def has_ended(pod: Object) -> bool:
-    """Return whether the pod has terminated, so that it no longer affects scheduling."""
-    return pod.get("status", {}).get("phase") in ("Failed", "Succeeded")

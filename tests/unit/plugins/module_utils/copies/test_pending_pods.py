@@ -10,13 +10,13 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
     job_runner,
     jobs,
-    pending_pods,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_diagnosis import (
     describe_abnormal_termination,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import pending_pods
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.messages import mentions

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import SEED_LABEL
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import pod_blocker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import member_pods
 
 from tests.messages import mentions
 
@@ -33,9 +34,9 @@ def held() -> tuple[Recorded, pod_blocker.PodSchedulingBlocker]:
 def test_a_pod_is_made_anew_where_the_scheduler_misses_the_end_of_the_hold(
     monkeypatch: pytest.MonkeyPatch, node: str, anew: bool
 ) -> None:
-    monkeypatch.setattr(pod_blocker, "SCHEDULING_WAIT_SECONDS", 0)
+    monkeypatch.setattr(member_pods, "SCHEDULING_WAIT_SECONDS", 0)
     kube, holder = held()
-    holder.create_member_pod(2)
+    holder.pods.create(2)
     waiting = kube.live["Pod", "pc-2"]
     waiting["spec"]["nodeName"] = node
 
@@ -44,7 +45,7 @@ def test_a_pod_is_made_anew_where_the_scheduler_misses_the_end_of_the_hold(
 
 
 def test_no_hold_ends_with_its_source_left_without_a_pod(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pod_blocker, "SCHEDULING_WAIT_SECONDS", 0)
+    monkeypatch.setattr(member_pods, "SCHEDULING_WAIT_SECONDS", 0)
     kube, holder = held()
     holder.unblock_pod_scheduling(2)
     assert ("Pod", "pc-2") in kube.live and ("Pod", "pc-1") not in kube.live
@@ -65,7 +66,7 @@ def test_below_a_partition_a_pod_is_made_of_the_older_revision(whole: bool) -> N
         with pytest.raises(
             Refused, check=lambda error: error.reason == "pause_impossible" and mentions(error, "old")
         ):
-            holder.create_member_pod(2)
+            holder.pods.create(2)
         return
-    holder.create_member_pod(2)
+    holder.pods.create(2)
     assert kube.live["Pod", "pc-2"]["spec"]["containers"] == [{"image": "pc:0"}]

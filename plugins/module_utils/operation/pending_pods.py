@@ -50,6 +50,33 @@ HINT_BY_ERROR_TEXT = {
 IMAGE_PULL_BACKOFF_TEXT = "Back-off pulling image"  # older kubelets report only this, without the cause
 
 
+# A container's waiting reasons that mean that the image cannot be pulled.
+IMAGE_UNAVAILABLE_REASONS = {
+    *("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull"),
+    *("ImageInspectError", "RegistryUnavailable", "SignatureValidationFailed"),
+}
+
+
+def has_image_error(pod: Object) -> bool:
+    """Return whether a container of the pod is waiting because its image cannot be pulled."""
+    return bool(_get_waiting_reasons(pod) & IMAGE_UNAVAILABLE_REASONS)
+
+
+def has_ended(pod: Object) -> bool:
+    """Return whether the pod has terminated, so that it no longer affects scheduling."""
+    return pod.get("status", {}).get("phase") in ("Failed", "Succeeded")
+
+
+def is_idle(pod: Object) -> bool:
+    """Return whether the kubelet has the volumes and the image of a container that never starts."""
+    return "CreateContainerConfigError" in _get_waiting_reasons(pod)
+
+
+def _get_waiting_reasons(pod: Object) -> set[str]:
+    statuses = pod.get("status", {}).get("containerStatuses") or ()
+    return {status.get("state", {}).get("waiting", {}).get("reason") for status in statuses}
+
+
 def find_hint_for_error(error_text: str) -> str | None:
     """Return the hint for a known error message, or None if the message is not recognized."""
     return next((hint for fragment, hint in HINT_BY_ERROR_TEXT.items() if fragment in error_text), None)

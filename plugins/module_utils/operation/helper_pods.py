@@ -1,0 +1,56 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Waits for and deletes the helper pods that ``pod_specs.build_helper_pod`` builds."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ..aliases import Object
+from ..errors import PcError
+from ..k8s.client import Kube
+from ..k8s.lookups import list_object_events
+from ..wait import describe_wait
+from .pending_pods import explain_pending_pod, has_ended, has_image_error
+
+
+def wait_for_pod(
+    kube: Kube, pod: Object, is_done: t.Callable[[Object], bool], attempts: t.Iterable[object]
+) -> Object:
+    """Wait until a helper pod is done, and return the pod as it was last read.
+
+    The wait also ends if the pod has terminated, was deleted or cannot get its image.
+
+    :param attempts: yields before each read, and ends at the timeout.
+    """
+    namespace, name = pod["metadata"]["namespace"], pod["metadata"]["name"]
+    for _attempt in attempts:
+        describe_wait(f"Helper pod {name} is still starting.")
+        # Every documented Role can list pods, but not every Role can get them.
+        found = kube.list_objects("Pod", namespace, field_selector=f"metadata.name={name}").items
+        pod = found[0] if found else pod
+        if not found or is_done(pod) or has_ended(pod) or has_image_error(pod):
+            break
+    return pod
+
+
+def explain_failure(kube: Kube, pod: Object) -> str:
+    """Return Kubernetes' explanation of why a helper pod did not get far enough."""
+    events = list_object_events(kube, pod["metadata"]["namespace"], pod["metadata"]["uid"])
+    return (
+        pod.get("status", {}).get("message")
+        or explain_pending_pod(pod, pod["spec"]["containers"][0]["name"], events)
+        or "Kubernetes reports no reason"
+    )
+
+
+def delete_pods(kube: Kube, namespace: str, selector: str) -> None:
+    """Delete the helper pods with these labels, including those that a killed run has left.
+
+    A failure is ignored, because each pod has a deadline and the next run tries again.
+    """
+    with contextlib.suppress(PcError):
+        for pod in kube.list_objects("Pod", namespace, selector).items:
+            with contextlib.suppress(PcError):
+                kube.delete({**pod, "kind": "Pod"})
