@@ -30,7 +30,7 @@ from ..operation.model import StallTracker
 from ..operation.reconcile import Iteration, Operation
 from ..reasons import get_rule
 from ..volumes import pvc_writes
-from . import client_isolation, manifest_objects, model, objects, plan
+from . import client_isolation, manifest_objects, model, objects, plan, unfinished_update
 from .backup_source import VolumeRestorer
 from .decide import decide
 from .journal import RestoreJournal, is_member_or_staging_pvc
@@ -42,7 +42,7 @@ from .model import (
     RestoreState,
     update_progress_tracker,
 )
-from .observe import RestoreObserver
+from .observe import RestoreObserver, read_template_after_update
 
 
 @dataclass
@@ -260,7 +260,12 @@ class RestoreExecutor:
         # Every member gets a different volume, so the record of an abandoned replacement is obsolete.
         patch = names.build_replacement_annotation_patch(state.sts.resource_version, None)
         patch["metadata"]["annotations"] |= dict.fromkeys(
-            (names.HIBERNATION_ANNOTATION, names.SCALING_ANNOTATION)
+            (
+                names.HIBERNATION_ANNOTATION,
+                names.SCALING_ANNOTATION,
+                names.FENCED_ANNOTATION,
+                names.RESTARTING_ANNOTATION,
+            )
         )
         patch["spec"] = {"replicas": action.replicas}
         first_ordinal = _get_journal(state).first if action.first_ordinal is None else action.first_ordinal
@@ -270,8 +275,11 @@ class RestoreExecutor:
             if names.PROFILE_ANNOTATION not in state.sts.annotations:
                 usual_first_ordinal = self.observer.cluster_observer.profile.first_ordinal
                 patch["metadata"]["annotations"][names.FIRST_ORDINAL_ANNOTATION] = str(usual_first_ordinal)
+        statefulset = t.cast(Object, self.observer.raw_objects.statefulset)
+        profile = self.observer.cluster_observer.profile
+        if template := read_template_after_update(self.kube, statefulset, profile, self.manifest):
+            unfinished_update.add_to_scale_patch(patch, statefulset, template)
         if action.replicas:
-            statefulset = t.cast(Object, self.observer.raw_objects.statefulset)
             self.address_repair.apply(statefulset, self.volume_restorer.log)
             patch["metadata"]["annotations"] |= model.build_known_good_pvcs_annotation(
                 state, _get_journal(state)

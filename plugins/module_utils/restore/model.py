@@ -71,6 +71,7 @@ class RestoreState:
     verification_failures: tuple[Reason, ...] | None = None
     history: RestoreProgressTracker = RestoreProgressTracker()
     unready_pods: tuple[Pod, ...] = ()  # the StatefulSet's pods that are neither Ready nor terminating
+    helper_pods: tuple[Pod, ...] = ()  # of other, unfinished operations
     first_members_caught_up: bool = False  # the members that start first have the longest restored logs
     old_members_accept_writes: bool = False  # a raft group accepts writes and has every member as a voter
 
@@ -167,6 +168,8 @@ def decide_how_to_stop_members(state: RestoreState, options: RestoreRunOptions) 
     if state.pod_names:
         message = f"These member pods have not terminated yet: {', '.join(state.pod_names)}."
         return wait_with_timeout(state, options, Reason("pod_terminating", message))
+    if state.helper_pods:
+        return DeletePod(state.helper_pods[0])
     if state.pods_by_pvc:
         pvc_name, pod_names = min(state.pods_by_pvc.items())
         message = f"PVC {pvc_name} is still mounted by pod {', '.join(pod_names)}."

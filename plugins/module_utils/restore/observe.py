@@ -13,19 +13,21 @@ from ..aliases import Object
 from ..backup import manifests
 from ..cluster import evaluation, views
 from ..cluster import names as cluster_names
-from ..cluster.model import Reason
+from ..cluster.model import Pod, Reason
 from ..cluster.names import RESTORE_LABEL
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
+from ..k8s.objects import get_owner_uids
 from ..operation import client_access
 from ..server.calls import KeyValueClient, read_member_records
+from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..volumes.model import parse_persistent_volume
 from . import journal as restore_journal
-from . import manifest_objects, objects, verify
+from . import manifest_objects, objects, unfinished_update, verify
 from .first_members import have_first_members_caught_up
 from .journal import JournalSigner, OriginalPvc, RestoreJournal
 from .model import (
@@ -119,6 +121,7 @@ class RestoreObserver:
             else None,
             pod_names=tuple(pod.name for pod in pods),
             unready_pods=tuple(pod for pod in pods if not pod.ready and not pod.terminating),
+            helper_pods=tuple(_list_helper_pods(objects_by_kind["Pod"], raw.statefulset)),
             network_policy_state=self._get_network_policy_state(journal),
             history=history or RestoreProgressTracker(),
         )
@@ -406,3 +409,22 @@ def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: Resto
             temporary_objects.append(kind_and_name)
 
     return tuple(sorted(temporary_objects))
+
+
+def read_template_after_update(
+    kube: Kube, statefulset: Object, profile: Profile, manifest: Object
+) -> Object | None:
+    """Return the pod template with which the restore ends an unfinished update; None if there is none."""
+    if not manifest or not unfinished_update.is_updating(statefulset):  # a rollback has no manifest
+        return None
+    revisions = kube.list_objects("ControllerRevision", statefulset["metadata"]["namespace"]).items
+    return unfinished_update.choose_template(statefulset, revisions, profile, manifest["cluster"]["image"])
+
+
+def _list_helper_pods(pods: list[Object], statefulset: Object | None) -> t.Iterator[Pod]:
+    """Yield the StatefulSet's pods that are no members. They can mount a volume or keep a member stopped."""
+    members = views.find_owned_pods(pods, statefulset).values()
+    for pod in pods:
+        is_owned = statefulset and statefulset["metadata"]["uid"] in get_owner_uids(pod)
+        if is_owned and pod not in members and not cluster_names.is_terminating(pod):
+            yield views.parse_pod(pod, "")

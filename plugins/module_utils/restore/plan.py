@@ -188,13 +188,6 @@ def _check_statefulset_can_be_restored(
         )
         yield Refused("other_profile", message)
 
-    if get_annotation(statefulset, "fenced"):
-        yield Refused(
-            "member_fenced",
-            f"Cannot restore StatefulSet {target.name}: a member is fenced (stopped so that its volume can be"
-            " inspected), and the pod that keeps the member stopped has the member's PVC mounted.",
-        )
-
     spec = statefulset["spec"]
     replicas = spec.get("replicas", 1)
     first_member_count = len(manifests.read_restore_layout(manifest).start_first) if target.is_resuming else 0
@@ -223,13 +216,6 @@ def _check_statefulset_can_be_restored(
 
     image = find_server_container(spec["template"]["spec"], options.profile.container_name)["image"]
     yield from versions.check_image_can_read_data(options.profile, cluster["image"], image)
-    status = statefulset.get("status", {})
-    if status.get("currentRevision") != status.get("updateRevision"):
-        message = (
-            f"Cannot restore StatefulSet {target.name}: a rolling update is in progress, so the restored"
-            " members could start with either the old or the new pod template."
-        )
-        yield Refused("revisions_differ", message)
 
 
 def _check_storage_class_and_quota(

@@ -23,14 +23,14 @@ from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
 from ..progress import Progress
 from ..server.calls import KeyValueClient
-from ..server.profiles import Profile
+from ..server.profiles import Profile, find_server_container
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard
 from . import backup_source, manifest_objects, message_coverage, objects, verify
 from . import plan as restore_plan
 from .journal import DONE, JournalSigner, RestoreJournal
 from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
-from .observe import RestoreObserver
+from .observe import RestoreObserver, read_template_after_update
 
 
 @dataclass(frozen=True)
@@ -134,6 +134,16 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     raise_first(restore_plan.check_manifest_usable(backup.id, problem_code, options))
     raise_first(manifest_objects.check_for_unexpected_objects(manifest, ctx.name))
     target = backup_source.read_target_cluster_state(ctx, manifest, progress, unfinished_journal is not None)
+    update_lines = []
+    if target.statefulset and (
+        template := read_template_after_update(ctx.kube, target.statefulset, profile, manifest)
+    ):
+        target = replace(
+            target,
+            statefulset={**target.statefulset, "spec": {**target.statefulset["spec"], "template": template}},
+        )
+        image = find_server_container(template["spec"], profile.container_name)["image"]
+        update_lines = [f"  The restore ends the unfinished update. All members start with image {image}."]
     refusals = restore_plan.check_preconditions(manifest, target, options)
     statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
     if statefulset is None:
@@ -148,6 +158,8 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         )
         refusals += AddressRepair(ctx.kube, ctx.namespace, ctx.name, journal.replicas, profile).check()
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
+    if not plan.is_already_restored:
+        plan = replace(plan, lines=(*plan.lines, *update_lines))
     if statefulset and target.statefulset is None:
         fitted = fit_statefulset_to_namespace(ctx.kube, statefulset, ctx.namespace)
         user_lines = [f"  {line}" for line in describe_security_context_change(statefulset, fitted)]

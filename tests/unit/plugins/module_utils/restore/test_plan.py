@@ -181,7 +181,7 @@ CANNOT: list[tuple[str, TargetClusterState, RestoreOptions, list[str]]] = [
         "in the middle of an update",
         replace(FACTS, statefulset=sts(status={"currentRevision": "a", "updateRevision": "b"})),
         WISH,
-        ["revisions_differ"],
+        [],
     ),
     (
         "onto an image of another time",

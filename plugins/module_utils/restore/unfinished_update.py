@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Chooses the pod template of the restored members if a rolling update is unfinished. Pure.
+
+A restore stops all members, so it ends the update without a health check of the old members.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import history, names, views
+from ..k8s.objects import build_merge_patch
+from ..server import versions
+from ..server.profiles import Profile, find_server_container
+
+
+def is_updating(statefulset: Object) -> bool:
+    """Return whether the members could start with different templates, or an update was left unfinished."""
+    status = statefulset.get("status", {})
+    return status.get("currentRevision") != status.get("updateRevision") or history.has_unfinished_rollout(
+        statefulset
+    )
+
+
+def choose_template(
+    statefulset: Object, revisions: t.Sequence[Object], profile: Profile, backup_image: str
+) -> Object:
+    """Return the template from before an unfinished update, because the new template may be broken.
+
+    Return the StatefulSet's own template if all members run it, if it is the target of a rollback, or if the
+    earlier image cannot read the backup.
+    """
+    spec, status = statefulset["spec"], statefulset.get("status", {})
+    is_rolled_out = min(status.get("updatedReplicas", 0), status.get("readyReplicas", 0)) >= spec.get(
+        "replicas", 1
+    )
+    is_rollback = history.has_unfinished_rollout(
+        statefulset
+    ) and names.ROLLBACK_ANNOTATION in views.read_statefulset_annotations(statefulset)
+    for revision in (
+        () if is_rolled_out or is_rollback else history.list_owned_revisions(list(revisions), statefulset)
+    ):
+        if revision["metadata"]["name"] == status.get("currentRevision"):
+            template = history.get_revision_template(revision)
+            image = find_server_container(template["spec"], profile.container_name)["image"]
+            if not versions.check_image_can_read_data(profile, backup_image, image):
+                return template
+    return t.cast(Object, spec["template"])
+
+
+def add_to_scale_patch(patch: Object, statefulset: Object, template: Object) -> None:
+    """Make the patch that stops all members also set the template and end the update.
+
+    One write does both, because Kubernetes forgets the earlier revision once the StatefulSet has no pods.
+    """
+    patch["spec"]["template"] = build_merge_patch(statefulset["spec"]["template"], template)
+    if history.has_unfinished_rollout(statefulset):
+        patch["spec"]["updateStrategy"] = {"type": "RollingUpdate", "rollingUpdate": {"partition": 0}}
+    patch["metadata"]["annotations"] |= dict.fromkeys(
+        (
+            names.STAGED_ANNOTATION,
+            names.FINISHED_ANNOTATION,
+            names.STATE_ANNOTATION,
+            names.REASON_ANNOTATION,
+            names.ROLLBACK_ANNOTATION,
+        )
+    )
