@@ -7,6 +7,7 @@ The reference member is a stand-in for the RobustMQ server. Some of its images i
 """
 
 import re
+import shutil
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -41,6 +42,7 @@ class Release:
     entrypoint: str = f"/{_MEMBER_BINARY_PATH}"
     user: str = ""
     fault: str = ""
+    has_shell: bool = False
 
 
 PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.5.1"
@@ -55,26 +57,24 @@ RELEASES = (
     Release(f"{_REPOSITORY}:0.4.1", "0.4.1"),
     Release(f"{_REPOSITORY}:0.4.2-never-ready", "0.4.2", fault="never_ready"),
     Release(f"{_REPOSITORY}:0.4.2-exit-at-start", "0.4.2", fault="exit_at_start"),
-    Release(
-        "ghcr.io/robustmq/robustmq:v0.4.11",
-        "0.4.11",
-        shape="v0_4",
-        entrypoint="./libs/broker-server",
-        user="robustmq",
-    ),
-    Release(
-        "ghcr.io/robustmq/robustmq:v0.4.12",
-        "0.4.12",
-        shape="v0_4",
-        entrypoint="./libs/broker-server",
-        user="robustmq",
+    *(
+        Release(
+            f"ghcr.io/robustmq/robustmq:v{tag}",
+            tag.partition("-")[0],
+            shape="v0_4",
+            entrypoint="./libs/broker-server",
+            user="robustmq",
+            has_shell=not tag.endswith("distroless"),
+        )
+        for tag in ("0.4.11", "0.4.11-distroless", "0.4.12")
     ),
 )
 
 
 @cache
-def _build_member_layer(binary: Path) -> bytes:
+def _build_member_layer(binary: Path, has_shell: bool) -> bytes:
     files = {_MEMBER_BINARY_PATH: binary.read_bytes(), "etc/passwd": _ETC_PASSWD, "etc/group": _ETC_GROUP}
+    files |= read_shell_files() if has_shell else {}
     return oci.pack_layer(files, {_BROKER_BINARY_PATH: "placement-center"}, {_WORKING_DIR: _USER_ID})
 
 
@@ -84,7 +84,7 @@ def _build_release_spec(release: Release, binary: Path) -> oci.ImageSpec:
         env["REFERENCE_FAULT"] = release.fault
     return oci.ImageSpec(
         release.name,
-        _build_member_layer(binary),
+        _build_member_layer(binary, release.has_shell),
         (release.entrypoint,),
         env,
         release.user,
@@ -111,6 +111,13 @@ def read_host_binaries(*programs: str) -> dict[str, bytes]:
     """Return the contents of host binaries and their shared libraries, keyed by path in the image."""
     libraries = list_shared_libraries(*programs)
     return {path.lstrip("/"): Path(path).read_bytes() for path in (*programs, *libraries)}
+
+
+def read_shell_files() -> dict[str, bytes]:
+    """Return a part of what the published RobustMQ image has from Debian, keyed by path in the image."""
+    names = ("curl", "dd", "grep", "ln", "mkdir", "mkfifo", "mv", "rm", "sleep", "stat")
+    programs = [str(shutil.which(name, path="/usr/bin:/bin")) for name in names]
+    return read_host_binaries("/bin/sh", "/bin/bash", *programs)
 
 
 def build_backup_tool_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]:

@@ -25,7 +25,7 @@ from testbed import images, oci, paths
 from testbed.progress import CommandError, log_progress
 from tools import image_archive
 
-LAYOUT_VERSION = "1"  # increase this whenever the same binary would be packed differently
+LAYOUT_VERSION = "2"  # increase this whenever the same binary would be packed differently
 MAX_CACHE_FOLDERS = 8  # an unpacked binary and an image for each of two servers, twice over
 ARCHIVE_NAME = "image.tar"
 _REGISTRY = "real.testbed"
@@ -227,7 +227,7 @@ def _pack_binary(server: ServerFile, archive: Path, name: str) -> str:
     files = {str(library).lstrip("/"): library.read_bytes() for library in _list_image_libraries(server.path)}
     files |= {
         server.generation.binary: server.path.read_bytes(),
-        "bin/sh": _SHELL.read_bytes(),
+        **images.read_shell_files(),
         "etc/passwd": _PASSWD,
         "etc/group": _GROUP,
     }

@@ -37,9 +37,10 @@ pub fn serve(args: &[String]) -> Result<(), String> {
     };
     log_to_stdout(&settings)?;
     let runtime = tokio::runtime::Runtime::new().map_err(|e| e.to_string())?;
+    // RobustMQ 0.4 waits for blocking tasks, such as a held snapshot build, until its watchdog exits.
+    let exit_timeout = Duration::from_secs(if settings.shape == Shape::V0_4 { 20 } else { 0 });
     let outcome = runtime.block_on(run_until_signal(settings, faults));
-    // Do not wait for blocking tasks, which may be stuck on the disk. All acknowledged writes are already synced.
-    runtime.shutdown_background();
+    runtime.shutdown_timeout(exit_timeout);
     outcome
 }
 

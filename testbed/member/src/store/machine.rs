@@ -4,7 +4,7 @@
 //! `storage/kv/<group>.redb`: the raft state machine of one group. Every apply is synced.
 
 use std::collections::BTreeMap;
-use std::io::Cursor;
+use std::io::{Cursor, ErrorKind};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,8 +14,8 @@ use openraft::{EntryPayload, RaftSnapshotBuilder, StorageIOError};
 use redb::{ReadableDatabase, ReadableTable, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
-use super::Disk;
 use super::snapshots::Snapshots;
+use super::{Disk, Pointer};
 use crate::faults::Faults;
 use crate::settings::SnapshotMode;
 use crate::types::{Command, Config, Entry, LogId, Membership, Snapshot, SnapshotMeta, StorageError};
@@ -44,6 +44,7 @@ pub struct Machine {
     disk: Disk,
     snapshots: Snapshots,
     snapshot_mode: SnapshotMode,
+    pointer: Option<Pointer>,
 }
 
 impl Machine {
@@ -63,7 +64,12 @@ impl Machine {
             Ok(())
         })
         .await?;
-        Ok(Self { group: group.into(), disk, snapshots, snapshot_mode })
+        Ok(Self { group: group.into(), disk, snapshots, snapshot_mode, pointer: None })
+    }
+
+    /// Makes snapshot builds write this pointer, and snapshot lookups read it.
+    pub fn with_pointer(self, pointer: Option<Pointer>) -> Self {
+        Self { pointer, ..self }
     }
 
     /// Returns the value of a key in this member's applied state, or `None` if the key does not exist.
@@ -156,6 +162,12 @@ impl RaftSnapshotBuilder<Config> for Machine {
         };
         let meta = SnapshotMeta { last_log_id: applied.log_id, last_membership: applied.membership, snapshot_id: id };
         self.snapshots.save(&meta, &bytes).await;
+        if let Some(pointer) = &self.pointer {
+            match pointer.advance().await {
+                Err(error) if error.kind() != ErrorKind::StorageFull => return Err(read_error(error.into())),
+                _ => {}
+            }
+        }
         Ok(Snapshot { meta, snapshot: Box::new(Cursor::new(bytes)) })
     }
 }
@@ -227,6 +239,9 @@ impl RaftStateMachine<Config> for Machine {
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, StorageError> {
-        self.snapshots.load().map_err(read_error)
+        match &self.pointer {
+            Some(pointer) if pointer.is_broken().await.map_err(|e| read_error(e.into()))? => Ok(None),
+            _ => self.snapshots.load().map_err(read_error),
+        }
     }
 }

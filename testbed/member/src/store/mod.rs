@@ -7,9 +7,11 @@ mod disk;
 mod identity;
 mod log;
 mod machine;
+mod pointer;
 mod snapshots;
 
 pub use disk::{Disk, write_durably};
 pub use identity::Identity;
 pub use log::LogStore;
 pub use machine::Machine;
+pub use pointer::Pointer;
