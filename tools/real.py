@@ -25,6 +25,7 @@ TIMEOUT_EXIT_CODE = 124  # pytest never uses this exit code
 TEST_FOLDERS = (
     "tests/real",
     "tests/integration/membership",
+    "tests/integration/log_hold",
     "tests/integration/upgrade/test_client_probe.py",
     "tests/integration/upgrade/test_address_migration.py",
 )

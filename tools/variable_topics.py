@@ -21,7 +21,7 @@ TOPICS = {
     ),
     "Network": "member_services network_policy clients http_clients api_server_cidrs cluster_domain",
     "Adoption, protection and deletion": (
-        "adopt force protect protect_users guard_claims confirm destroy_claims"
+        "adopt force protect protect_users log_hold guard_claims confirm destroy_claims"
     ),
     "Health checks and timeouts": (
         "stable_seconds step_timeout wait_patience max_lag min_free_percent measure_timeout content checks"

@@ -19,6 +19,7 @@ sections:
       - message_shards
       - node_addresses
       - member_services
+      - log_hold
       - nodes
       - network
       - profiles

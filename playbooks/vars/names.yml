@@ -94,6 +94,9 @@ statefulset_user: "{{ pc_user | default('') | robustmq.placement_center.given(om
 statefulset_grace_period: "{{ pc_shared_grace_period }}"
 statefulset_pre_stop: "{{ pc_shared_pre_stop }}"
 # This boolean has no default. Only an unset variable gives different results for the two defaults.
+pc_shared_log_hold: "{{ pc_log_hold | default('') | robustmq.placement_center.given(true) }}"
+statefulset_log_hold: >-
+  {{ pc_shared_log_hold if pc_shared_log_hold == pc_log_hold | default('') | robustmq.placement_center.given(false) else omit }}
 pc_shared_member_services: "{{ pc_member_services | default('') | robustmq.placement_center.given(true) }}"
 statefulset_member_services: >-
   {{ pc_shared_member_services if pc_shared_member_services == pc_member_services | default('') | robustmq.placement_center.given(false) else omit }}

@@ -145,6 +145,13 @@ options:
           - If unset, O(profile=v0_1) gets a handler that sends SIGINT from a shell, because that server
             ignores SIGTERM. With member Services, the handler sleeps for 2 seconds. Otherwise there is none.
         type: dict
+      log_hold:
+        description:
+          - Keep the raft log while a member is absent, so that the member returns with all records. Only for
+            RobustMQ 0.4.8 to 0.4.11. A change restarts the members one at a time.
+          - If unset, an existing cluster stays as it is, and a new cluster has no log hold.
+        type: bool
+        version_added: 0.3.0
       member_services:
         description:
           - Give each member a ClusterIP Service, to which its DNS name resolves, so that a restart does not

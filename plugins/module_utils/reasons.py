@@ -221,11 +221,23 @@ RULES: t.Mapping[str, Rule] = {
         "Set ``pc_ordinal`` to the ordinal of an existing member. The ordinal is the number at the end of"
         " the pod's name."
     ),
+    "log_held": Rule(
+        "Start the absent or lagging member before the room is used up. If all members are healthy and the"
+        " room keeps shrinking, run the ``restart`` playbook."
+    ),
+    "log_not_held": Rule(
+        "Run the ``deploy`` playbook with ``pc_log_hold=true``, which restarts the members one at a time. The"
+        ' documentation page "Log hold" has the requirements and the cost.'
+    ),
+    "offsets_differ": Rule(
+        "No repair is needed. Brokers rewrite the offsets of connected MQTT subscribers within minutes. Other"
+        " subscribers may receive messages again after a broker restarts."
+    ),
     "log_window": Rule(
         "If the message suggests a value for ``pc_pause_writes``, set that variable to let the playbook"
         " pause writes for that many seconds. Otherwise reduce the write rate, or try again at a quieter"
-        " time. If the message mentions DNS caches, member Services raise the limit on RobustMQ 0.4: see the"
-        ' documentation page "Member Services".'
+        " time. On RobustMQ 0.4, member Services and the log hold raise the limit:"
+        ' see the documentation pages "Member Services" and "Log hold".'
     ),
     "member_held": Rule(
         "If no member replacement is running, finish the interrupted one now: run the ``replace_member``"

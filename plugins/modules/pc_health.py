@@ -197,6 +197,12 @@ groups:
   elements: dict
   returned: always
   sample: [{"name": "metadata_0", "leader": 0, "term": 1, "voters": [1, 2, 3], "writes_possible": true}]
+log_hold_room:
+  description: How many more entries the log hold can keep, for each raft group in which it is seen to work.
+  type: dict
+  returned: always
+  version_added: "0.3.0"
+  sample: {"offset_0": 197000}
 single_copy_topics:
   description:
     - One entry for each member that has the only good copy of a message shard (RobustMQ 0.4), with the number

@@ -10,8 +10,10 @@ import pathlib
 import pytest
 
 from testbed.settings import PAUSE_IMAGE
+from tests.integration.log_hold.support import expect_no_loss_under_load
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.services.slow_storage import slow_storage_class
 from tests.real.support.broker import Broker
 from tests.real.support.members import RealCluster
 from tests.real.support.message_check import compare
@@ -39,16 +41,22 @@ def storage():
 
 
 @pytest.fixture
-def members(nodes: None, cluster: Cluster, storage) -> RealCluster:
-    """Three members of the real server."""
+def undeployed(nodes: None, cluster: Cluster) -> RealCluster:
+    """A cluster of the real server that is not deployed yet."""
     path = os.environ.get("SERVER")
     assert path, "no real server is given: make nodes SERVER=PATH"
     server = real.import_images(real.validate_servers(pathlib.Path(path), None))
     server.skip_unless_profile("v0_4", "its broker is another program")
     made = RealCluster.for_server(server, cluster.namespace)
     cluster.profile, cluster.ordinals = made.profile, made.ordinals
-    made.play_successfully("deploy", **storage)
     return made
+
+
+@pytest.fixture
+def members(undeployed, storage):
+    """Three members of the real server."""
+    undeployed.play_successfully("deploy", **storage)
+    return undeployed
 
 
 def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
@@ -106,3 +114,12 @@ def test_a_drain_moves_a_follower_and_the_leader_under_load(members: RealCluster
         )
     print(run.output)
     assert [step["ordinal"] for step in run.last_result("pc_restart")["receipt"]["steps"]] == [3, 1]
+
+
+def test_with_the_log_hold_a_slow_move_needs_no_write_pause(undeployed):
+    with slow_storage_class(undeployed, reach="all", detachDelay="50s") as storage:
+        undeployed.play_successfully("deploy", pc_log_hold=True, **storage)
+        kubectl("uncordon", SPARE_NODE)
+        with expect_no_loss_under_load(undeployed):
+            node = read_member_nodes(undeployed)[3]
+            print(undeployed.play_successfully("drain", pc_node=node, pc_cordon=True).output)

@@ -164,7 +164,8 @@ DOCUMENTED_ONLY = [  # the documentation's advice for codes that have no hint in
     for entry in reason_page.ENTRY.finditer(reason_page.PAGE.read_text())
     if entry["code"] not in NEXT_STEPS
 ]
-ALL_TEXTS = [*list_message_texts(), *DOCUMENTED_ONLY]
+MESSAGE_TEXTS = [said for said in list_message_texts() if not said.path.endswith("_script.py")]  # Bash code
+ALL_TEXTS = [*MESSAGE_TEXTS, *DOCUMENTED_ONLY]
 TEXTS_WITH_NAMES = [said for said in ALL_TEXTS if find_names(said.text)]
 TEXTS_WITH_SETTINGS = [
     said for said in ALL_TEXTS if any(name in VARIABLES for name, _value in SETTING.findall(said.text))

@@ -81,6 +81,7 @@ IO_FILES = {
     "deploy.destroy",
     "deploy.destroy_run",
     "deploy.manual_scaling",
+    "deploy.log_hold_setup",
     "deploy.member_dns",
     "deploy.member_services_run",
     "deploy.prune",

@@ -311,8 +311,32 @@ def _list_groups_with_installed_snapshot(member: Member, snapshots: RaftSnapshot
     )
 
 
+def warn_about_differing_offsets(observation: Observation) -> t.Iterator[Reason]:
+    """Yield a warning for each member whose only damage is in the consumer offsets.
+
+    A broker that reads an old or missing offset delivers MQTT messages again, and loses none.
+    """
+    for member in observation.members:
+        comparison = (observation.content_comparisons or {}).get(member.ordinal)
+        if comparison and comparison.differing_offsets:
+            text = f"{comparison.differing_offsets} consumer offsets are missing or outdated"
+        elif _list_damaged_groups(member, observation) and not _list_groups_missing_records(
+            member, observation
+        ):
+            text = "After an empty raft snapshot, consumer offsets may be missing or outdated"
+        else:
+            continue
+        yield Reason("offsets_differ", f"{text} on member {member.ordinal}.", member.ordinal)
+
+
 def _list_groups_missing_records(member: Member, observation: Observation) -> list[str]:
-    """Return the raft groups in which the member installed an empty snapshot, and so is missing records.
+    """Return the member's damaged raft groups; empty if they contain only consumer offsets."""
+    groups = _list_damaged_groups(member, observation)
+    return [] if all(group.startswith("offset_") for group in groups) else groups
+
+
+def _list_damaged_groups(member: Member, observation: Observation) -> list[str]:
+    """Return the raft groups in which the member installed an empty snapshot.
 
     This includes earlier installs that an annotation on the StatefulSet lists.
     """
@@ -429,7 +453,23 @@ class WriteRate(t.NamedTuple):
             max(sample, (rates or {}).get(group, sample) + writes_per_second)
             for sample, rates in itertools.zip_longest(self.entries_per_second, self.group_rates)
         )
-        return self._replace(entries_per_second=samples)
+        group_rates = tuple(
+            {**rates, group: rates.get(group, 0.0) + writes_per_second} for rates in self.group_rates
+        )
+        return self._replace(entries_per_second=samples, group_rates=group_rates)
+
+
+def select_tightest_log(write_rate: WriteRate, snapshots: RaftSnapshotBehavior) -> tuple[WriteRate, int]:
+    """Return the write rate of the raft log that fills up first, and how many entries a member may miss."""
+    if not snapshots.hold_room_entries or not write_rate.group_rates:
+        return write_rate, snapshots.lag_threshold_entries
+    _share, group = max(
+        (rate / snapshots.get_missable_entries(group), group)
+        for rates in write_rate.group_rates
+        for group, rate in rates.items()
+    )
+    samples = tuple(rates.get(group, 0.0) for rates in write_rate.group_rates)
+    return write_rate._replace(entries_per_second=samples), snapshots.get_missable_entries(group)
 
 
 def _compute_mean_rate(samples: t.Sequence[tuple[float, float]], max_seconds: float) -> float:
@@ -502,15 +542,16 @@ def check_write_rate(
     """
     if not has_incomplete_snapshots(snapshots) or not write_rate.entries_per_second:
         return None
+    write_rate, entries = select_tightest_log(write_rate, snapshots)
     rate = write_rate.compute_peak(min(downtime_seconds, MAX_AVERAGED_SECONDS))
     downtime_seconds += snapshots.dns_cache_seconds
-    if rate * downtime_seconds < snapshots.lag_threshold_entries:
+    if rate * downtime_seconds < entries:
         return None
 
     text = (
         f"The write rate is too high: at {rate:.0f} log entries per second, member {ordinal} would miss about"
         f" {rate * downtime_seconds:.0f} entries in {downtime_seconds:.0f} s of downtime, but the raft log"
-        f" keeps only {snapshots.lag_threshold_entries} entries, so the member could not catch up from it."
+        f" keeps only {entries} entries, so the member could not catch up from it."
     )
     return Reason("log_window", text + _describe_dns_cache(snapshots), ordinal)
 
@@ -519,11 +560,12 @@ def is_write_rate_persistently_high(
     write_rate: WriteRate, snapshots: RaftSnapshotBehavior, downtime_seconds: float
 ) -> bool:
     """Return whether each of the latest write rate samples is too high for a member to be down this long."""
+    write_rate, entries = select_tightest_log(write_rate, snapshots)
     latest = write_rate.entries_per_second[-SUSTAINED_RATE_SAMPLES:]
     if len(latest) < SUSTAINED_RATE_SAMPLES:
         return False
     missed_entries = min(latest) * (downtime_seconds + snapshots.dns_cache_seconds)
-    return missed_entries >= snapshots.lag_threshold_entries
+    return missed_entries >= entries
 
 
 def would_fall_behind_log_retention(
@@ -543,14 +585,23 @@ def would_fall_behind_log_retention(
     if not has_incomplete_snapshots(observation.snapshot_behavior):
         return False
 
-    start_seconds += observation.snapshot_behavior.dns_cache_seconds
-    expected_entries = max(write_rate.entries_per_second, default=0.0) * start_seconds
+    snapshots = observation.snapshot_behavior
+    write_rate, entries = select_tightest_log(write_rate, snapshots)
+    # The part of a log's room that the writes until the member's start use up.
+    used_share = (
+        max(write_rate.entries_per_second, default=0.0)
+        * (start_seconds + snapshots.dns_cache_seconds)
+        / entries
+    )
     for group, leader_view in get_leader_status_by_group(observation, health).items():
         last_index = member_log_indexes.get(group)
         if last_index is None or leader_view.last_log is None:
             continue
-        is_already_purged = (leader_view.purged or 0) > last_index
-        expected_lag = leader_view.last_log - last_index + expected_entries
-        if is_already_purged or expected_lag >= observation.snapshot_behavior.lag_threshold_entries:
+        if (leader_view.purged or 0) > last_index:
+            return True
+        # A hold's room already excludes the entries that the member has missed.
+        is_held = snapshots.get_missable_entries(group) > snapshots.lag_threshold_entries
+        lag = 0 if is_held else leader_view.last_log - last_index
+        if lag / snapshots.lag_threshold_entries + used_share >= 1:
             return True
     return False

@@ -18,6 +18,7 @@ from .content import (
     find_record_differences,
     is_each_member_its_own_empty_cluster,
     needs_leader_snapshot,
+    warn_about_differing_offsets,
     warn_if_records_not_compared,
 )
 from .findings import find_health_problems, find_health_warnings
@@ -66,6 +67,7 @@ def evaluate_health(observation: Observation, limits: HealthLimits) -> Health:
         *find_health_warnings(observation),
         *_warn_about_different_leaders(observation, groups),
         *warn_if_records_not_compared(observation),
+        *warn_about_differing_offsets(observation),
     ]
     unverified = find_members_with_unverified_records(observation)
     if limits.require_verified_content:

@@ -45,6 +45,7 @@ class Pod:
     seconds_to_ready: int | None = None
     ready_since: float | None = None  # Unix seconds; None unless the pod is Ready
     stop_delay_seconds: int = 0  # how long a sleep in the preStop handler keeps the server running
+    has_log_hold: bool = False
 
 
 class VolumeUsage(t.NamedTuple):
@@ -171,6 +172,7 @@ class StatefulSetView:
     terminating: bool = False
     service_name: str = ""  # the headless Service that gives the members their DNS names
     restart_pod_uids: frozenset[str] = frozenset()  # pods to recreate although their template is unchanged
+    has_log_hold: bool = False  # in the pod template
 
     def pvc_name(self, ordinal: int) -> str:
         """Return the name of the PVC that stores a member's data."""

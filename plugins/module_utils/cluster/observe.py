@@ -25,6 +25,7 @@ from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, INTERNAL_KEY_PREFIX, Pr
 from . import content, node_search, scheduling
 from . import views as cluster_views
 from .content import ComparableMembers
+from .held_logs import compute_room_by_group
 from .members import find_orphaned_pods
 from .model import Member, Observation, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .policy_reader import diagnose_silent_members
@@ -251,6 +252,9 @@ class Observer:
         if statefulset and all(error.code == "forbidden" for error in read_errors):
             blocked_proxy = diagnose_silent_members(self.kube, statefulset, members, nodes)
 
+        snapshots = self.profile.raft_snapshots._replace(
+            hold_room_entries=compute_room_by_group(sts, members)
+        )
         related_fields = related.build_observation_fields(
             {self.name, *pod_names, *ordinals_by_pvc}, statefulset
         )
@@ -272,7 +276,7 @@ class Observer:
             pvcs_readable=raw_pvcs is not None,
             read_errors=read_errors,
             profile=self.profile.name,
-            snapshot_behavior=content.add_dns_cache(self.profile.raft_snapshots, related_fields["addresses"]),
+            snapshot_behavior=content.add_dns_cache(snapshots, related_fields["addresses"]),
             content_comparisons=self._compare_records_if_needed(pool, members),
             blocked_proxy=blocked_proxy,
             **related_fields,

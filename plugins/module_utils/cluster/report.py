@@ -35,6 +35,7 @@ def build_health_result(observation: Observation, health: Health) -> dict[str, t
             }
             for group in health.groups
         ],
+        "log_hold_room": dict(observation.snapshot_behavior.hold_room_entries),
         "profile": observation.profile,
         "rollout": _build_rollout_result(observation),
         "budgets": [

@@ -20,7 +20,7 @@ from ..k8s.api_server_peers import is_control_plane_node
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.selectors import matches_selector
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile, find_server_container, get_log_hold_words
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .names import (
     EVICTIONS_BLOCKED_ANNOTATION,
@@ -94,6 +94,7 @@ def find_owned_pods(pods: list[Object], statefulset: Object | None) -> dict[int,
 def parse_statefulset(statefulset: Object, profile: Profile) -> StatefulSetView:
     """Return the view of a StatefulSet API object. Missing status counters count as zero."""
     spec, status = statefulset["spec"], statefulset.get("status", {})
+    server = find_server_container(spec["template"]["spec"], profile.container_name)
     return StatefulSetView(
         name=statefulset["metadata"]["name"],
         uid=statefulset["metadata"]["uid"],
@@ -104,7 +105,8 @@ def parse_statefulset(statefulset: Object, profile: Profile) -> StatefulSetView:
         partition=spec.get("updateStrategy", {}).get("rollingUpdate", {}).get("partition", 0),
         current_revision=status.get("currentRevision", ""),
         update_revision=status.get("updateRevision", ""),
-        image=find_server_container(spec["template"]["spec"], profile.container_name)["image"],
+        image=server["image"],
+        has_log_hold=bool(get_log_hold_words(server)),
         strategy=spec.get("updateStrategy", {}).get("type", "RollingUpdate"),
         template_hash=hash_pod_template(spec["template"]),
         annotations=read_statefulset_annotations(statefulset),
@@ -199,6 +201,7 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         seconds_to_ready=_compute_seconds_to_ready(container, container_status, conditions.get("Ready", {})),
         ready_since=parse_timestamp(conditions["Ready"].get("lastTransitionTime", "")) if ready else None,
         stop_delay_seconds=_parse_stop_delay_seconds(container),
+        has_log_hold=bool(get_log_hold_words(container)),
     )
 
 

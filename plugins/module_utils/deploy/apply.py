@@ -32,6 +32,7 @@ from . import (
     convergence,
     existing_objects,
     field_ownership,
+    log_hold_setup,
     network,
     plan,
     probes,
@@ -250,6 +251,9 @@ def _build_desired_statefulset(
     if options["pre_stop"] is None:
         options = {**options, "pre_stop": facts.addresses.pre_stop}
     desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)
+    log_hold_setup.add_to_pod_spec(
+        cluster.profile, desired["spec"]["template"]["spec"], options, facts.get_member_pod_spec()
+    )
     constraints = plan.choose_spread_constraints(cluster, desired, params["storage"], facts)
     desired["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
         constraints, params["statefulset"]["spread"]

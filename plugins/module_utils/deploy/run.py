@@ -31,6 +31,7 @@ from . import (
     convergence,
     existing_objects,
     field_ownership,
+    log_hold_setup,
     manual_scaling,
     member_services_run,
     plan,
@@ -54,6 +55,7 @@ class DeployPlan:
     force_conflicts: bool  # take over fields that other field managers own
     leftover_fields: list[str] = field(default_factory=list)  # in the pod template, from an earlier release
     disabled_objects: list[Object] = field(default_factory=list)  # to delete, as the options turn them off
+    warnings: list[str] = field(default_factory=list)
 
     @property
     def template_change(self) -> plan.ObjectChange | None:
@@ -140,6 +142,8 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
             sts_options["image"],
         )
         raise_first([refusal] if refusal else [])
+    if sts_options and log_hold_setup.is_wanted(cluster.profile, sts_options, facts.get_member_pod_spec()):
+        deploy_plan.warnings += log_hold_setup.warn_if_release_unknown(cluster.profile, sts_options["image"])
     if sts_options:
         deploy_plan.pvc_guard_changes = apply.plan_pvc_finalizer_changes(
             ctx.kube, cluster, sts_options["guard_claims"], facts
@@ -200,6 +204,12 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
         bootstrap_run.make_config_map_mutable(
             ctx.kube, cluster, name, files, bootstrap.get_replicas_to_resume_with(facts.statefulset)
         )
+    if not facts.orphaned_pods and (facts.statefulset is None or facts.is_first_start_unfinished):
+        for change in sts_changes:  # for a running cluster, staging the template does this
+            current = change.current["spec"]["template"] if change.current else None
+            deploy_plan.warnings += log_hold_setup.remove_if_unusable(
+                ctx, cluster.profile, change.desired, current
+            )
     apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
     if any(change.current and is_blocking_evictions(change.current) for change in deploy_plan.changes):
         # Taking the Lease allows evictions again after a killed operation. A running operation does that
@@ -325,6 +335,7 @@ def _finish_deployment_and_build_result(
             *(warn_if_kubernetes_too_old(_read_kubernetes_version(ctx)) if sts_options else ()),
             *render.list_option_warnings(cluster, params),
             *facts.addresses.warnings,
+            *deploy_plan.warnings,
             *storage_class.list_parameter_warnings(facts.storage_class if params["storage"] else None),
             *convergence.format_leftover_warnings(ctx.name, deploy_plan.leftover_fields, bool(staged_change)),
             *apply.list_default_credentials_warnings(cluster, params, facts),

@@ -57,6 +57,7 @@ STATEFULSET_SPEC: dict[str, t.Any] = {
     "pre_stop": {"type": "dict"},
     "spread": {"type": "str", "default": "auto", "choices": ["auto", "ScheduleAnyway", "DoNotSchedule"]},
     "disruption_budget": {"type": "bool", "default": True},
+    "log_hold": {"type": "bool"},
     "member_services": {"type": "bool"},
     "network_policy": {"type": "bool", "default": True},
     "clients": {

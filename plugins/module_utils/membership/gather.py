@@ -301,10 +301,13 @@ def _start_election_round(state: StepState, options: GatherLeadersOptions, leade
     """
     grace_seconds = state.statefulset["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
     deadline_seconds = grace_seconds + math.ceil(2 * options.costs.estimate_election_downtime_ms(1) / 1000)
+    write_rate, entries = content.select_tightest_log(
+        state.stability.write_rate, state.observation.snapshot_behavior
+    )
     if (
         content.has_incomplete_snapshots(state.observation.snapshot_behavior)
         and _has_quorum_without_member(state, leader)
-        and any(write_rates := state.stability.write_rate.entries_per_second)
+        and any(write_rates := write_rate.entries_per_second)
     ):
         seconds_without_writes = (
             estimate_write_outage_seconds(state, options, leader)
@@ -313,7 +316,7 @@ def _start_election_round(state: StepState, options: GatherLeadersOptions, leade
         )
         max_blocked_seconds = (
             seconds_without_writes
-            + state.observation.snapshot_behavior.lag_threshold_entries / max(write_rates)
+            + entries / max(write_rates)
             - content.MEMBER_START_SECONDS
             - state.observation.snapshot_behavior.dns_cache_seconds
         )

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..aliases import Object
@@ -21,7 +22,7 @@ from ..deploy import admission_checks
 from ..deploy.address_repair import AddressRepair
 from ..deploy.manual_scaling import detect_manual_scaling
 from ..deploy.settings import require_odd_replicas
-from ..errors import Conflict, FieldConflict, end_sentence, raise_first, retry_on_conflict
+from ..errors import Conflict, FieldConflict, PcError, end_sentence, raise_first, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
@@ -32,6 +33,8 @@ from ..operation.lease import check_for_unfinished_restore
 from ..operation.reconcile import Iteration
 from ..operation.steps import PV_KIND, PVC_KIND, Action, Patch, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
+from ..server import log_hold
+from ..server.calls import KeyValueClient
 from ..server.profiles import SNAPSHOT_EMPTY
 from ..upgrade.stage import apply_config_maps
 from . import joins, peers, scale
@@ -275,6 +278,7 @@ class ScaleOperation(StepwiseOperation):
     def apply_write(self, action: WriteAction, state: StepState) -> None:
         """Carry out a write, including the actions that clone or reserve a volume or apply ConfigMaps."""
         if isinstance(action, CloneVolumeForNewMember):
+            self._hold_log_for_new_member(state)
             clone = self._build_volume_copier(state).clone_running_member(
                 action.source, state, ReplacementRecord(action.record.joining)
             )
@@ -289,6 +293,20 @@ class ScaleOperation(StepwiseOperation):
         elif isinstance(action, ApplyPeerConfig):
             apply_config_maps(self.ctx.kube, action.config_maps, self.ctx.params["force"])
         super().apply_write(action, state)
+
+    def _hold_log_for_new_member(self, state: StepState) -> None:
+        """Ask the log hold to keep the log until this run ends, because raft does not know the member yet."""
+        if not state.sts.has_log_hold:
+            return
+        client = KeyValueClient(self.ctx.kube, self.ctx.namespace, state.profile)
+        pods = [member.pod.name for member in state.observation.members if member.pod and member.raft]
+
+        def end_hold() -> None:
+            with contextlib.suppress(PcError):  # the request also expires
+                client.put(pods, log_hold.REQUEST_KEY, "until=0")
+
+        client.put(pods, log_hold.REQUEST_KEY, f"until={self.ctx.kube.now() + log_hold.REQUEST_SECONDS:.0f}")
+        self.run_context.callback(end_hold)
 
     def _save_cloned_volume_name(self, record: state_annotations.ScalingRecord, volume_name: str) -> None:
         """Store the cloned volume's name in the StatefulSet annotation that tracks the progress of scaling.

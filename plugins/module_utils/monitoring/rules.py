@@ -15,6 +15,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.names import get_cronjob_name
 from ..errors import BadInput
+from ..server import log_hold
 from .target import Target
 
 RUNBOOK_PAGE = "docs/docsite/rst/alerts.rst"  # relative to the installed collection
@@ -190,6 +191,15 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "5m",
         _unless(_ignore_disturbed_status(target, incomplete), hibernating, _query_operation_running(target)),
         "member {{ $labels.pod }} does not have the same records as the other members.",
+    )
+
+    room = f"min by (group) ({target.select_status('log_hold_room_entries')})"
+    yield Alert(
+        "LogHoldFilling",
+        "critical",
+        "2m",
+        _unless(f"{room} < {log_hold.LIMITS.max_entries // 2}", hibernating),
+        "the log hold has room for only {{ $value }} more entries in raft group {{ $labels.group }}.",
     )
 
     # A volume that is being filled from the other members grows fast, so the trend counts only above half.

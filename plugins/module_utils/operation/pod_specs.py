@@ -108,10 +108,9 @@ def build_helper_pod(statefulset: Object, metadata: Object, pod_spec: Object) ->
 
     :param metadata: the pod's name, labels and annotations.
     """
-    ownership = {
-        "namespace": statefulset["metadata"]["namespace"],
-        "ownerReferences": [build_owner_reference(statefulset)],
-    }
+    ownership = {"namespace": statefulset["metadata"]["namespace"]}
+    if "uid" in statefulset["metadata"]:  # otherwise the StatefulSet is still to be created
+        ownership["ownerReferences"] = [build_owner_reference(statefulset)]
     return {
         "apiVersion": "v1",
         "kind": "Pod",

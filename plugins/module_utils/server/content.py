@@ -22,7 +22,7 @@ from .protocol import (
     format_body_excerpt,
     parse_grpc_status,
 )
-from .records import KINDS_DELETED_IN_BULK, RECORD_KIND_NAMES, SUBSCRIPTIONS
+from .records import KINDS_DELETED_IN_BULK, OFFSETS, RECORD_KIND_NAMES, SUBSCRIPTIONS
 
 RecordHashes: t.TypeAlias = "array[int]"  # one hash per record, in the order that the member lists them
 # List name -> hashes. A list name is the first character of the keys, or one of ``RECORD_KIND_NAMES``.
@@ -232,6 +232,8 @@ def merge_record_differences(differences: t.Mapping[str, RecordDifference]) -> R
     """
     differing_names = [name for name in differences if differences[name]]
     record_list_names = [name for name in differing_names if not name.endswith(VERSIONS_LIST_SUFFIX)]
+    if record_list_names == [OFFSETS] and not all(name.startswith(OFFSETS) for name in differing_names):
+        record_list_names = []  # offsets alone are harmless, so they must not hide other outdated records
     is_stale = bool(differing_names) and not record_list_names
     counted_names = record_list_names or differing_names
     merged = RecordDifference(
@@ -290,7 +292,7 @@ def count_missing_records(expected: RecordLists, actual: RecordLists) -> int:
     """Return how many of the ``expected`` records are missing from ``actual``.
 
     For the server's internal records, only the counts are compared. Their hashes can differ, because each
-    member can store its own timestamp in them.
+    member can store its own timestamp in them. Offsets do not count, because healthy members may differ.
     """
     missing = 0
     for name, expected_hashes in expected.items():
@@ -299,7 +301,7 @@ def count_missing_records(expected: RecordLists, actual: RecordLists) -> int:
             if expected.get(SUBSCRIPTIONS):
                 expected_hashes = deduplicate_hashes(expected_hashes)
             missing += max(0, len(expected_hashes) - len(actual_hashes))
-        elif name != APPLIED_ENTRIES_KEY:
+        elif name not in (APPLIED_ENTRIES_KEY, OFFSETS):
             missing += diff_hashes(expected_hashes, actual_hashes).missing.total()
     return missing
 
@@ -366,6 +368,8 @@ def count_lost_broker_records(
 
     lost = {}
     for name in RECORD_KIND_NAMES:
+        if name == OFFSETS:  # the members' offsets may have differed before the backup
+            continue
         backup_count = count_records_of_kind(backup, name)
         expected_count = min(
             backup_count, max((count_records_of_kind(peer, name) for peer in peers), default=0)
@@ -403,6 +407,7 @@ class RecordComparison(t.NamedTuple):
     stale: int = 0  # records whose content differs from that on the other members
     differing_key_prefixes: str = ""  # the first characters of the keys that can be missing or surplus
     differing_record_kinds: tuple[str, ...] = ()  # the kinds of broker records that differ
+    differing_offsets: int = 0  # set instead of the other counts if only consumer offsets differ
 
 
 def build_comparison_result_per_member(
@@ -462,6 +467,8 @@ def _build_record_comparison(record_count: int, difference: RecordDifference) ->
     surplus = difference.surplus.total()
     names = sorted(difference.list_names) if difference else []
     kinds = tuple(name for name in names if name in RECORD_KIND_NAMES)
+    if names == [OFFSETS]:
+        return RecordComparison(record_count, differing_offsets=max(missing, surplus))
     if difference.stale:
         return RecordComparison(record_count, stale=max(missing, surplus), differing_record_kinds=kinds)
     key_prefixes = "".join(name for name in names if name not in RECORD_KIND_NAMES)

@@ -31,6 +31,12 @@ class RaftSnapshotBehavior(t.NamedTuple):
     lag_threshold_entries: int = 0
     # Set in an observation: how long a member keeps falling behind after its start, if its address changes.
     dns_cache_seconds: int = 0
+    # Set in an observation: by raft group, how many more entries a log hold that is seen to work can keep.
+    hold_room_entries: t.Mapping[str, int] = {}
+
+    def get_missable_entries(self, group: str) -> int:
+        """Return how many entries of a raft group a member may miss without needing a snapshot."""
+        return max(self.lag_threshold_entries, self.hold_room_entries.get(group, 0))
 
 
 DEFAULT_SNAPSHOT_BEHAVIOR = RaftSnapshotBehavior()
@@ -40,6 +46,9 @@ DEFAULT_SNAPSHOT_BEHAVIOR = RaftSnapshotBehavior()
 # are too many characters outside printable ASCII to request each one.
 ASCII_KEY_PREFIXES = "".join(map(chr, range(0x20, 0x7F)))
 INTERNAL_KEY_PREFIX = "/"  # the server stores its internal records under keys with this prefix
+
+# With the log hold, this many words precede the server's command. The fourth word is the name.
+LOG_HOLD_ARGUMENT_COUNT, LOG_HOLD_NAME = 9, "log-hold"
 
 LOG_LEVELS = ("trace", "debug", "info", "warn", "error")
 
@@ -128,6 +137,7 @@ class Profile:
     join_guard_min_version: Version | None = None
     metrics_path: str | None = None  # the Prometheus endpoint on the HTTP port; None if there is none
     default_probe_preset: str = "tuned"  # for a new cluster, if the user chose no preset
+    log_hold_versions: tuple[Version, ...] = ()  # the releases on which the log hold may run
 
     @property
     def compared_key_prefixes(self) -> str:
@@ -387,6 +397,8 @@ PROFILES: dict[str, Profile] = {
             " documentation)"
         ),
         join_guard_min_version=(0, 4, 4),
+        # These have the same snapshot and log code, and openraft 0.9.24.
+        log_hold_versions=((0, 4, 8), (0, 4, 9), (0, 4, 10), (0, 4, 11)),
         # No release migrates data. Records and raft entries are stored with bincode, which identifies a field
         # or variant only by its position. So even a new last field with a default is incompatible.
         storage_format_change_versions=(
@@ -401,6 +413,18 @@ PROFILES: dict[str, Profile] = {
         ),
     ),
 }
+
+
+def get_server_command(container: t.Mapping[str, t.Any]) -> list[str]:
+    """Return a container's command and arguments, without the log hold's words."""
+    command = [*(container.get("command") or ()), *(container.get("args") or ())]
+    return command[len(get_log_hold_words(container)) :]
+
+
+def get_log_hold_words(container: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the words of a container's command that start the log hold; empty if it has no log hold."""
+    command = list(container.get("command") or ())
+    return command[:LOG_HOLD_ARGUMENT_COUNT] if command[3:4] == [LOG_HOLD_NAME] else []
 
 
 def find_server_container(spec: dict[str, t.Any], name: str) -> dict[str, t.Any]:
@@ -420,7 +444,7 @@ def find_server_container(spec: dict[str, t.Any], name: str) -> dict[str, t.Any]
     non_pvc_volumes = {volume["name"] for volume in volumes if "persistentVolumeClaim" not in volume}
 
     def rank_container(container: dict[str, t.Any]) -> tuple[bool, bool, bool]:
-        command = [*(container.get("command") or ()), *(container.get("args") or ())]
+        command = get_server_command(container)
         starts_server = bool(command) and _basename(command[0]) in server_binaries
 
         mounted_volumes = {mount["name"] for mount in container.get("volumeMounts") or ()}
@@ -432,7 +456,7 @@ def find_server_container(spec: dict[str, t.Any], name: str) -> dict[str, t.Any]
 
 def detect_profile_from_container(container: t.Mapping[str, t.Any]) -> Profile | None:
     """Return the profile of the server that a container starts, or None if it is unknown or ambiguous."""
-    command = [*(container.get("command") or ()), *(container.get("args") or ())]
+    command = get_server_command(container)
     env_names = {variable["name"] for variable in container.get("env") or ()}
     binary = _basename(command[0]) if command else ""
 

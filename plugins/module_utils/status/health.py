@@ -9,7 +9,7 @@ import time
 import typing as t
 from dataclasses import replace
 
-from ..cluster import evaluation, report, shard_loss
+from ..cluster import evaluation, held_logs, report, shard_loss
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.findings import list_client_stall_warnings, tolerate_missing_volume_stats
 from ..cluster.model import Health, Observation, Reason
@@ -160,6 +160,7 @@ def _explain_and_report(
         broker = read_broker_connection_info(ctx.kube, observer.profile, statefulset["metadata"], config)
         warnings += node_address.list_unsafe_restart_warnings(observer.profile, config, bool(single_copies))
         warnings += list_client_stall_warnings(observation, observer.profile)
+        warnings += held_logs.list_status_warnings(observation, observer.profile)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
     notes = [broker["summary"]] if broker else []
     details = {

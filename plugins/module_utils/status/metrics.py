@@ -23,6 +23,7 @@ DESCRIPTIONS = {
     "raft_leader": "1 for the pod that leads a raft group, 0 for the others.",
     "raft_term": "The term of a raft group's leader.",
     "raft_lag_entries": "The number of raft log entries by which a member lags its leader.",
+    "log_hold_room_entries": "The number of further raft log entries that the log hold can keep.",
     "member_ready": "1 if a member's pod is Ready.",
     "content_compared": "1 if a member's records were compared with the other members' records.",
     "missing_records": "The number of records that a member is missing or has in an outdated version.",
@@ -95,6 +96,7 @@ def _list_raft_samples(result: Object) -> t.Iterator[Sample]:
         yield "raft_voters", labels, len(group["voters"])
         yield "raft_leaders", labels, group["leader"] is not None
         yield "raft_term", labels, group["term"]
+        yield "log_hold_room_entries", labels, result.get("log_hold_room", {}).get(group["name"])
         for member in result["members"]:
             member_labels = {**labels, "pod": member["name"]}
             yield "raft_leader", member_labels, member["ordinal"] == group["leader"]

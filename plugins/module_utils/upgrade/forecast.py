@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..cluster import held_logs
 from ..cluster import members as cluster_members
 from ..cluster.content import format_write_rate_warning
 from ..cluster.model import Health, Observation
@@ -168,6 +169,7 @@ def build_rollout_plan(
         )
 
     notes = format_write_rate_warning(observation.snapshot_behavior, costs.max_downtime_seconds)
+    notes += held_logs.describe_for_plan(observation)
     if costs.reconnect_seconds:
         notes.append(
             f"A restarted member may be cut off from the cluster for up to {costs.reconnect_seconds} s,"

@@ -64,6 +64,12 @@ argument_specs:
           The container's preStop lifecycle handler. C({}) means no handler. By default, the profile C(v0_1) sends SIGINT because that server ignores
           SIGTERM. With member Services, the handler sleeps for 2 seconds. Otherwise there is none.
         type: dict
+      statefulset_log_hold:
+        version_added: "0.3.0"
+        description: >-
+          Keep the raft log while a member is absent, so that the member returns with all records. Only for RobustMQ 0.4.8 to 0.4.11. By default, an
+          existing cluster stays as it is, and a new cluster has no log hold. A change restarts the members one at a time.
+        type: bool
       statefulset_member_services:
         version_added: "0.3.0"
         description: >-

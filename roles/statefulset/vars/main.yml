@@ -11,6 +11,7 @@ statefulset_options:
   config_versioned: "{{ statefulset_config_versioned }}"
   user: "{{ statefulset_user | default(omit) }}"
   grace_period: "{{ statefulset_grace_period | default(omit) }}"
+  log_hold: "{{ statefulset_log_hold | default(omit) }}"
   member_services: "{{ statefulset_member_services | default(omit) }}"
   pre_stop: "{{ statefulset_pre_stop | default(omit) }}"
   spread: "{{ statefulset_spread | default(omit) }}"

@@ -31,6 +31,7 @@ ORDER: list[tuple[str, str]] = [
     ("deploy -e @cluster.yml", ""),
     # This cluster's profile has no member Services. test_address_migration.py runs the switch on v0_4.
     ("deploy -e @cluster.yml -e pc_member_services=true", "bad_input"),
+    ("deploy -e @cluster.yml -e pc_log_hold=true", ""),
     ("deploy -e @cluster.yml --check --diff", ""),
     ("deploy -e pc_namespace=a", ""),
     ("deploy -e pc_adopt=true --check --diff", ""),

@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 
 from ...cluster import evaluation, members
-from ...cluster.content import MIN_RATE_SAMPLE_SECONDS, SUSTAINED_RATE_SAMPLES
+from ...cluster.content import MIN_RATE_SAMPLE_SECONDS, SUSTAINED_RATE_SAMPLES, select_tightest_log
 from ...cluster.model import Health, Observation
 from ...errors import Refused
 from ...operation import model
@@ -76,10 +76,9 @@ def wait_until_write_rate_allows_drain(
 
 def _needs_more_samples(stability: Stability, observation: Observation, options: UpgradeOptions) -> bool:
     """Return whether the write rate is so near its limit that a short lull may have hidden a higher rate."""
-    samples = stability.write_rate.entries_per_second
+    write_rate, entries = select_tightest_log(stability.write_rate, observation.snapshot_behavior)
+    samples = write_rate.entries_per_second
     seconds = options.node_changes.costs.limits.max_seconds + observation.snapshot_behavior.dns_cache_seconds
     missed_entries = max(samples) * seconds
-    is_near_limit = (
-        missed_entries >= NEAR_LIMIT_FRACTION * observation.snapshot_behavior.lag_threshold_entries
-    )
+    is_near_limit = missed_entries >= NEAR_LIMIT_FRACTION * entries
     return is_near_limit and len(samples) < SUSTAINED_RATE_SAMPLES

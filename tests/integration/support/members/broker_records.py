@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import time
 
-from tests.integration.support.members.messages import call_grpc, encode_field
+from tests.integration.support.members.messages import GRPC_PORT, call_grpc, encode_field
 from tests.integration.support.members.raw_grpc import SERVICE
 
 MQTT = "/meta.service.mqtt.MqttService"
@@ -51,13 +51,14 @@ def subscribe(host: str, client: str, topic: str) -> str:
     return f"directly_sub_{client}_{topic}_{topic}"
 
 
-def commit_offset(host: str, group: str, offset: int) -> None:
+def commit_offset(host: str, group: str, offset: int, port: int = GRPC_PORT) -> None:
     """Commit the offset of a consumer group in one shard."""
     position = encode_field(2, "shard") + encode_field(3, offset) + encode_field(4, "topic")
     call_grpc(
         host,
         f"{SERVICE}/SaveOffsetData",
         encode_field(2, encode_field(1, group) + encode_field(2, position) + encode_field(3, TENANT)),
+        port,
     )
 
 

@@ -31,7 +31,8 @@ def find_server_pid(cluster: Cluster, ordinal: int) -> int | None:
     """Return the PID of a member's server process, or None if it is not running."""
     for pid in list_pod_pids(cluster, f"{NAME}-{ordinal}"):
         with contextlib.suppress(OSError):
-            if b"--conf" in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes():
+            command = pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()
+            if b"--conf" in command and not command.startswith(b"/bin/bash"):  # not the log hold
                 return pid
     return None
 

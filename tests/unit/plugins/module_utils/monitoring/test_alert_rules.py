@@ -176,6 +176,10 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         {name_status("reason", code="content_stale", pod="pc-2"): during(1, None)},
         "MemberIncomplete",
     ),
+    "the log hold fills": (
+        {name_status("log_hold_room_entries", group="offset_0"): during(90_000, 197_000)},
+        "LogHoldFilling",
+    ),
     "a volume fills": ({FREE: lambda minute: 500 - minute}, "DiskFilling"),
     "a volume is full": ({FREE: always(10)}, "DiskFilling"),
     "old backup": ({BACKUP: always(-24 * HOUR)}, "BackupTooOld"),

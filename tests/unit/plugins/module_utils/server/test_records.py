@@ -90,6 +90,8 @@ def compare(*members: Member, same_release: bool = True) -> dict[int, tuple[t.An
         index: (each.missing, each.surplus, each.stale, *each.differing_record_kinds)
         for index, each in found.items()
     }
+    for index, each in found.items():
+        rows[index] += (f"{each.differing_offsets} offsets",) if each.differing_offsets else ()
     return {index: row for index, row in rows.items() if any(row)}
 
 
@@ -121,13 +123,13 @@ def test_an_old_password_is_found_on_one_release_even_while_keys_change(odd: int
     assert compare(*members, same_release=same_release) == ({odd: (0, 0, 1, "users")} if same_release else {})
 
 
-def test_missing_and_outdated_offsets_are_found() -> None:
+def test_missing_and_outdated_offsets_are_counted_apart_from_damage() -> None:
     def member(*offsets: bytes) -> Member:
         return Member(ListSubscribe=[subscription("c", "a/b")], GetOffsetData=list(offsets))
 
     assert compare(member(offset(9)), member(offset(3)), member(), member(offset(9))) == {
-        1: (0, 0, 1, "offsets"),
-        2: (1, 0, 0, "offsets"),
+        1: (0, 0, 0, "1 offsets"),
+        2: (0, 0, 0, "1 offsets"),
     }
 
 
@@ -194,7 +196,9 @@ def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile
         ListSubscribe=[subscription("idle", "t")], GetOffsetData=[offset(1)], GetPrefix=[b"default"]
     )
     assert content.count_missing_records(expected, read(copy)) == 0
-    copy.lists["GetOffsetData"] = []
+    copy.lists["GetOffsetData"] = []  # a healthy member can lack offsets
+    assert content.count_missing_records(expected, read(copy)) == 0
+    copy.lists["ListSubscribe"] = []
     assert content.count_missing_records(expected, read(copy)) == 1
 
 
@@ -207,7 +211,9 @@ def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile
         ("sessions", 4, 4, 6, 0),
         ("sessions", 0, 0, 3, 7),
         ("offsets", 0, 0, 1, 0),
-        ("offsets", 0, 10, 1, 10),
+        ("offsets", 0, 10, 1, 0),
+        ("subscriptions", 0, 0, 1, 0),
+        ("subscriptions", 0, 10, 1, 10),
     ],
 )
 def test_a_restored_member_may_only_be_missing_what_can_have_expired(

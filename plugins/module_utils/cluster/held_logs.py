@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Works out from the raft metrics whether the log hold works, and how much room it has. Pure.
+
+The server builds a snapshot every 100 entries. The log hold delays every build by at least 500 entries, also
+on a healthy cluster. So a snapshot that is far behind the log shows that the hold works on that member.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..server import log_hold
+from ..server.profiles import Profile
+from .model import Member, Observation, Reason, StatefulSetView
+
+MIN_DELAYED_ENTRIES = 400
+UNCONFIRMED_CAUSES = (
+    "The group has had too few writes to show the hold, or the hold has reached a limit, such as less than"
+    f" {log_hold.LIMITS.min_free_percent}% free space. The members' logs name that limit after 'log hold:'."
+)
+
+
+def compute_room_by_group(sts: StatefulSetView | None, members: t.Iterable[Member]) -> dict[str, int]:
+    """Return how many more entries the hold can keep, for each group in which it is seen to work.
+
+    The hold must work on every member that answers, because any of them can become the leader. It must also
+    be in the pod template, so that an update which removes it has the lower limits from its start.
+    """
+    answering = [member for member in members if member.raft]
+    if not (sts and sts.has_log_hold and all(member.pod and member.pod.has_log_hold for member in answering)):
+        return {}
+    rooms = {}
+    for group in {group for member in answering for group in member.raft or ()}:
+        views = [view for member in answering if (view := (member.raft or {}).get(group)) and view.applied]
+        if views and all((view.applied or 0) - (view.snapshot or 0) >= MIN_DELAYED_ENTRIES for view in views):
+            longest = max((view.applied or 0) - (view.purged or 0) for view in views)
+            rooms[group] = max(0, log_hold.LIMITS.max_entries - longest)
+    return rooms
+
+
+def describe_for_plan(observation: Observation) -> list[str]:
+    """Return the notes that say to which raft groups the write rate limit of a plan applies."""
+    if not (observation.sts and observation.sts.has_log_hold):
+        return []
+    notes = []
+    if rooms := observation.snapshot_behavior.hold_room_entries:
+        notes.append(f"That limit does not apply where the log hold has room: {_format_rooms(rooms)}.")
+    if groups := _list_unconfirmed_groups(observation):
+        notes.append(f"The log hold is not confirmed in {', '.join(groups)}. {UNCONFIRMED_CAUSES}")
+    return notes
+
+
+def list_status_warnings(observation: Observation, profile: Profile) -> t.Iterator[Reason]:
+    """Yield a warning that offers the log hold, or the state of the hold while a member depends on it."""
+    sts = observation.sts
+    if sts is None or sts.replicas < 2 or not log_hold.supports_image(profile, sts.image):
+        return
+    if not sts.has_log_hold:
+        entries = profile.raft_snapshots.lag_threshold_entries
+        text = f"The log hold is off, so a member that misses {entries} raft log entries loses records."
+        yield Reason("log_not_held", text)
+        return
+
+    rooms = observation.snapshot_behavior.hold_room_entries
+    is_member_absent = not all(member.raft for member in observation.members)
+    if rooms and (is_member_absent or min(rooms.values()) < log_hold.LIMITS.max_entries / 2):
+        yield Reason(
+            "log_held", f"The members are keeping their raft log. Room left: {_format_rooms(rooms)}."
+        )
+    if is_member_absent and (groups := _list_unconfirmed_groups(observation)):
+        text = f"A member is absent, and the log hold is not confirmed in {', '.join(groups)}."
+        hint = "Start the absent member. Then run the ``status`` playbook, which checks the member's records."
+        yield Reason("log_not_held", f"{text} {UNCONFIRMED_CAUSES}", hint=hint)
+
+
+def _list_unconfirmed_groups(observation: Observation) -> list[str]:
+    """Return the groups that have purged log entries, and in which the hold is not seen to work."""
+    purged = {
+        group for member in observation.members for group, view in (member.raft or {}).items() if view.purged
+    }
+    return sorted(purged - observation.snapshot_behavior.hold_room_entries.keys())
+
+
+def _format_rooms(rooms: t.Mapping[str, int]) -> str:
+    return ", ".join(f"{entries} entries in {group}" for group, entries in sorted(rooms.items()))

@@ -1,0 +1,63 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What follows if a member misses too many entries without the log hold."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.support.cluster import NAME
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import broker_records
+from tests.integration.support.members.faults import suspend_until_log_is_purged
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.restore_runs import run_restore
+
+from .support import assert_members_complete, write_entries
+
+pytestmark = pytest.mark.long
+
+
+def restore(members, backup_id, **variables):
+    run = run_restore(members, backup_id, **variables)
+    assert run.exit_code == 0, run.output
+
+
+def test_missing_offsets_are_a_warning_that_blocks_no_operation(members):
+    members.play_successfully("deploy")
+    leader = read_member_ip(members, 1)
+    group = broker_records.subscribe(leader, "idle", "alarms")
+    with suspend_until_log_is_purged(members, 3, 1, ["offset_0"]):
+        write_entries(members, ["offset_0"], 400)  # these may wait in the member's socket and still arrive
+        broker_records.commit_offset(leader, group, 5)
+        write_entries(members, ["offset_0"])
+    warnings = members.wait_until_healthy()["concerns"]
+    (warning,) = (
+        warning for warning in warnings if warning["code"] in ("offsets_differ", "filled_by_snapshot")
+    )
+    assert warning["member"] == 3 and warning["message"].startswith("1 consumer")
+    members.play_successfully("restart", pc_ordinal=2)
+    restore(members, create_backup(members, pc_ordinal=3)["id"])
+
+
+def test_a_restore_ends_a_stopped_upgrade_and_a_fence(members):
+    members.play_successfully("deploy")
+    members.write_key("saved", "value")
+    backup_id = create_backup(members)["id"]
+    members.play_successfully("upgrade", pc_image=members.server.next, pc_canary=True)
+    with suspend_until_log_is_purged(members, 3, 1, ["metadata_0"]):
+        write_entries(members)
+    wait_until(lambda: "content_missing" in {reason["code"] for reason in members.probe_health()["reasons"]})
+
+    restore(members, backup_id)
+    assert {pod["spec"]["containers"][0]["image"] for pod in members.list_member_pods()} == {
+        members.server.image
+    }
+    assert_members_complete(members)
+    assert members.play_successfully("deploy").changed == 0
+
+    members.play_successfully("fence", pc_ordinal=3)
+    restore(members, backup_id, pc_restore_again=True)
+    assert members.list_values(3, "saved") == ["value"] and not members.find("pod", f"{NAME}-fence")
+    members.play_successfully("upgrade", pc_image=members.server.next)

@@ -1,0 +1,92 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Playbooks on a cluster with the log hold."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from tests.integration.membership.support import REAL_SERVER
+from tests.integration.support.cluster import NAME
+from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
+from tests.integration.support.playbooks.restore_runs import run_restore
+from tests.integration.support.services.slow_storage import slow_storage_class
+from tests.real.support.members import RealCluster
+from tests.real.support.servers import REFERENCE_SERVER
+
+from .support import (
+    assert_members_complete,
+    expect_no_loss_under_load,
+    list_warning_codes,
+    read_purged_index,
+    write_until,
+)
+
+pytestmark = pytest.mark.long
+SNAPSHOT_SECONDS = int(os.environ.get("SNAPSHOT_SECONDS", "20"))
+
+
+def has_hold(members):
+    return (
+        "log-hold" in members.get("statefulset", NAME)["spec"]["template"]["spec"]["containers"][0]["command"]
+    )
+
+
+def test_an_existing_cluster_gets_the_hold_and_is_then_upgraded_and_fenced_under_load(members):
+    members.play_successfully("deploy")
+    write_until(members, lambda: read_purged_index(members))
+    assert "log_not_held" in list_warning_codes(members)
+    members.play_successfully("deploy", pc_log_hold=True)
+    assert "log_not_held" not in list_warning_codes(members)
+    change = {"pc_image": members.server.next} if REAL_SERVER else {"pc_env": {"CHANGED": "yes"}}
+    with expect_no_loss_under_load(members):
+        print(members.play_successfully("upgrade", **change).output)
+        members.play_successfully("fence", pc_ordinal=3)
+        write_until(members, lambda: members.probe_health()["log_hold_room"]["metadata_0"] < 194_000)
+        members.play_successfully("fence", pc_ordinal=3, pc_fence=False)
+
+
+def test_a_member_is_replaced_under_load_on_storage_with_slow_snapshots(members):
+    with slow_storage_class(members, snapshotDelay=f"{SNAPSHOT_SECONDS}s") as storage:
+        members.play_successfully("deploy", pc_log_hold=True, **storage)
+        with expect_no_loss_under_load(members):
+            members.play_successfully(
+                "replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3", pc_step_timeout=600
+            )
+
+
+def test_members_are_added_under_load(members):
+    members.play_successfully("deploy", pc_log_hold=True)
+    with expect_no_loss_under_load(members):
+        members.play_successfully("scale", pc_replicas=5)
+        members.ordinals = (1, 2, 3, 4, 5)
+
+
+def test_backups_with_the_hold_restore_without_it(members):
+    members.play_successfully("deploy", pc_log_hold=True)
+    write_until(members, lambda: read_purged_index(members))
+    values = sorted(members.list_values(1, "k"))
+    create_repository(members)
+    backup_ids = [create_backup(members, **method)["id"] for method in ({}, RESTIC)]
+    members.play_successfully("deploy", pc_log_hold=False)
+    assert not has_hold(members)
+    for backup_id, method in zip(backup_ids, ({}, RESTIC), strict=True):
+        run = run_restore(members, backup_id, **method)
+        assert run.exit_code == 0, run.output
+        assert sorted(members.list_values(3, "k")) == values
+    purged = read_purged_index(members)
+    write_until(members, lambda: read_purged_index(members) > purged)
+    assert_members_complete(members)
+
+
+def test_an_image_without_a_shell_and_an_unknown_release_run_without_the_hold(cluster):
+    members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
+    distroless = {"pc_log_hold": True, "pc_image": f"{REFERENCE_SERVER.image}-distroless"}
+    assert "lacks Bash" in members.play_successfully("deploy", **distroless).output
+    assert not has_hold(members) and members.play_successfully("deploy", **distroless).changed == 0
+    members.play_successfully("deploy", pc_log_hold=True)
+    assert has_hold(members)
+    assert "log_not_held" in members.play_successfully("upgrade", pc_image=REFERENCE_SERVER.next).output
+    assert not has_hold(members)

@@ -1,0 +1,109 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Three real servers as plain processes. The caller must be in a network namespace with only loopback."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import os
+import pathlib
+import signal
+import subprocess
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import log_hold
+
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.raw_grpc import MemberConnection, list_values, read_metrics
+from tests.real.reproduce_empty_snapshot import GRPC_PORTS, LOGGER_CONFIG, build_config, wait_for_startup
+
+HOST = "127.0.0.1"
+LIMITS = log_hold.LIMITS
+WRITER_COUNT = 8
+
+
+class ProcessCluster(contextlib.ExitStack):
+    """A running cluster, with the log hold unless ``limits`` is None. Use it in a ``with`` block."""
+
+    def __init__(self, binary, limits):
+        super().__init__()
+        self.binary, self.limits = binary, limits
+        self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
+        self.processes = {}
+        self.acknowledged = set()
+        self._numbers = itertools.count()
+
+    def start_all(self):
+        for member in GRPC_PORTS:
+            home = self.folder / str(member)
+            home.mkdir()
+            (home / "logger.toml").write_text(LOGGER_CONFIG)
+            (home / "server.toml").write_text(
+                build_config(member).replace(
+                    "meta_worker", "heartbeat_timeout_ms = 1000000000000, meta_worker"
+                )
+            )
+            self.start(member)
+            self.callback(self.signal, member, signal.SIGKILL)
+            wait_for_startup(home)
+
+    def start(self, member):
+        """Start a member with its own /dev/shm, as in a pod."""
+        home = self.folder / str(member)
+        hold = log_hold.build_command_prefix("data", GRPC_PORTS[member], self.limits) if self.limits else []
+        private = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs shm /dev/shm && exec "$@"', "sh"]
+        with (home / "log").open("a") as log:
+            self.processes[member] = subprocess.Popen(
+                [*private, *hold, self.binary, "--conf=server.toml"],
+                cwd=home,
+                stdout=log,
+                start_new_session=True,
+            )
+
+    def signal(self, member, number):
+        """Send a signal to a member's server and log hold."""
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.processes[member].pid, number)
+        if number == signal.SIGKILL:
+            self.processes[member].wait()
+
+    def read_metrics(self, member, group="metadata_0"):
+        return read_metrics(HOST, GRPC_PORTS[member])[group]
+
+    def write(self, seconds, rate=float("inf"), members=GRPC_PORTS):
+        """Write new keys through these members, and return the acknowledged writes per second."""
+        started_at, before = time.monotonic(), len(self.acknowledged)
+
+        def write_keys(_writer):
+            connections = [MemberConnection(HOST, GRPC_PORTS[member], 10) for member in members]
+            due_at = started_at
+            while (now := time.monotonic()) < started_at + seconds:
+                due_at = max(due_at + WRITER_COUNT / rate, now - 1)
+                time.sleep(max(0, due_at - now))
+                value = str(next(self._numbers))
+                try:
+                    connections[0].put(f"w{value[-1]}/{value}", value)
+                    self.acknowledged.add(value)
+                except OSError:
+                    connections.append(connections.pop(0))
+
+        with ThreadPoolExecutor(WRITER_COUNT) as pool:
+            list(pool.map(write_keys, range(WRITER_COUNT)))
+        return (len(self.acknowledged) - before) / seconds
+
+    def count_missing(self, seconds=600):
+        """Wait until all members have applied the same entries, and count each member's missing values."""
+
+        def has_caught_up():
+            with contextlib.suppress(OSError, TypeError):
+                return len({self.read_metrics(member)["last_applied"]["index"] for member in GRPC_PORTS}) == 1
+            return False
+
+        wait_until(has_caught_up, seconds=seconds, pause=1)
+        return [
+            len(self.acknowledged.difference(*(list_values(HOST, f"w{digit}", port) for digit in range(10))))
+            for port in GRPC_PORTS.values()
+        ]

@@ -1,0 +1,74 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When the log hold counts as working, and what it changes in the write rate limits."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import content, held_logs
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
+    log_hold,
+    metrics,
+    profiles,
+    protocol,
+)
+
+from .test_pace import EMPTY_SNAPSHOTS, at
+
+V0_4 = profiles.PROFILES["v0_4"]
+WORDS = log_hold.build_command_prefix(V0_4.data_dir, V0_4.grpc_port)
+
+
+def build_member(member, snapshot, has_hold):
+    view = replace(metrics.parse_raft_group_metrics({}), applied=9000, snapshot=snapshot, purged=4000)
+    return replace(member, pod=replace(member.pod, has_log_hold=has_hold), raft=snapshot and {"g": view})
+
+
+@pytest.mark.parametrize(
+    "snapshots, in_pods, in_template, rooms",
+    [
+        pytest.param((5000, 8000, 8500), True, True, {"g": 195_000}, id="every build waits"),
+        pytest.param((5000, 8000, None), True, True, {"g": 195_000}, id="a member is absent"),
+        pytest.param((5000, 8000, 8900), True, True, {}, id="one member purges"),
+        pytest.param((5000, 8000, 8500), False, True, {}, id="the hold is being installed"),
+        pytest.param((5000, 8000, 8500), True, False, {}, id="the hold is being removed"),
+    ],
+)
+def test_the_hold_counts_only_where_every_member_shows_it(snapshots, in_pods, in_template, rooms):
+    observation = at(0, 9000)
+    members = [build_member(*pair, in_pods) for pair in zip(observation.members, snapshots, strict=True)]
+    assert (
+        held_logs.compute_room_by_group(replace(observation.sts, has_log_hold=in_template), members) == rooms
+    )
+
+
+@pytest.mark.parametrize(
+    "held_rate, other_rate, room, is_refused",
+    [(200, 16, 12_001, False), (200, 0, 12_000, True), (200, 17, 190_000, True), (16, 0, 0, False)],
+)
+def test_each_group_has_its_own_limit(held_rate, other_rate, room, is_refused):
+    rates = {"held": held_rate, "other": other_rate}
+    write_rate = content.WriteRate(entries_per_second=(held_rate,), group_rates=(rates,))
+    snapshots = EMPTY_SNAPSHOTS._replace(hold_room_entries={"held": room})
+    assert bool(content.check_write_rate(write_rate, snapshots, 1, 60)) == is_refused
+
+
+def test_the_server_is_recognised_behind_the_hold():
+    container = {"command": [*WORDS, *V0_4.build_command()]}
+    assert profiles.detect_profile_from_container(container) == V0_4
+    log_hold.remove_from_container(container)
+    assert container["command"] == V0_4.build_command()
+
+
+def test_neither_kubernetes_nor_ansible_would_expand_the_script():
+    assert not re.search(r"\$\$|\$\(\w+\)|\{[{%#]", WORDS[2])
+
+
+def test_the_script_reads_the_key_that_scale_writes():
+    (frame,) = re.findall(rf"'(\S+{log_hold.REQUEST_KEY})'", WORDS[2])
+    printed = subprocess.run(["bash", "-c", 'printf "$0"', frame], capture_output=True, check=True).stdout
+    assert printed == protocol.encode_kv_get_or_delete_request(log_hold.REQUEST_KEY)

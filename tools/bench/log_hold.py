@@ -1,0 +1,122 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measure the log hold on three real servers that run as plain processes, each time against no hold.
+
+Usage: SERVER=PATH python -m tools.bench.log_hold cost|long-log|outage [SIGNAL MEMBER SECONDS]
+"""
+
+import os
+import signal
+import statistics
+import sys
+import time
+from pathlib import Path
+
+from tests.integration.support.members.broker_records import commit_offset
+from tests.real.reproduce_empty_snapshot import GRPC_PORTS, ISOLATED_VARIABLE
+from tests.real.support.processes import HOST, LIMITS, ProcessCluster
+
+WRITES_PER_SECOND = 200
+CONTROL_OUTAGE_SECONDS = 60  # enough to lose records, also if it begins with an election
+
+
+def measure_outage(binary: str, signal_name: str = "KILL", member: str = "3", seconds: str = "600") -> None:
+    """Kill or freeze a member under load, and count each member's missing values. Member 1 is the leader."""
+    absent = int(member)
+    for limits, duration in ((LIMITS, int(seconds)), (None, CONTROL_OUTAGE_SECONDS)):
+        with ProcessCluster(binary, limits) as cluster:
+            cluster.start_all()
+            cluster.write(15, WRITES_PER_SECOND)
+            cluster.signal(absent, signal.Signals[f"SIG{signal_name}"])
+            rate = cluster.write(duration, WRITES_PER_SECOND, set(GRPC_PORTS) - {absent})
+            if signal_name == "STOP":
+                cluster.signal(absent, signal.SIGCONT)
+            else:
+                cluster.start(absent)
+            cluster.write(15, WRITES_PER_SECOND)
+            print(
+                f"hold {bool(limits)}, SIG{signal_name} to member {absent} for {duration} s at {rate:.0f}/s:"
+                f" missing {cluster.count_missing()} of {len(cluster.acknowledged)}"
+            )
+
+
+def measure_long_log(binary: str) -> None:
+    """Hold up to a million entries of the metadata group, and time the writes of the offset group."""
+    with ProcessCluster(binary, LIMITS._replace(max_entries=2_000_000)) as cluster:
+        cluster.start_all()
+        cluster.write(10, WRITES_PER_SECOND)
+        cluster.signal(3, signal.SIGKILL)
+        rate = 0.0
+        for entries in (0, 20_000, 100_000, 200_000, 1_000_000):
+            while len(cluster.acknowledged) < entries:
+                rate = cluster.write(3, members=(1, 2))
+            print(f"{len(cluster.acknowledged)} entries: {rate:.0f}/s, offset {_time_offset_write():.1f} ms")
+        started_at = time.monotonic()
+        cluster.start(3)
+        print(f"missing {cluster.count_missing(1800)} after {time.monotonic() - started_at:.0f} s")
+        cluster.write(30, WRITES_PER_SECOND)
+        print(f"afterwards: {_count_log_entries(cluster)} entries, offset {_time_offset_write():.1f} ms")
+
+
+def measure_cost(binary: str) -> None:
+    """Compare healthy clusters: the write rate, the log's length, and the script's use of the machine."""
+    for limits in (None, LIMITS, LIMITS, None):
+        with ProcessCluster(binary, limits) as cluster:
+            cluster.start_all()
+            before, _memory = _read_script_usage(cluster.processes[1].pid)
+            cluster.write(30, WRITES_PER_SECOND)
+            after, memory_kib = _read_script_usage(cluster.processes[1].pid)
+            print(
+                f"hold {bool(limits)}: {(after - before) / 30:.1%} of a core, {memory_kib} KiB,"
+                f" {_count_log_entries(cluster)} entries, offset {_time_offset_write():.1f} ms;"
+                f" at most {cluster.write(15):.0f} writes/s"
+            )
+
+
+def _count_log_entries(cluster: ProcessCluster) -> int:
+    metrics = cluster.read_metrics(1)
+    return int(metrics["last_log_index"] - (metrics["purged"] or {"index": 0})["index"])
+
+
+def _time_offset_write() -> float:
+    """Return the median duration in milliseconds. A write that times out counts with its timeout."""
+    durations = []
+    for offset in range(9):
+        started_at = time.monotonic()
+        try:
+            commit_offset(HOST, "group", offset, GRPC_PORTS[1])
+        except OSError as error:
+            print(f"an offset write failed: {error}")
+        durations.append(1000 * (time.monotonic() - started_at))
+    return statistics.median(durations)
+
+
+def _read_script_usage(pid: int) -> tuple[float, int]:
+    """Return the processor seconds and resident KiB of the script's three processes below a server."""
+    ticks = pages = 0
+    for _generation in range(3):
+        if children := Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
+            pid = int(children[0])
+            fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+            ticks += sum(map(int, fields[11:15]))
+            pages += int(fields[21])
+    return ticks / os.sysconf("SC_CLK_TCK"), pages * os.sysconf("SC_PAGE_SIZE") // 1024
+
+
+def main() -> None:
+    """Run one measurement in a network namespace that has only a loopback interface."""
+    binary, part = os.environ.get("SERVER", ""), sys.argv[1:2]
+    if not binary or part not in (["cost"], ["long-log"], ["outage"]):
+        sys.exit(__doc__)
+    if not os.environ.get(ISOLATED_VARIABLE):
+        command = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", *sys.orig_argv]
+        os.execvpe(command[0], command, {**os.environ, ISOLATED_VARIABLE: "1"})
+    binary = os.path.abspath(binary)
+    if part == ["outage"]:
+        measure_outage(binary, *sys.argv[2:])
+    else:
+        (measure_cost if part == ["cost"] else measure_long_log)(binary)
+
+
+if __name__ == "__main__":
+    main()
