@@ -37,8 +37,8 @@ class Cluster:
     def get(self, kind: str, name: str, _namespace: str = "") -> Object | None:
         return self.live.get((kind, name))
 
-    def list_objects(self, kind: str, *_where: str, **_how: str) -> ObjectList:
-        if kind != "Pod":
+    def list_objects(self, kind: str, _namespace: str = "", selector: str = "", **_how: str) -> ObjectList:
+        if kind != "Pod" or names.ROLE_LABEL in selector:  # the member's pod has no such label
             return ObjectList([], "1")
         self.done.append("look at pods")
         meta = {"name": "pc-0", "uid": "p", "ownerReferences": [{"uid": "s"}]}
