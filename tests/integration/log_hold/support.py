@@ -55,7 +55,12 @@ def list_warning_codes(members):
 def assert_members_complete(members):
     """Assert that all members have the same records, and that none has installed a snapshot."""
     members.wait_until_healthy()
-    health = members.probe_health(content="full", request_timeout=10)
+    # A healthy member may still be catching up, and its records are compared only afterwards.
+    health = wait_until(
+        lambda: members.probe_health(content="full", request_timeout=10),
+        lambda health: all(member["content"] for member in health["members"]),
+        seconds=60,
+    )
     assert all(member["content"]["missing"] == 0 for member in health["members"]), health["members"]
     assert not {warning["code"] for warning in health["concerns"]} & {"filled_by_snapshot", "offsets_differ"}
 
