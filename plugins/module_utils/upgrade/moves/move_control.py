@@ -178,12 +178,14 @@ class MoveControl:
     def _start_stopped_member(self, ordinal: int) -> None:
         """End the pause, and remove the anchor pod once the stopped member runs again."""
         move_helpers.delete_helper_pods(self._run, PAUSE_ROLE)
-        with contextlib.suppress(PcError):  # the rolling update reports a member that stays down
-            self._pods.start_unblocked(ordinal)
+        is_unblocked = False
         for _attempt in poll_until_timeout(NEW_POD_TIMEOUT_SECONDS, POLL_SECONDS / 2):
-            with contextlib.suppress(Unreachable):
+            with contextlib.suppress(PcError):  # the next round tries again
                 pod = self._pods.read(ordinal)
-                if pod and (pod.container_running or (pod.node and not self._has_anchor_on(pod.node))):
+                if not is_unblocked or pod is None or pod.terminating:
+                    self._pods.start_unblocked(ordinal)
+                    is_unblocked = True
+                elif pod.container_running or (pod.node and not self._has_anchor_on(pod.node)):
                     break
         self.delete_helper_pods()
 
