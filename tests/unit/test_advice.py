@@ -164,7 +164,8 @@ DOCUMENTED_ONLY = [  # the documentation's advice for codes that have no hint in
     for entry in reason_page.ENTRY.finditer(reason_page.PAGE.read_text())
     if entry["code"] not in NEXT_STEPS
 ]
-MESSAGE_TEXTS = [said for said in list_message_texts() if not said.path.endswith("_script.py")]  # Bash code
+# The log hold's script is Bash code, not a message.
+MESSAGE_TEXTS = [text for text in list_message_texts() if not text.path.endswith("log_hold_script.py")]
 ALL_TEXTS = [*MESSAGE_TEXTS, *DOCUMENTED_ONLY]
 TEXTS_WITH_NAMES = [said for said in ALL_TEXTS if find_names(said.text)]
 TEXTS_WITH_SETTINGS = [

@@ -16,7 +16,7 @@ from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.http.rest import FIELD_MANAGER
-from ..k8s.objects import build_merge_patch
+from ..k8s.objects import build_merge_patch, replace_pod_template
 from ..k8s.preconditions import write_unless_edited
 from . import field_ownership, template_fields
 from .plan import ObjectChange
@@ -39,7 +39,7 @@ def dry_run_statefulset(kube: Kube, desired: Object, current: Object, force: boo
         if any(path[0] == section for path in undeclared)
         and not field_ownership.has_other_manager(current, (section,))
     ]
-    to_apply = _replace_template(
+    to_apply = replace_pod_template(
         desired, template_fields.copy_fields(desired_template, current_template, deferred)
     )
     applied = kube.apply(to_apply, dry_run=True, force=force)
@@ -53,7 +53,7 @@ def dry_run_statefulset(kube: Kube, desired: Object, current: Object, force: boo
     patch = {"spec": {"template": build_merge_patch(current_template, template)}}
     meta = current["metadata"]
     patched = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], patch, dry_run=True)
-    return ObjectChange(to_apply, current, _replace_template(applied, patched["spec"]["template"]))
+    return ObjectChange(to_apply, current, replace_pod_template(applied, patched["spec"]["template"]))
 
 
 def keep_template_unless_change_is_requested(
@@ -83,7 +83,7 @@ def keep_template_unless_change_is_requested(
     if planned != current_template and template_fields.is_equivalent(
         current_template, template_fields.copy_fields(planned, current_template, [*outdated, *leftovers])
     ):
-        kept = _replace_template(change.dry_run_result, current_template)
+        kept = replace_pod_template(change.dry_run_result, current_template)
         change = replace(change, dry_run_result=kept, needs_apply=False)
 
     names = sorted(map(format_path, leftovers))
@@ -212,7 +212,3 @@ def _patch_metadata(change: ObjectChange, metadata: Object) -> ObjectChange:
         needs_apply=change.needs_apply and change.action != "unchanged",
         needs_patch=True,
     )
-
-
-def _replace_template(statefulset: Object, template: Object) -> Object:
-    return {**statefulset, "spec": {**statefulset["spec"], "template": template}}

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from ..aliases import Object, Options
-from ..cluster.names import ROLE_LABEL, SEED_LABEL
 from ..context import ModuleContext
 from ..errors import Forbidden, InvalidObject, end_sentence
 from ..k8s.objects import get_container_status
@@ -20,7 +19,7 @@ TEST_TIMEOUT_SECONDS = 120  # includes the image pull
 POLL_SECONDS = 0.2
 
 
-def is_wanted(profile: Profile, options: Options, current_spec: Object | None) -> bool:
+def is_enabled(profile: Profile, options: Options, current_spec: Object | None) -> bool:
     """Return the option ``log_hold``. If it is unset, return whether the members have the log hold."""
     if options["log_hold"] is None and current_spec:
         return bool(get_log_hold_words(find_server_container(current_spec, profile.container_name)))
@@ -36,7 +35,7 @@ def add_to_pod_spec(profile: Profile, spec: Object, options: Options, current_sp
     server = find_server_container(spec, profile.container_name)
     current = find_server_container(current_spec, profile.container_name) if current_spec else {}
     words = get_log_hold_words(current)
-    if is_wanted(profile, options, current_spec) and log_hold.supports_image(profile, server["image"]):
+    if is_enabled(profile, options, current_spec) and log_hold.supports_image(profile, server["image"]):
         if not words or current["image"] != server["image"]:
             words = log_hold.build_command_prefix(profile.data_dir, profile.grpc_port)
         server["command"] = [*words, *server["command"]]
@@ -88,7 +87,7 @@ def _build_test_pod(statefulset: Object, profile: Profile, server: Object) -> Ob
         key: member_spec[key]
         for key in member_spec.keys() & {"imagePullSecrets", "nodeSelector", "tolerations"}
     }
-    metadata = {"generateName": f"{name}-seed-image-", "labels": {SEED_LABEL: name, ROLE_LABEL: TEST_ROLE}}
+    metadata = pod_specs.build_helper_metadata(name, TEST_ROLE)
     return pod_specs.build_helper_pod(statefulset, metadata, spec)
 
 
@@ -106,4 +105,4 @@ def _test_image(ctx: ModuleContext, pod: Object) -> bool | str:
     except (Forbidden, InvalidObject) as error:
         return str(error)
     finally:
-        helper_pods.delete_pods(ctx.kube, ctx.namespace, f"{SEED_LABEL}={ctx.name},{ROLE_LABEL}={TEST_ROLE}")
+        helper_pods.delete_pods(ctx.kube, ctx.namespace, pod_specs.build_helper_selector(ctx.name, TEST_ROLE))

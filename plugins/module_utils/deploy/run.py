@@ -142,7 +142,7 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
             sts_options["image"],
         )
         raise_first([refusal] if refusal else [])
-    if sts_options and log_hold_setup.is_wanted(cluster.profile, sts_options, facts.get_member_pod_spec()):
+    if sts_options and log_hold_setup.is_enabled(cluster.profile, sts_options, facts.get_member_pod_spec()):
         deploy_plan.warnings += log_hold_setup.warn_if_release_unknown(cluster.profile, sts_options["image"])
     if sts_options:
         deploy_plan.pvc_guard_changes = apply.plan_pvc_finalizer_changes(

@@ -86,3 +86,8 @@ def get_exit_code(pod: Object, name: str) -> int | None:
     if not terminated or terminated.get("reason") == CONTAINER_STATUS_UNKNOWN:
         return None
     return int(terminated["exitCode"])
+
+
+def replace_pod_template(statefulset: Object, template: Object) -> Object:
+    """Return a shallow copy of the StatefulSet that has this pod template."""
+    return {**statefulset, "spec": {**statefulset["spec"], "template": template}}

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Pod
-from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, format_pvc_name
+from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, ROLE_LABEL, SEED_LABEL, format_pvc_name
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..server.profiles import Profile, find_server_container
 
@@ -101,6 +101,19 @@ def disable_mesh_injection(metadata: Object) -> Object:
             for section, opt_outs in MESH_OPT_OUT_METADATA.items()
         },
     }
+
+
+def build_helper_metadata(sts_name: str, role: str) -> Object:
+    """Return the name prefix and labels of a helper object.
+
+    With the seed label and prefix, ``destroy`` and ``replace_member`` also delete what a killed run has left.
+    """
+    return {"generateName": f"{sts_name}-seed-{role}-", "labels": {SEED_LABEL: sts_name, ROLE_LABEL: role}}
+
+
+def build_helper_selector(sts_name: str, *roles: str) -> str:
+    """Return the label selector of the helper objects with these roles."""
+    return f"{SEED_LABEL}={sts_name},{ROLE_LABEL} in ({','.join(roles)})"
 
 
 def build_helper_pod(statefulset: Object, metadata: Object, pod_spec: Object) -> Object:

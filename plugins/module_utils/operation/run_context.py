@@ -10,7 +10,7 @@ from functools import cached_property
 
 from ..aliases import Log
 from ..cluster import members
-from ..cluster.names import MOUNT_ROLE, ROLE_LABEL, SEED_LABEL
+from ..cluster.names import MOUNT_ROLE
 from ..cluster.observe import Observer
 from ..cluster.raft import MAX_LAG_SPEC
 from ..context import ModuleContext
@@ -18,7 +18,7 @@ from ..errors import Refused, raise_first
 from ..k8s.client import Kube
 from ..timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC
 from ..wait import Waiter
-from . import disruption_budget, helper_pods, service_removal
+from . import disruption_budget, helper_pods, pod_specs, service_removal
 from .lease import STALE_LEASE_WAIT_SECONDS, Lease, check_for_unfinished_restore
 from .lease_rules import find_reason_to_abort
 
@@ -120,7 +120,7 @@ class RunContext(contextlib.ExitStack):
 
     def _release_volumes_of_killed_run(self) -> None:
         """Delete helper pods that keep a volume mounted. Even a terminated one blocks the PVC's deletion."""
-        selector = f"{SEED_LABEL}={self.ctx.name},{ROLE_LABEL}={MOUNT_ROLE}"
+        selector = pod_specs.build_helper_selector(self.ctx.name, MOUNT_ROLE)
         helper_pods.delete_pods(self.kube, self.ctx.namespace, selector)
 
     def annotate_lease_on_release(self, annotations: t.Mapping[str, str]) -> None:

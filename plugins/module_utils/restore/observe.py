@@ -422,7 +422,7 @@ def read_template_after_update(
 
 
 def _list_helper_pods(pods: list[Object], statefulset: Object | None) -> t.Iterator[Pod]:
-    """Yield the StatefulSet's pods that are no members. They can mount a volume or keep a member stopped."""
+    """Yield the StatefulSet's helper pods, which can mount a volume or keep a member stopped."""
     members = views.find_owned_pods(pods, statefulset).values()
     for pod in pods:
         is_owned = statefulset and statefulset["metadata"]["uid"] in get_owner_uids(pod)

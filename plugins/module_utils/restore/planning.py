@@ -18,7 +18,7 @@ from ..context import ModuleContext
 from ..deploy import admin_secret, settings
 from ..deploy.address_repair import AddressRepair
 from ..errors import BadInput, Refused, raise_first
-from ..k8s.objects import get_desired_ordinals
+from ..k8s.objects import get_desired_ordinals, replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
 from ..progress import Progress
@@ -138,10 +138,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     if target.statefulset and (
         template := read_template_after_update(ctx.kube, target.statefulset, profile, manifest)
     ):
-        target = replace(
-            target,
-            statefulset={**target.statefulset, "spec": {**target.statefulset["spec"], "template": template}},
-        )
+        target = replace(target, statefulset=replace_pod_template(target.statefulset, template))
         image = find_server_container(template["spec"], profile.container_name)["image"]
         update_lines = [f"  The restore ends the unfinished update. All members start with image {image}."]
     refusals = restore_plan.check_preconditions(manifest, target, options)

@@ -33,21 +33,19 @@ def choose_template(
     earlier image cannot read the backup.
     """
     spec, status = statefulset["spec"], statefulset.get("status", {})
-    is_rolled_out = min(status.get("updatedReplicas", 0), status.get("readyReplicas", 0)) >= spec.get(
-        "replicas", 1
-    )
-    is_rollback = history.has_unfinished_rollout(
-        statefulset
-    ) and names.ROLLBACK_ANNOTATION in views.read_statefulset_annotations(statefulset)
-    for revision in (
-        () if is_rolled_out or is_rollback else history.list_owned_revisions(list(revisions), statefulset)
-    ):
+    own_template: Object = spec["template"]
+    if min(status.get("updatedReplicas", 0), status.get("readyReplicas", 0)) >= spec.get("replicas", 1):
+        return own_template
+    annotations = views.read_statefulset_annotations(statefulset)
+    if history.has_unfinished_rollout(statefulset) and names.ROLLBACK_ANNOTATION in annotations:
+        return own_template
+    for revision in history.list_owned_revisions(list(revisions), statefulset):
         if revision["metadata"]["name"] == status.get("currentRevision"):
             template = history.get_revision_template(revision)
             image = find_server_container(template["spec"], profile.container_name)["image"]
             if not versions.check_image_can_read_data(profile, backup_image, image):
                 return template
-    return t.cast(Object, spec["template"])
+    return own_template
 
 
 def add_to_scale_patch(patch: Object, statefulset: Object, template: Object) -> None:

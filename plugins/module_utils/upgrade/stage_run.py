@@ -17,6 +17,7 @@ from ..deploy import plan as deploy_plan
 from ..deploy.manual_scaling import detect_manual_scaling
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
+from ..k8s.objects import replace_pod_template
 from ..operation.downtime_estimates import RestartCosts
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.restart_costs import read_restart_costs
@@ -62,7 +63,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
     requested = staged.patched_statefulset["spec"]["template"]
     completed, warnings = member_settings.complete_template(statefulset, requested, params)
-    candidate = {**statefulset, "spec": {**statefulset["spec"], "template": completed}}
+    candidate = replace_pod_template(statefulset, completed)
     hold_warnings = log_hold_setup.remove_if_unusable(
         ctx, ctx.profile, candidate, statefulset["spec"]["template"]
     )

@@ -6,10 +6,9 @@ from __future__ import annotations
 
 from ...aliases import Object
 from ...errors import TimedOut, end_sentence
-from ...operation import helper_pods
+from ...operation import helper_pods, pod_specs
 from ...operation.pending_pods import is_idle
 from ...operation.run_context import RunContext
-from . import move_pods
 
 POLL_SECONDS = 0.2
 
@@ -29,10 +28,12 @@ def wait_for_mount(run: RunContext, pod: Object, timeout_seconds: float) -> None
 
 def list_helper_pods(run: RunContext, *roles: str) -> list[Object]:
     """Return the cluster's helper pods with these roles, including those that a killed run has left."""
-    selector = move_pods.build_selector(run.ctx.name, *roles)
+    selector = pod_specs.build_helper_selector(run.ctx.name, *roles)
     return run.kube.list_objects("Pod", run.ctx.namespace, selector).items
 
 
 def delete_helper_pods(run: RunContext, *roles: str) -> None:
     """Delete the helper pods with these roles."""
-    helper_pods.delete_pods(run.kube, run.ctx.namespace, move_pods.build_selector(run.ctx.name, *roles))
+    helper_pods.delete_pods(
+        run.kube, run.ctx.namespace, pod_specs.build_helper_selector(run.ctx.name, *roles)
+    )

@@ -11,7 +11,6 @@ from __future__ import annotations
 import typing as t
 
 from ...aliases import Object
-from ...cluster.names import ROLE_LABEL, SEED_LABEL
 from ...cluster.scheduling import HOSTNAME_LABEL, REQUIRED_AFFINITY_FIELD
 from ...k8s.selectors import matches_selector
 from ...operation import pod_specs
@@ -29,19 +28,6 @@ class HelperPod(t.NamedTuple):
     image: str
     deadline_seconds: int  # the kubelet terminates the pod after this time
     pvc_name: str = ""  # the PVC to mount, if any
-
-
-def build_metadata(sts_name: str, role: str) -> Object:
-    """Return the name prefix and labels of a helper object.
-
-    With the seed label and prefix, ``destroy`` and ``replace_member`` also delete what a killed run has left.
-    """
-    return {"generateName": f"{sts_name}-seed-{role}-", "labels": {SEED_LABEL: sts_name, ROLE_LABEL: role}}
-
-
-def build_selector(sts_name: str, *roles: str) -> str:
-    """Return the label selector of the helper objects with these roles."""
-    return f"{SEED_LABEL}={sts_name},{ROLE_LABEL} in ({','.join(roles)})"
 
 
 def build_trial_pod(statefulset: Object, profile: Profile, settings: HelperPod) -> Object:
@@ -97,7 +83,7 @@ def _build_pod(statefulset: Object, profile: Profile, role: str, settings: Helpe
         statefulset, profile, container, settings.node, settings.deadline_seconds
     )
     return pod_specs.build_helper_pod(
-        statefulset, build_metadata(metadata["name"], role), {**spec, "volumes": volumes}
+        statefulset, pod_specs.build_helper_metadata(metadata["name"], role), {**spec, "volumes": volumes}
     )
 
 

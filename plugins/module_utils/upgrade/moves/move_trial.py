@@ -14,6 +14,7 @@ from ...k8s.permissions import Permission
 from ...k8s.storage.pvc_deletion import PVC_KIND, delete_pvc_and_its_volume
 from ...k8s.storage.volumes import set_pv_reclaim_policy_to_delete
 from ...nodes.drain import MemberMove, NodeLayout
+from ...operation import pod_specs
 from ...operation.pod_specs import build_owner_reference
 from ...operation.run_context import RunContext
 from ...wait import describe_wait
@@ -97,7 +98,7 @@ def measure_volume_move(
 def _provision_volume(run: RunContext, statefulset: Object, like: Pvc, node: str) -> Object:
     """Create the temporary PVC for this node, and return the PVC once it is bound."""
     metadata = {
-        **move_pods.build_metadata(run.ctx.name, TRIAL_ROLE),
+        **pod_specs.build_helper_metadata(run.ctx.name, TRIAL_ROLE),
         "namespace": run.ctx.namespace,
         "annotations": {SELECTED_NODE_ANNOTATION: node},
         "ownerReferences": [build_owner_reference(statefulset)],
@@ -123,7 +124,7 @@ def _provision_volume(run: RunContext, statefulset: Object, like: Pvc, node: str
 
 
 def _list_trial_pvcs(run: RunContext) -> list[Object]:
-    selector = move_pods.build_selector(run.ctx.name, TRIAL_ROLE)
+    selector = pod_specs.build_helper_selector(run.ctx.name, TRIAL_ROLE)
     return run.kube.list_objects(PVC_KIND, run.ctx.namespace, selector).items
 
 
