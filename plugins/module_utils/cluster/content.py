@@ -459,17 +459,24 @@ class WriteRate(t.NamedTuple):
         return self._replace(entries_per_second=samples, group_rates=group_rates)
 
 
-def select_tightest_log(write_rate: WriteRate, snapshots: RaftSnapshotBehavior) -> tuple[WriteRate, int]:
-    """Return the write rate of the raft log that fills up first, and how many entries a member may miss."""
+def list_log_rates(write_rate: WriteRate, snapshots: RaftSnapshotBehavior) -> list[tuple[WriteRate, int]]:
+    """Return each raft log's write rate, and how many of its entries a member may miss.
+
+    Without a log hold, all logs have the same limit and count as one.
+    """
     if not snapshots.hold_room_entries or not write_rate.group_rates:
-        return write_rate, snapshots.lag_threshold_entries
-    _share, group = max(
-        (rate / snapshots.get_missable_entries(group), group)
-        for rates in write_rate.group_rates
-        for group, rate in rates.items()
-    )
-    samples = tuple(rates.get(group, 0.0) for rates in write_rate.group_rates)
-    return write_rate._replace(entries_per_second=samples), snapshots.get_missable_entries(group)
+        return [(write_rate, snapshots.lag_threshold_entries)]
+    logs = []
+    for group in sorted({group for rates in write_rate.group_rates for group in rates}):
+        samples = tuple(rates.get(group, 0.0) for rates in write_rate.group_rates)
+        logs.append((write_rate._replace(entries_per_second=samples), snapshots.get_missable_entries(group)))
+    return logs
+
+
+def select_tightest_log(write_rate: WriteRate, snapshots: RaftSnapshotBehavior) -> tuple[WriteRate, int]:
+    """Return the item of ``list_log_rates`` whose log fills up first at its highest sample."""
+    logs = list_log_rates(write_rate, snapshots)
+    return max(logs, key=lambda log: max(log[0].entries_per_second, default=0.0) / max(log[1], 1))
 
 
 def _compute_mean_rate(samples: t.Sequence[tuple[float, float]], max_seconds: float) -> float:
@@ -542,8 +549,9 @@ def check_write_rate(
     """
     if not has_incomplete_snapshots(snapshots) or not write_rate.entries_per_second:
         return None
-    write_rate, entries = select_tightest_log(write_rate, snapshots)
-    rate = write_rate.compute_peak(min(downtime_seconds, MAX_AVERAGED_SECONDS))
+    period = min(downtime_seconds, MAX_AVERAGED_SECONDS)
+    peaks = [(log.compute_peak(period), room) for log, room in list_log_rates(write_rate, snapshots)]
+    rate, entries = max(peaks, key=lambda peak: peak[0] / peak[1])
     downtime_seconds += snapshots.dns_cache_seconds
     if rate * downtime_seconds < entries:
         return None
@@ -560,12 +568,11 @@ def is_write_rate_persistently_high(
     write_rate: WriteRate, snapshots: RaftSnapshotBehavior, downtime_seconds: float
 ) -> bool:
     """Return whether each of the latest write rate samples is too high for a member to be down this long."""
-    write_rate, entries = select_tightest_log(write_rate, snapshots)
-    latest = write_rate.entries_per_second[-SUSTAINED_RATE_SAMPLES:]
-    if len(latest) < SUSTAINED_RATE_SAMPLES:
-        return False
-    missed_entries = min(latest) * (downtime_seconds + snapshots.dns_cache_seconds)
-    return missed_entries >= entries
+    seconds = downtime_seconds + snapshots.dns_cache_seconds
+    return len(write_rate.entries_per_second) >= SUSTAINED_RATE_SAMPLES and any(
+        min(log.entries_per_second[-SUSTAINED_RATE_SAMPLES:]) * seconds >= entries
+        for log, entries in list_log_rates(write_rate, snapshots)
+    )
 
 
 def would_fall_behind_log_retention(

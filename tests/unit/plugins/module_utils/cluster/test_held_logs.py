@@ -57,6 +57,18 @@ def test_each_group_has_its_own_limit(held_rate, other_rate, room, is_refused):
     assert bool(content.check_write_rate(write_rate, snapshots, 1, 60)) == is_refused
 
 
+def test_a_burst_in_one_group_does_not_hide_the_steady_rate_of_another():
+    bursts = (0, 0, 0, 0, 0, 300, 0, 0, 0, 0, 0)
+    write_rate = content.WriteRate(
+        entries_per_second=tuple(max(150, rate) for rate in bursts),
+        group_rates=tuple({"held": 0, "bursts": rate, "steady": 150} for rate in bursts),
+        sample_seconds=(2,) * len(bursts),
+    )
+    snapshots = EMPTY_SNAPSHOTS._replace(hold_room_entries={"held": 190_000})
+    assert "at 150 log entries" in content.check_write_rate(write_rate, snapshots, 1, 8).message
+    assert content.is_write_rate_persistently_high(write_rate, snapshots, 8)
+
+
 def test_the_server_is_recognised_behind_the_hold():
     container = {"command": [*WORDS, *V0_4.build_command()]}
     assert profiles.detect_profile_from_container(container) == V0_4
