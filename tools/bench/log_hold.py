@@ -2,14 +2,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure the log hold on three real servers that run as plain processes, each time against no hold.
 
-Usage: SERVER=PATH python -m tools.bench.log_hold cost|long-log|outage [SIGNAL MEMBER SECONDS]
+Usage: SERVER=PATH python -m tools.bench.log_hold cost|long-log|power-loss|outage [SIGNAL MEMBER SECONDS]
 """
 
 import os
 import signal
 import statistics
+import subprocess
 import sys
+import tempfile
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 from tests.integration.support.members.broker_records import commit_offset
@@ -73,6 +76,49 @@ def measure_cost(binary: str) -> None:
             )
 
 
+def measure_power_loss(binary: str) -> None:
+    """Copy what member 2 has on its disk at each step of a hold, and start a server on each copy."""
+    with tempfile.TemporaryDirectory() as name:
+        for image in _copy_disk_at_each_step(binary, Path(name)):
+            for limits in (LIMITS, None):
+                with ProcessCluster(binary, limits) as cluster:
+                    cluster.mount_disk(2, image)
+                    cluster.start(2)
+                    print(f"{image.name}, hold {bool(limits)}: {cluster.wait_for_applied_indexes(2)}")
+
+
+def _copy_disk_at_each_step(binary: str, folder: Path) -> list[Path]:
+    subprocess.run(["mkfs.ext4", "-q", folder / "empty", "1G"], check=True)
+    images = []
+    with ProcessCluster(binary, LIMITS) as cluster:
+        cluster.mount_disk(2, folder / "empty")
+        cluster.start_all()
+
+        def copy(step: str) -> None:
+            images.append(folder / step)
+            cluster.copy_disk(2, images[-1])
+
+        copy("before any snapshot")
+        cluster.write(10, WRITES_PER_SECOND)
+        subprocess.run(["sync", "--file-system", cluster.folder / "2/data"], check=True)
+        cluster.write(10, WRITES_PER_SECOND)
+        copy("healthy")
+        cluster.signal(3, signal.SIGKILL)
+        cluster.write(15, WRITES_PER_SECOND, (1, 2))
+        copy("during a hold")
+        for seconds in (0.01, 0.02, 0.05, 0.2, 1, 3):
+            cluster.signal(2, signal.SIGKILL)
+            cluster.start(2)
+            time.sleep(seconds)
+            copy(f"{seconds} s after a start")
+        cluster.start(3)
+        for step in range(1, 5):
+            cluster.write(3, WRITES_PER_SECOND)
+            copy(f"{3 * step} s after the absent member's return")
+        print(f"missing {cluster.count_missing()}")
+    return images
+
+
 def _count_log_entries(cluster: ProcessCluster) -> int:
     metrics = cluster.read_metrics(1)
     return int(metrics["last_log_index"] - (metrics["purged"] or {"index": 0})["index"])
@@ -105,17 +151,28 @@ def _read_script_usage(pid: int) -> tuple[float, int]:
 
 def main() -> None:
     """Run one measurement in a network namespace that has only a loopback interface."""
-    binary, part = os.environ.get("SERVER", ""), sys.argv[1:2]
-    if not binary or part not in (["cost"], ["long-log"], ["outage"]):
+    parts: dict[str, Callable[..., None]] = {
+        "cost": measure_cost,
+        "long-log": measure_long_log,
+        "power-loss": measure_power_loss,
+        "outage": measure_outage,
+    }
+    binary, measure = os.environ.get("SERVER", ""), parts.get("".join(sys.argv[1:2]))
+    if not binary or not measure:
         sys.exit(__doc__)
     if not os.environ.get(ISOLATED_VARIABLE):
-        command = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", *sys.orig_argv]
+        command = [
+            "unshare",
+            "--net",
+            "--mount",
+            "sh",
+            "-c",
+            'ip link set lo up && exec "$@"',
+            "sh",
+            *sys.orig_argv,
+        ]
         os.execvpe(command[0], command, {**os.environ, ISOLATED_VARIABLE: "1"})
-    binary = os.path.abspath(binary)
-    if part == ["outage"]:
-        measure_outage(binary, *sys.argv[2:])
-    else:
-        (measure_cost if part == ["cost"] else measure_long_log)(binary)
+    measure(os.path.abspath(binary), *sys.argv[2:])
 
 
 if __name__ == "__main__":

@@ -35,8 +35,6 @@ class ProcessCluster(contextlib.ExitStack):
         self.processes = {}
         self.acknowledged = set()
         self._numbers = itertools.count()
-
-    def start_all(self):
         for member in GRPC_PORTS:
             home = self.folder / str(member)
             home.mkdir()
@@ -46,13 +44,42 @@ class ProcessCluster(contextlib.ExitStack):
                     "meta_worker", "heartbeat_timeout_ms = 1000000000000, meta_worker"
                 )
             )
+
+    def start_all(self):
+        for member in GRPC_PORTS:
             self.start(member)
-            self.callback(self.signal, member, signal.SIGKILL)
-            wait_for_startup(home)
+            wait_for_startup(self.folder / str(member))
+
+    def mount_disk(self, member, image):
+        """Put a member's data on a copy of this file system image."""
+        home = self.folder / str(member)
+        subprocess.run(["cp", "--sparse=always", image, home / "disk"], check=True)
+        subprocess.run(["mount", "--mkdir", "-o", "loop", home / "disk", home / "data"], check=True)
+        self.callback(subprocess.run, ["umount", "--lazy", home / "data"], check=True)
+
+    def copy_disk(self, member, target):
+        """Copy what a power loss would leave: the newest file names, but no data that was not synced."""
+        home = self.folder / str(member)
+        self.signal(member, signal.SIGSTOP)
+        subprocess.run(["sync", home / "data"], check=True)
+        subprocess.run(["cp", "--sparse=always", home / "disk", target], check=True)
+        self.signal(member, signal.SIGCONT)
+
+    def wait_for_applied_indexes(self, member):
+        """Wait until a member answers, and return the applied index of each raft group."""
+
+        def read():
+            with contextlib.suppress(OSError):
+                groups = read_metrics(HOST, GRPC_PORTS[member])
+                return {name: (group["last_applied"] or {}).get("index") for name, group in groups.items()}
+            return None
+
+        return wait_until(read, seconds=60)
 
     def start(self, member):
         """Start a member with its own /dev/shm, as in a pod."""
         home = self.folder / str(member)
+        is_first_start = member not in self.processes
         hold = log_hold.build_command_prefix("data", GRPC_PORTS[member], self.limits) if self.limits else []
         private = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs shm /dev/shm && exec "$@"', "sh"]
         with (home / "log").open("a") as log:
@@ -62,6 +89,8 @@ class ProcessCluster(contextlib.ExitStack):
                 stdout=log,
                 start_new_session=True,
             )
+        if is_first_start:
+            self.callback(self.signal, member, signal.SIGKILL)
 
     def signal(self, member, number):
         """Send a signal to a member's server and log hold."""
