@@ -262,6 +262,7 @@ class RestoreExecutor:
         patch["metadata"]["annotations"] |= dict.fromkeys(
             (
                 names.HIBERNATION_ANNOTATION,
+                names.COLD_REPLICAS_ANNOTATION,
                 names.SCALING_ANNOTATION,
                 names.FENCED_ANNOTATION,
                 names.RESTARTING_ANNOTATION,

@@ -169,6 +169,8 @@ class RestoreObserver:
 
         statefulset = self.raw_objects.statefulset
         replicas = statefulset["spec"].get("replicas", 1) if statefulset else None
+        if statefulset and replicas and unfinished_update.is_scaled_in_by_operation(statefulset):
+            replicas = journal.replicas  # a rollback does not bring that operation back
         return replace(
             journal, old=original_pvcs, before=replicas, policy=self._find_original_network_policy(journal)
         )

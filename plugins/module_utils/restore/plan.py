@@ -31,6 +31,7 @@ from ..volumes.model import EBS_PROVISIONERS
 from . import manifest_objects, model, objects, verify
 from .journal import RestoreJournal
 from .model import RestoreState
+from .unfinished_update import is_scaled_in_by_operation
 
 # Reason code -> a clause that follows "Cannot use backup ID: ".
 MANIFEST_PROBLEM_MESSAGES = {
@@ -191,9 +192,8 @@ def _check_statefulset_can_be_restored(
     spec = statefulset["spec"]
     replicas = spec.get("replicas", 1)
     first_member_count = len(manifests.read_restore_layout(manifest).start_first) if target.is_resuming else 0
-    if replicas not in (0, first_member_count, cluster["replicas"]) and not get_annotation(
-        statefulset, "scaling"
-    ):
+    is_temporary = get_annotation(statefulset, "scaling") or is_scaled_in_by_operation(statefulset)
+    if replicas not in (0, first_member_count, cluster["replicas"]) and not is_temporary:
         message = (
             f"Cannot restore StatefulSet {target.name}: its replica count is {replicas}, but the backup was"
             f" made with a replica count of {cluster['replicas']}."

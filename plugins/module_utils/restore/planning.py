@@ -18,7 +18,7 @@ from ..context import ModuleContext
 from ..deploy import admin_secret, settings
 from ..deploy.address_repair import AddressRepair
 from ..errors import BadInput, Refused, raise_first
-from ..k8s.objects import get_desired_ordinals, replace_pod_template
+from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
 from ..progress import Progress
@@ -339,7 +339,7 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
         namespace=ctx.namespace,
         name=ctx.name,
         template=template_name,
-        first=get_desired_ordinals(statefulset).start,
+        first=find_server_profile(ctx, manifest).first_ordinal,  # a hibernation moves ordinals.start
         replicas=manifest["cluster"]["replicas"],
         before=None,
         like=objects.build_pvc_settings(manifest, statefulset, template_name),

@@ -24,6 +24,12 @@ def is_updating(statefulset: Object) -> bool:
     )
 
 
+def is_scaled_in_by_operation(statefulset: Object) -> bool:
+    """Return whether an unfinished hibernation, wake or cold backup may have lowered the replica count."""
+    annotations = views.read_statefulset_annotations(statefulset)
+    return names.HIBERNATION_ANNOTATION in annotations or names.COLD_REPLICAS_ANNOTATION in annotations
+
+
 def choose_template(
     statefulset: Object, revisions: t.Sequence[Object], profile: Profile, backup_image: str
 ) -> Object:

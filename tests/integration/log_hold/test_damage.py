@@ -7,14 +7,15 @@ from __future__ import annotations
 import pytest
 
 from tests.integration.support.cluster import NAME
-from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records
+from tests.integration.support.members.elections import make_leader
 from tests.integration.support.members.faults import suspend_until_log_is_purged
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.killed_runs import run_until_killed
 from tests.integration.support.playbooks.restore_runs import run_restore
 
-from .support import assert_members_complete, write_entries
+from .support import assert_members_complete, wait_for_damage, write_entries
 
 pytestmark = pytest.mark.long
 
@@ -48,7 +49,7 @@ def test_a_restore_ends_a_stopped_upgrade_and_a_fence(members):
     members.play_successfully("upgrade", pc_image=members.server.next, pc_canary=True)
     with suspend_until_log_is_purged(members, 3, 1, ["metadata_0"]):
         write_entries(members)
-    wait_until(lambda: "content_missing" in {reason["code"] for reason in members.probe_health()["reasons"]})
+    wait_for_damage(members)
 
     restore(members, backup_id)
     assert {pod["spec"]["containers"][0]["image"] for pod in members.list_member_pods()} == {
@@ -61,3 +62,33 @@ def test_a_restore_ends_a_stopped_upgrade_and_a_fence(members):
     restore(members, backup_id, pc_restore_again=True)
     assert members.list_values(3, "saved") == ["value"] and not members.find("pod", f"{NAME}-fence")
     members.play_successfully("upgrade", pc_image=members.server.next)
+
+
+REPLACE = {"ordinal": 3, "discard": f"{NAME}-3"}
+
+
+@pytest.mark.parametrize(
+    "module, options, writes",
+    [
+        ("pc_restart", {"ordinal": 2}, 1),
+        ("pc_replace_member", REPLACE, 3),
+        ("pc_replace_member", REPLACE, 6),
+        ("pc_scale", {"replicas": 5}, 5),
+        ("pc_hibernate", {}, 1),
+    ],
+)
+def test_a_restore_ends_a_killed_operation(members, module, options, writes):
+    members.play_successfully("deploy")
+    members.write_key("saved", "value")
+    backup_id = create_backup(members)["id"]
+    if module == "pc_hibernate":  # the StatefulSet then starts at the leader's ordinal
+        make_leader(members, 2)
+    kill_points = []
+    for _write in range(writes):
+        kill_points.append(run_until_killed(members, module, kill_points, stable_seconds=1, **options))
+    print(kill_points)
+    assert all(kill_points)
+    restore(members, backup_id)
+    assert members.list_values(3, "saved") == ["value"]
+    assert_members_complete(members)
+    members.play_successfully("deploy", pc_env={"CHANGED": "yes"})
