@@ -52,6 +52,13 @@ def list_warning_codes(members):
     return {warning["code"] for warning in members.probe_health()["concerns"]}
 
 
+def wait_for_damage(members):
+    wait_until(
+        lambda: "content_missing" in {reason["code"] for reason in members.probe_health()["reasons"]},
+        seconds=120,
+    )
+
+
 def assert_members_complete(members):
     """Assert that all members have the same records, and that none has installed a snapshot."""
     members.wait_until_healthy()
@@ -66,14 +73,21 @@ def assert_members_complete(members):
 
 
 @contextlib.contextmanager
-def expect_no_loss_under_load(members):
-    """Write about 200 keys a second, from the moment at which the hold is seen to work."""
+def write_under_load(members):
+    """Write up to 400 keys a second, and yield the writers."""
     writers = [RealWriter(members) for _number in range(WRITER_COUNT)]
-    started_at = time.monotonic()
     with contextlib.ExitStack() as stack:
         for writer in writers:
-            writer.pause = 0.03
+            writer.pause = 0.02
             stack.enter_context(writer)
+        yield writers
+
+
+@contextlib.contextmanager
+def expect_no_loss_under_load(members):
+    """Run the block under load, from the moment at which the hold is seen to work."""
+    started_at = time.monotonic()
+    with write_under_load(members) as writers:
         wait_until(
             lambda: read_purged_index(members) and members.probe_health()["log_hold_room"],
             seconds=120,

@@ -9,8 +9,11 @@ import os
 import pytest
 
 from tests.integration.membership.support import REAL_SERVER
-from tests.integration.support.cluster import NAME
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
+from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tests.integration.support.services.slow_storage import slow_storage_class
 from tests.real.support.members import RealCluster
@@ -21,6 +24,7 @@ from .support import (
     expect_no_loss_under_load,
     list_warning_codes,
     read_purged_index,
+    write_under_load,
     write_until,
 )
 
@@ -90,3 +94,50 @@ def test_an_image_without_a_shell_and_an_unknown_release_run_without_the_hold(cl
     assert has_hold(members)
     assert "log_not_held" in members.play_successfully("upgrade", pc_image=REFERENCE_SERVER.next).output
     assert not has_hold(members)
+
+
+def test_rollback_and_gather_under_load(members):
+    members.play_successfully("deploy", pc_log_hold=True)
+    members.play_successfully("upgrade", pc_env={"CHANGED": "yes"})
+    split_leaders(members)
+    with expect_no_loss_under_load(members):
+        members.play_successfully("gather")
+        assert len(set(members.wait_for_leaders().values())) == 1
+        assert members.play_successfully("rollback").changed
+
+
+def test_a_drill_and_a_lost_namespace_keep_the_hold(members, tmp_path):
+    key_file = tmp_path / "key"
+    key_file.write_text(os.urandom(32).hex())
+    key = {"pc_backup_signing_key_file": str(key_file)}
+    members.play_successfully("deploy", pc_log_hold=True)
+    write_until(members, lambda: read_purged_index(members))
+    values = sorted(members.list_values(1, "k"))
+    backup_id = create_backup(members, **key)["id"]
+    assert members.play_successfully("drill", **key).last_result("pc_drill")["proven"]
+    kubectl("delete", "namespace", members.namespace)
+    run = run_restore(members, backup_id, **key)
+    assert run.exit_code == 0, run.output
+    assert has_hold(members) and sorted(members.list_values(3, "k")) == values
+
+
+def test_a_file_copy_of_a_held_volume_starts(members):
+    members.play_successfully("deploy", pc_log_hold=True, **NO_SNAPSHOTS)
+    write_until(members, lambda: read_purged_index(members))
+    members.play_successfully("replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3", pc_pause_writes=300)
+    assert_members_complete(members)
+
+
+def test_an_account_that_cannot_create_pods_deploys_without_the_hold(members, operator):
+    account = operator("observe", "deploy", "administrator", "member-services", "api-server")
+    run = members.play_successfully("deploy", pc_log_hold=True, pc_kubeconfig=account.kubeconfig)
+    assert "could not be tested" in run.output and not has_hold(members)
+
+
+def test_without_the_hold_the_same_load_is_refused(members):
+    with slow_storage_class(members, snapshotDelay=f"{SNAPSHOT_SECONDS}s") as storage:
+        members.play_successfully("deploy", **storage)
+        with write_under_load(members):
+            wait_until(lambda: read_purged_index(members), seconds=120)
+            failure = members.play("replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3").failure()
+        assert failure["reason"] == "log_window"

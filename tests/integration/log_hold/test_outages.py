@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import pathlib
 import shutil
@@ -11,7 +12,7 @@ import signal
 
 import pytest
 
-from tests.integration.support.cluster import NAME
+from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.member_processes import (
@@ -27,6 +28,7 @@ from .support import (
     list_warning_codes,
     read_hold_log,
     read_purged_index,
+    wait_for_damage,
     write_entries,
     write_until,
 )
@@ -86,10 +88,7 @@ def test_the_hold_ends_on_a_full_disk_and_does_not_block_a_snapshot_transfer(mem
         filler.unlink()
         restart_server(members, 1, signal.SIGKILL)  # the new hold meets a follower that needs a snapshot
         members.write_key("after-restart")
-    wait_until(
-        lambda: "content_missing" in {reason["code"] for reason in members.probe_health()["reasons"]},
-        seconds=120,
-    )
+    wait_for_damage(members)
     write_until(members, lambda: members.probe_health()["log_hold_room"])
 
 
@@ -112,3 +111,41 @@ def test_a_member_outlives_its_log_hold(members):
     write_entries(members)
     assert_members_complete(members)
     assert members.probe_health()["members"][0]["restarts"] == 0
+
+
+@pytest.mark.long
+def test_a_held_server_exits_before_its_grace_period_ends_and_its_idle_groups_still_work(members):
+    members.play_successfully("deploy", pc_log_hold=True)
+    with faults.suspend_members(members, 3):
+        write_entries(members)
+        # A server that waits for its snapshot build needs 20 seconds, and would be killed.
+        pod = ("pod", f"{NAME}-2", "-n", members.namespace)
+        kubectl("patch", *pod, "-p", '{"metadata": {"finalizers": ["test.robustmq.io/exit-code"]}}')
+        try:
+            kubectl("delete", *pod, "--grace-period=15", "--wait=false")
+            path = "jsonpath={.status.containerStatuses[0].state.terminated.exitCode}"
+            assert wait_until(lambda: kubectl("get", *pod, "-o", path), seconds=60) == "0"
+        finally:
+            kubectl("patch", *pod, "-p", '{"metadata": {"finalizers": null}}')
+        members.write_key("after-restart")
+        write_entries(members, ["data_0", "offset_0"])
+    assert_members_complete(members)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "default, limit, cause", [("200000", "2000", "has 2000 entries"), ("86400", "10", "lasted 10 seconds")]
+)
+def test_the_hold_ends_at_its_limit_and_the_damage_is_found(members, default, limit, cause):
+    members.play_successfully("deploy", pc_log_hold=True)
+    index = members.list_member_pods()[0]["spec"]["containers"][0]["command"].index(default)
+    patch = [{"op": "replace", "path": f"/spec/template/spec/containers/0/command/{index}", "value": limit}]
+    statefulset = ("statefulset", NAME, "-n", members.namespace)
+    kubectl("patch", *statefulset, "--type=json", "-p", json.dumps(patch))
+    kubectl("rollout", "status", *statefulset, "--timeout=180s")
+    members.wait_until_healthy()
+    leader = members.wait_for_leaders()["metadata_0"]
+    with faults.suspend_members(members, leader % 3 + 1):
+        write_until(members, lambda: read_purged_index(members, leader) > 500)
+        assert cause in read_hold_log(members, leader)
+    wait_for_damage(members)

@@ -51,9 +51,9 @@ def subscribe(host: str, client: str, topic: str) -> str:
     return f"directly_sub_{client}_{topic}_{topic}"
 
 
-def commit_offset(host: str, group: str, offset: int, port: int = GRPC_PORT) -> None:
+def commit_offset(host: str, group: str, offset: int, port: int = GRPC_PORT, shard: str = "shard") -> None:
     """Commit the offset of a consumer group in one shard."""
-    position = encode_field(2, "shard") + encode_field(3, offset) + encode_field(4, "topic")
+    position = encode_field(2, shard) + encode_field(3, offset) + encode_field(4, "topic")
     call_grpc(
         host,
         f"{SERVICE}/SaveOffsetData",

@@ -1,0 +1,78 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What MQTT clients see with the log hold, and after a member has lost consumer offsets without it."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+
+from tests.integration.log_hold.support import assert_members_complete, list_warning_codes, write_entries
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import broker_records
+from tests.integration.support.members.faults import suspend_until_log_is_purged
+from tests.integration.support.members.messages import Messages
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.real.support.broker import Broker
+from tests.real.support.sensors import STORAGE_TIMEOUT_SECONDS, Sensors
+
+
+@pytest.fixture(autouse=True)
+def _require_broker(server):
+    server.skip_unless_profile("v0_4", "its broker is another program")
+
+
+def test_an_upgrade_with_the_hold_loses_no_message(fresh, row, tmp_path):
+    fresh.play_successfully("deploy", pc_log_hold=True)
+    broker = Broker.install(fresh, tmp_path)
+    with Sensors(broker.address, broker.superuser) as sensors:
+        wait_until(lambda: "offset_0" in fresh.probe_health()["log_hold_room"], seconds=90, pause=2)
+        fresh.play_successfully("upgrade", pc_image=fresh.server.next)
+        figures = sensors.measure()
+    row("upgrade", figures)
+    assert (figures.missing, figures.wrong_topic) == (0, 0)
+    assert figures.longest_gap_seconds < STORAGE_TIMEOUT_SECONDS
+    assert_members_complete(fresh)
+
+
+def test_lost_offsets_heal_and_at_worst_repeat_messages(fresh, row, tmp_path):
+    fresh.play_successfully("deploy")
+    broker = Broker.install(fresh, tmp_path)
+    leader = read_member_ip(fresh, 1)
+    with broker.connect("reader", keep_session=True) as client:
+        topic = next(
+            topic
+            for topic in (f"offsets{number}" for number in range(20))
+            if client.publish(topic, "0") == 0 and find_shard(fresh, topic).leader != 3
+        )
+        client.subscribe(topic)
+        wait_until(lambda: client.received)
+        time.sleep(62 - time.time() % 60)  # the broker writes all offsets at the start of each minute
+        with suspend_until_log_is_purged(fresh, 3, 1, ["offset_0"]):
+            write_entries(fresh, ["offset_0"], 400)
+            client.publish(topic, "1")
+            wait_until(lambda: len(client.received) == 2)
+            write_entries(fresh, ["offset_0"])
+
+        def has_differing_offset():
+            return any("1 consumer offsets" in item["message"] for item in fresh.probe_health()["concerns"])
+
+        wait_until(has_differing_offset)
+        started_at = time.monotonic()
+        wait_until(lambda: not has_differing_offset(), seconds=150, pause=3)
+        row("healed after", f"{time.monotonic() - started_at:.0f} s")
+        assert "content_unknown" not in list_warning_codes(fresh)
+
+    broker.stop()
+    group = f"directly_sub_reader_{topic}_{topic}"
+    broker_records.commit_offset(leader, group, 1, shard=find_shard(fresh, topic).name)
+    broker.start()
+    with broker.connect("reader", resume=True) as client:
+        client.publish(topic, "2")
+        client.subscribe(topic)
+        wait_until(lambda: [message.payload for message in client.received], lambda got: got == ["1", "2"])
+
+
+def find_shard(members, topic):
+    return next(shard for shard in Messages(members).list_shards() if shard.topic == topic)
