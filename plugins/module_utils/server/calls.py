@@ -158,10 +158,17 @@ class KeyValueClient:
 
         :raises Refused: no member acknowledged the write before the timeout.
         """
-        path, body = f"{self.profile.kv_service}/Set", protocol.encode_kv_set_request(key, value)
+        self.write(
+            pods,
+            protocol.GrpcCall(f"{self.profile.kv_service}/Set", protocol.encode_kv_set_request(key, value)),
+        )
+
+    def write(self, pods: t.Sequence[str], call: protocol.GrpcCall) -> None:
+        """Send any write in the same way as ``put``."""
+        path, body = call
         last_error = "There is no member pod to send the write to."
         for _attempt in poll_until_timeout(self.write_timeout_seconds, WRITE_RETRY_INTERVAL_SECONDS):
-            describe_wait("No member has accepted the test write yet.")
+            describe_wait("No member has accepted the write yet.")
             for pod in pods:
                 try:
                     result = protocol.parse_write_reply(*self._send_request(pod, path, body, retry=False))

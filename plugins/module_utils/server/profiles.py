@@ -137,6 +137,7 @@ class Profile:
     join_guard_min_version: Version | None = None
     metrics_path: str | None = None  # the Prometheus endpoint on the HTTP port; None if there is none
     default_probe_preset: str = "tuned"  # for a new cluster, if the user chose no preset
+    hang_probe_path: str | None = None  # any HTTP path that shows that the process is not frozen
     log_hold_versions: tuple[Version, ...] = ()  # the releases on which the log hold may run
 
     @property
@@ -370,6 +371,7 @@ PROFILES: dict[str, Profile] = {
         # Earlier releases have only /api/health/ready, which answers the kubelet with HTTP 401.
         versioned_readiness_path=((0, 4, 12), "/health/ready"),
         default_probe_preset="quick",
+        hang_probe_path="/metrics",  # answers without credentials, and without a quorum
         env_prefix="ROBUST_MQ_SERVER_",
         node_id_env_var="ROBUST_MQ_SERVER_BROKER_ID",
         advertised_address_key="broker_ip",

@@ -20,9 +20,10 @@ from .profiles import Profile
 from .protocol import MalformedReply
 
 _COMMON_SERVICE = "/meta.service.common.MetaServiceService"
-_MQTT_SERVICE = "/meta.service.mqtt.MqttService"
+MQTT_SERVICE = "/meta.service.mqtt.MqttService"
 _MQ9_SERVICE = "/meta.service.mq9.Mq9Service"
 GET_OFFSETS_PATH = f"{_COMMON_SERVICE}/GetOffsetData"
+SAVE_OFFSETS_PATH = f"{_COMMON_SERVICE}/SaveOffsetData"
 
 TOPICS = "topics"
 USERS = "users"
@@ -126,12 +127,12 @@ class RecordKind(t.NamedTuple):
 
 # The names are keys in backup manifests. They are longer than one character, unlike the key prefixes.
 RECORD_KINDS: t.Mapping[str, RecordKind] = {
-    TOPICS: RecordKind(f"{_MQTT_SERVICE}/ListTopic", _extract_topic_identity, _sort_bytes),
-    USERS: RecordKind(f"{_MQTT_SERVICE}/ListUser", _extract_tenant_and_name, bytes),
-    SUBSCRIPTIONS: RecordKind(f"{_MQTT_SERVICE}/ListSubscribe", _extract_mqtt_subscription_identity),
-    "connectors": RecordKind(f"{_MQTT_SERVICE}/ListConnectors", _extract_tenant_and_name),
+    TOPICS: RecordKind(f"{MQTT_SERVICE}/ListTopic", _extract_topic_identity, _sort_bytes),
+    USERS: RecordKind(f"{MQTT_SERVICE}/ListUser", _extract_tenant_and_name, bytes),
+    SUBSCRIPTIONS: RecordKind(f"{MQTT_SERVICE}/ListSubscribe", _extract_mqtt_subscription_identity),
+    "connectors": RecordKind(f"{MQTT_SERVICE}/ListConnectors", _extract_tenant_and_name),
     "schemas": RecordKind(f"{_COMMON_SERVICE}/ListSchema", _extract_tenant_and_name),
-    "sessions": RecordKind(f"{_MQTT_SERVICE}/ListSession", _extract_session_identity, bytes),
+    "sessions": RecordKind(f"{MQTT_SERVICE}/ListSession", _extract_session_identity, bytes),
     SHARE_GROUPS: RecordKind(f"{_COMMON_SERVICE}/ListShareGroup", _extract_id_tenant_and_name, bytes),
     "share_group_members": RecordKind(f"{_COMMON_SERVICE}/ListShareGroupMember", bytes),
     NATS_SUBSCRIPTIONS: RecordKind(

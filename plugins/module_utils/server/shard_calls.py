@@ -29,9 +29,9 @@ def read_all_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> l
     if not shards.has_message_storage(profile):
         return []
     try:
-        segments = _call_streaming_method(kube, namespace, pod, profile, shards.LIST_SEGMENTS)
+        segments = call_streaming_method(kube, namespace, pod, profile, shards.LIST_SEGMENTS)
         return shards.decode_shards(
-            segments, _call_streaming_method(kube, namespace, pod, profile, shards.LIST_SHARDS)
+            segments, call_streaming_method(kube, namespace, pod, profile, shards.LIST_SHARDS)
         )
     except (Forbidden, Unreachable, MalformedReply):
         return None
@@ -41,7 +41,7 @@ def read_broker_hosts(kube: Kube, namespace: str, pod: str, profile: Profile) ->
     """Return the hosts that brokers have registered, as listed by one member; None if the request fails."""
     try:
         return shards.decode_broker_hosts(
-            _call_streaming_method(kube, namespace, pod, profile, shards.LIST_NODES)
+            call_streaming_method(kube, namespace, pod, profile, shards.LIST_NODES)
         )
     except (Forbidden, Unreachable, MalformedReply):
         return None
@@ -55,12 +55,13 @@ def read_shard_offsets(
     :raises Forbidden, Unreachable, MalformedReply: the request failed, or the server does not have the call.
     """
     return shards.decode_offsets(
-        _call_streaming_method(kube, namespace, pod, profile, shards.build_shard_offsets_request(shard))
+        call_streaming_method(kube, namespace, pod, profile, shards.build_shard_offsets_request(shard))
     )
 
 
-def _call_streaming_method(
+def call_streaming_method(
     kube: Kube, namespace: str, pod: str, profile: Profile, call: GrpcCall
 ) -> list[bytes]:
+    """Return the messages of a member's reply."""
     reply = kube.proxy(namespace, pod, profile.grpc_port, *call, GRPC_WEB_HEADERS, max_bytes=MAX_REPLY_BYTES)
     return shards.split_grpc_reply_into_messages(*reply)

@@ -14,6 +14,7 @@ This module does no I/O.
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..redact import sanitize_line
@@ -31,6 +32,11 @@ LIST_NODES = protocol.GrpcCall("/meta.service.common.MetaServiceService/NodeList
 
 # All topics that the client probe may ever create. Their messages have no value.
 PROBE_TOPICS = tuple(f"$placement-center-probe/{number}" for number in range(48))
+
+# The server reads these by key. Only a shard's leader writes the key index, so a replica cannot serve them.
+KEYED_TOPICS = frozenset(
+    {"$retain-message", "$last-will-message", "$sys/qos2-inner-topic", "$delay-queue-message"}
+)
 
 MAX_TOPICS_SHOWN = 10
 MAX_TOPIC_LENGTH = 80
@@ -96,7 +102,7 @@ def decode_offsets(messages: t.Sequence[bytes]) -> OffsetRange | None:
         raise MalformedReply(
             f"The reply with the shard's offsets has {len(messages)} messages instead of one."
         )
-    fields = _decode_protobuf_fields(messages[0])
+    fields = decode_protobuf_fields(messages[0])
     end, start, available = (fields.get(number, 0) for number in (1, 3, 4))
     if not isinstance(start, int) or not isinstance(end, int):
         raise MalformedReply("The member returned a shard offset that is not a number.")
@@ -123,7 +129,7 @@ def split_grpc_reply_into_messages(status: int, headers: t.Mapping[str, str], bo
         )
 
     messages = []
-    reader = _ByteReader(body)
+    reader = ByteReader(body)
     while not reader.is_at_end():
         flag = reader.read_integer(1)
         frame = reader.read_bytes(int.from_bytes(reader.read_bytes(4), "big"))
@@ -168,16 +174,53 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
     return sorted(shards)
 
 
+def list_records(messages: t.Iterable[bytes]) -> t.Iterator[bytes]:
+    """Yield the bincode records of a reply that is a list.
+
+    :raises MalformedReply: the reply contains something else.
+    """
+    for _number, record in (field for message in messages for field in _iter_protobuf_fields(message)):
+        if not isinstance(record, bytes):
+            raise MalformedReply("The member's reply is not a list of records.")
+        yield record
+
+
+class RegisteredBroker(t.NamedTuple):
+    """A registered node with the role ``broker``. Its host name or IP address is untrusted."""
+
+    id: int
+    address: str
+
+    def __str__(self) -> str:
+        return f"broker-{self.id} at {sanitize_line(self.address, MAX_TOPIC_LENGTH)}"
+
+
+def decode_broker(record: bytes) -> RegisteredBroker | None:
+    """Decode a record of a ``NodeList`` reply; None if the node is not a broker.
+
+    :raises MalformedReply: the record has no known layout.
+    """
+    reader = ByteReader(record)
+    if "broker" not in [reader.read_string() for _index in range(reader.read_integer(8))]:
+        return None
+    # The listeners' addresses, whose number depends on the release, precede the id, host and gRPC address.
+    while True:
+        rest = ByteReader(record, reader.position)
+        with contextlib.suppress(MalformedReply):
+            broker = RegisteredBroker(rest.read_integer(8), rest.read_string())
+            if broker.id and broker.address and broker.address in rest.read_string():
+                return broker
+        reader.read_string()
+
+
 def decode_broker_hosts(messages: t.Iterable[bytes]) -> list[str]:
     """Decode a ``NodeList`` reply into the untrusted host names of the nodes with the role ``broker``.
 
     :raises MalformedReply: the reply is not a list of nodes.
     """
     hosts = []
-    for _number, record in (field for message in messages for field in _iter_protobuf_fields(message)):
-        if not isinstance(record, bytes):
-            raise MalformedReply("The member's reply contains no node record.")
-        reader = _ByteReader(record)
+    for record in list_records(messages):
+        reader = ByteReader(record)
         roles = [reader.read_string() for _index in range(reader.read_integer(8))]
         if "broker" in roles:
             reader.read_string()  # the gRPC address, which the MQTT address follows
@@ -185,7 +228,7 @@ def decode_broker_hosts(messages: t.Iterable[bytes]) -> list[str]:
     return hosts
 
 
-class _ByteReader:
+class ByteReader:
     """Reads bytes from front to back, and raises MalformedReply instead of reading past the end."""
 
     def __init__(self, data: bytes, position: int = 0) -> None:
@@ -193,20 +236,24 @@ class _ByteReader:
         self.position = position
 
     def is_at_end(self) -> bool:
+        """Return whether all bytes were read."""
         return self.position == len(self._data)
 
     def read_bytes(self, size: int) -> bytes:
+        """Read this many bytes."""
         end = self.position + size
         if end > len(self._data):
-            raise MalformedReply("The member returned a truncated shard record.")
+            raise MalformedReply("The member returned a truncated record.")
         chunk = self._data[self.position : end]
         self.position = end
         return chunk
 
     def read_integer(self, size: int) -> int:
+        """Read a little-endian integer of this many bytes."""
         return int.from_bytes(self.read_bytes(size), "little")
 
     def read_varint(self) -> int:
+        """Read a protobuf integer."""
         value = 0
         for shift in range(0, 70, 7):
             byte = self.read_integer(1)
@@ -216,19 +263,21 @@ class _ByteReader:
         raise MalformedReply("The member's reply has a protobuf integer that is longer than 64 bits.")
 
     def read_string(self) -> str:
+        """Read a bincode string."""
         return self.read_bytes(self.read_integer(8)).decode("utf-8", "replace")
 
     def read_node_ids(self) -> tuple[int, ...]:
+        """Read a bincode list of node ids."""
         return tuple(self.read_integer(8) for _index in range(self.read_integer(8)))
 
 
-def _decode_protobuf_fields(message: bytes) -> dict[int, int | bytes]:
+def decode_protobuf_fields(message: bytes) -> dict[int, int | bytes]:
     """Decode a protobuf message into a dict of field number -> value (an integer or bytes)."""
     return dict(_iter_protobuf_fields(message))
 
 
 def _iter_protobuf_fields(message: bytes) -> t.Iterator[tuple[int, int | bytes]]:
-    reader = _ByteReader(message)
+    reader = ByteReader(message)
     while not reader.is_at_end():
         number, wire_type = divmod(reader.read_varint(), 8)
         if wire_type not in (0, 2):
@@ -238,7 +287,7 @@ def _iter_protobuf_fields(message: bytes) -> t.Iterator[tuple[int, int | bytes]]
 
 
 def _extract_bincode_record(message: bytes) -> bytes:
-    record = _decode_protobuf_fields(message).get(1)
+    record = decode_protobuf_fields(message).get(1)
     if not isinstance(record, bytes):
         raise MalformedReply("The member's reply contains no shard record.")
     return record
@@ -255,10 +304,10 @@ class _Segment(t.NamedTuple):
     number: int
     replicas: tuple[int, ...]
     state: _SegmentState
-    layout_reader: t.Callable[[_ByteReader], _SegmentState]
+    layout_reader: t.Callable[[ByteReader], _SegmentState]
 
 
-def _read_segment_state_v0_4_5(reader: _ByteReader) -> _SegmentState:
+def _read_segment_state_v0_4_5(reader: ByteReader) -> _SegmentState:
     in_sync = reader.read_node_ids()
     reader.read_node_ids()  # the last known in-sync replicas
     reader.read_bytes(4)  # leader epoch
@@ -267,20 +316,20 @@ def _read_segment_state_v0_4_5(reader: _ByteReader) -> _SegmentState:
     return _SegmentState(leader, in_sync, reader.read_integer(4))
 
 
-def _read_segment_state_v0_4_4(reader: _ByteReader) -> _SegmentState:
+def _read_segment_state_v0_4_4(reader: ByteReader) -> _SegmentState:
     state = _read_segment_state_v0_4_0(reader)
     reader.read_bytes(4 + 8 + 8)  # segment epoch, the leader's broker epoch, first offset
     reader.read_node_ids()  # the last known in-sync replicas
     return state
 
 
-def _read_segment_state_v0_4_0(reader: _ByteReader) -> _SegmentState:
+def _read_segment_state_v0_4_0(reader: ByteReader) -> _SegmentState:
     reader.read_bytes(4)  # leader epoch
     return _SegmentState(reader.read_integer(8), reader.read_node_ids(), reader.read_integer(4))
 
 
 def _decode_segment(record: bytes) -> _Segment:
-    reader = _ByteReader(record)
+    reader = ByteReader(record)
     name = reader.read_string()
     number = reader.read_integer(4)
     replicas = []
@@ -290,7 +339,7 @@ def _decode_segment(record: bytes) -> _Segment:
         reader.read_string()  # data directory
 
     for read_layout in (_read_segment_state_v0_4_5, _read_segment_state_v0_4_4, _read_segment_state_v0_4_0):
-        state_reader = _ByteReader(record, reader.position)
+        state_reader = ByteReader(record, reader.position)
         try:
             state = read_layout(state_reader)
         except MalformedReply:
@@ -302,7 +351,7 @@ def _decode_segment(record: bytes) -> _Segment:
 
 def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, int]]:
     """Decode a shard record into ``(name, (topic, storage type code))``."""
-    reader = _ByteReader(record)
+    reader = ByteReader(record)
     reader.read_string()  # unique id
     name = reader.read_string()
     topic = reader.read_string() if has_topic else ""

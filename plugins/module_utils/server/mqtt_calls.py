@@ -1,0 +1,90 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads and changes the brokers, MQTT users and subscriptions that the members store."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass
+
+from ..errors import Refused, Unreachable, end_sentence
+from ..k8s.client import Kube
+from ..redact import Redactor
+from . import mqtt_records, shards
+from .calls import KeyValueClient
+from .mqtt_records import TENANT, Login, Subscription, User, build_request
+from .profiles import Profile
+from .protocol import GrpcCall, MalformedReply
+from .shard_calls import call_streaming_method
+from .shards import RegisteredBroker
+
+T = t.TypeVar("T")
+
+
+@dataclass
+class MqttClient:
+    """A client for one cluster. Every method raises PcError if no member gives a usable answer."""
+
+    kube: Kube
+    namespace: str
+    profile: Profile
+    pods: t.Sequence[str]  # the members to ask, with the metadata group's leader first
+
+    def list_brokers(self) -> list[RegisteredBroker]:
+        """Return the registered nodes that have the role ``broker``."""
+        return list(filter(None, self.read_list(shards.LIST_NODES, shards.decode_broker)))
+
+    def find_user(self, name: str) -> User | None:
+        """Return a user of the default tenant, or None if there is none."""
+        users = self.read_list(build_request("ListUser", TENANT, name), mqtt_records.decode_user)
+        return next((user for user in users if (user.tenant, user.name) == (TENANT, name)), None)
+
+    def accepts(self, login: Login) -> bool:
+        """Return whether brokers accept these credentials."""
+        user = self.find_user(login.username)
+        return user is not None and user.accepts(login.password)
+
+    def set_superuser(self, login: Login) -> None:
+        """Replace or create a superuser. The server has no call that changes a password."""
+        if self.find_user(login.username):
+            self.write(build_request("DeleteUser", TENANT, login.username))
+        record = mqtt_records.encode_superuser(login, int(self.kube.now()))
+        try:
+            self.write(build_request("CreateUser", TENANT, login.username, record))
+        except Refused as error:
+            if not self.accepts(login):  # only the reply may have been lost
+                raise Refused(
+                    error.reason, Redactor([login.password]).redact_known_secrets(str(error))
+                ) from None
+
+    def list_subscriptions(self) -> list[Subscription]:
+        """Return all stored subscriptions."""
+        return self.read_list(build_request("ListSubscribe"), mqtt_records.decode_subscription)
+
+    def announce(self, subscription: Subscription) -> bool:
+        """Send a subscription to the brokers again. Return False if its session no longer exists."""
+        tenant, client_id, topic_filter, _created_at, record = subscription
+        sessions = self.read_list(
+            build_request("ListSession", tenant, client_id), mqtt_records.decode_session
+        )
+        if not any(map(subscription.belongs_to, sessions)):
+            return False
+        self.write(build_request("SetSubscribe", client_id, topic_filter, record))
+        return True
+
+    def write(self, call: GrpcCall) -> None:
+        """Send a write to each member in turn, until one acknowledges it."""
+        KeyValueClient(self.kube, self.namespace, self.profile).write(self.pods, call)
+
+    def read_list(self, call: GrpcCall, decode: t.Callable[[bytes], T]) -> list[T]:
+        """Return the decoded records of the first member that answers."""
+        cause = "no member answers"
+        for pod in self.pods:
+            try:
+                messages = call_streaming_method(self.kube, self.namespace, pod, self.profile, call)
+                return list(map(decode, shards.list_records(messages)))
+            except (Unreachable, MalformedReply) as error:
+                cause = str(error)
+        raise Refused(
+            "unknown_fact", end_sentence(f"The call {call.path.rpartition('/')[2]} failed: {cause}")
+        )

@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""MQTT users, sessions and subscriptions in RobustMQ 0.4, and the requests that change them. Pure."""
+
+from __future__ import annotations
+
+import hashlib
+import typing as t
+from dataclasses import dataclass, field
+
+from .protocol import GrpcCall, encode_frame, encode_message_field
+from .records import MQTT_SERVICE
+from .shards import ByteReader
+
+TENANT = "default"
+
+
+@dataclass(frozen=True)
+class Login:
+    """An MQTT user's name and password."""
+
+    username: str
+    password: str = field(repr=False)
+
+
+PUBLISHED_LOGIN = Login("admin", "robustmq")
+
+
+@dataclass(frozen=True)
+class User:
+    """A stored user. With a salt, ``password`` is a hash."""
+
+    tenant: str
+    name: str
+    password: str = field(repr=False)
+    salt: str | None = field(default=None, repr=False)
+    is_superuser: bool = True
+
+    def accepts(self, password: str) -> bool:
+        """Return whether this password logs in."""
+        if self.salt is not None:
+            password = hashlib.sha256(f"{self.salt}{password}".encode()).hexdigest()
+        return password == self.password
+
+
+class Session(t.NamedTuple):
+    """A client's stored session. Times are Unix seconds."""
+
+    tenant: str
+    client_id: str
+    expiry_seconds: int
+    created_at: int
+
+
+class Subscription(t.NamedTuple):
+    """A stored subscription, with its complete record."""
+
+    tenant: str
+    client_id: str
+    topic_filter: str
+    created_at: int
+    record: bytes
+
+    def belongs_to(self, session: Session) -> bool:
+        """Return whether this subscription is part of a persistent session.
+
+        An MQTT 5 clean start replaces the session, but leaves the earlier subscriptions stored.
+        """
+        return (
+            (session.tenant, session.client_id) == (self.tenant, self.client_id)
+            and session.expiry_seconds > 0
+            and session.created_at <= self.created_at
+        )
+
+
+def build_request(method: str, *fields: str | bytes) -> GrpcCall:
+    """Return a request to the MQTT metadata service, whose fields 1, 2, ... have these values."""
+    encoded = (
+        encode_message_field(number, value.encode() if isinstance(value, str) else value)
+        for number, value in enumerate(fields, 1)
+    )
+    return GrpcCall(f"{MQTT_SERVICE}/{method}", encode_frame(b"".join(encoded)))
+
+
+def encode_superuser(login: Login, now: int) -> bytes:
+    """Return the record of a superuser without a salt, as the server itself creates it."""
+    texts = (text.encode() for text in (TENANT, login.username, login.password))
+    return (
+        b"".join(len(text).to_bytes(8, "little") + text for text in texts)
+        + b"\0\1"
+        + now.to_bytes(8, "little")
+    )
+
+
+def decode_user(record: bytes) -> User:
+    """Decode a user. Like the other decoders, this raises MalformedReply for a truncated record."""
+    reader = ByteReader(record)
+    tenant, name, password = (reader.read_string() for _field in range(3))
+    salt = reader.read_string() if reader.read_integer(1) else None
+    return User(tenant, name, password, salt, bool(reader.read_integer(1)))
+
+
+def decode_session(record: bytes) -> Session:
+    """Decode a session."""
+    reader = ByteReader(record)
+    tenant, client_id, expiry_seconds = reader.read_string(), reader.read_string(), reader.read_integer(8)
+    reader.read_bytes(1)  # whether there is a last will
+    if reader.read_integer(1):
+        reader.read_bytes(8)  # the last will's delay
+    return Session(tenant, client_id, expiry_seconds, reader.read_integer(8))
+
+
+def decode_subscription(record: bytes) -> Subscription:
+    """Decode a subscription."""
+    reader = ByteReader(record)
+    tenant, client_id, topic_filter = (reader.read_string() for _field in range(3))
+    return Subscription(tenant, client_id, topic_filter, int.from_bytes(record[-8:], "little"), record)
