@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..server.shards import OffsetRange, Shard, format_topics
+from ..server.shards import KEYED_TOPICS, OffsetRange, Shard, format_topics
 from . import content
 from .model import Member, Observation, Reason
 from .raft import has_empty_log
@@ -40,6 +40,12 @@ class ShardPlacement(t.NamedTuple):
                 node for node in followers if self.offsets.get((node, shard), leader).end >= leader.end
             }
         return frozenset({shard.leader, *followers})
+
+    def find_nodes_with_readable_copy(self, shard: Shard) -> frozenset[int]:
+        """Return the ids of the nodes that could serve the shard's messages if they were its leader."""
+        if shard.topic in KEYED_TOPICS and not self.is_shard_empty(shard):
+            return frozenset({shard.leader})
+        return self.find_nodes_with_up_to_date_copy(shard)
 
     def is_shard_empty(self, shard: Shard, node: int | None = None) -> bool:
         """Return whether a node's copy of the shard is known to be empty. ``node`` defaults to the leader."""
@@ -114,7 +120,7 @@ def predict_message_loss_on_replacement(
     for shard in placement.shards:
         if shard.leader not in nodes or placement.is_shard_empty(shard):
             continue
-        if placement.find_nodes_with_up_to_date_copy(shard) <= nodes.keys():
+        if placement.find_nodes_with_readable_copy(shard) <= nodes.keys():
             only_copy.append(shard)
         elif not hands_over:
             truncated.append(shard)
@@ -144,13 +150,18 @@ def predict_message_loss_on_removal(
     ]
     if all(len(placement.find_nodes_with_up_to_date_copy(shard)) > 1 for shard in stranded):
         stranded = [shard for shard in stranded if not shard.updates_in_sync_replicas]
+    stranded += [
+        shard
+        for shard in placement.shards
+        if shard.leader in nodes and placement.find_nodes_with_readable_copy(shard) == {shard.leader}
+    ]
     return _build_message_loss(placement, nodes, stranded, [])
 
 
 def _build_message_loss(
     placement: ShardPlacement, nodes: t.Mapping[int, int], only_copy: list[Shard], truncated: list[Shard]
 ) -> MessageLoss:
-    affected = {node for shard in only_copy for node in placement.find_nodes_with_up_to_date_copy(shard)}
+    affected = {node for shard in only_copy for node in placement.find_nodes_with_readable_copy(shard)}
     affected |= {shard.leader for shard in truncated}
     return MessageLoss(
         tuple(sorted(nodes[node] for node in affected)), _list_topics(only_copy), _list_topics(truncated)

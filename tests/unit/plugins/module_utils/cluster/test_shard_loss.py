@@ -134,3 +134,14 @@ def test_status_has_one_row_for_each_member_with_an_only_copy() -> None:
         for loss in shard_loss.find_unreplicated_topics(placement, look().observation)
     ]
     assert rows == [{"member": 1, "count": 2, "topics": ["a", "b"]}]
+
+
+@pytest.mark.parametrize(
+    "topic, end, is_lost", [("$retain-message", 5, True), ("$retain-message", 0, False), ("orders", 5, False)]
+)
+def test_replicas_do_not_protect_a_topic_that_is_read_by_key(topic, end, is_lost):
+    placement = placed(shard(topic, 1, 2, 3), dict.fromkeys((1, 2, 3), end))
+    expected = MessageLoss((1,), (topic,)) if is_lost else MessageLoss()
+    assert shard_loss.predict_message_loss_on_replacement(placement, {1: 1}, True) == expected
+    assert shard_loss.predict_message_loss_on_removal(placement, {1: 1}) == expected
+    assert not shard_loss.predict_message_loss_on_removal(placement, {3: 3})
