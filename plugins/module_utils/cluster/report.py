@@ -15,6 +15,7 @@ from .content import has_purged_log
 from .model import Event, Health, Member, Observation, Pod, Reason, VolumeUsage
 from .raft import compute_lag, get_leader_status_by_group
 from .views import parse_timestamp
+from .warning_list import merge_by_code
 
 
 def build_health_result(observation: Observation, health: Health) -> dict[str, t.Any]:
@@ -77,7 +78,8 @@ def build_status_screen(observation: Observation, health: Health) -> list[dict[s
     for text in format_reasons_with_hints(health.reasons):
         is_hint = text.startswith(" ")
         lines.append((text, "note" if is_hint else "bad"))
-    for text in format_reasons_with_hints(health.concerns):
+    warnings = [Reason(**fields) for fields in merge_by_code([vars(each) for each in health.concerns])]
+    for text in format_reasons_with_hints(tuple(warnings)):
         lines.append((text, "note"))
 
     profile = PROFILES.get(observation.profile)

@@ -1,0 +1,13 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One printed warning for each kind."""
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.warning_list import (
+    merge_by_code,
+)
+
+
+def test_only_the_same_code_on_several_members_is_merged():
+    findings = [("a", 1), ("b", 2), ("a", 2), ("a", 3), ("a", None)]
+    merged = merge_by_code([{"code": code, "member": n, "message": f"{code}{n}."} for code, n in findings])
+    assert [each["message"] for each in merged] == ["a1. This also affects members 2, 3.", "b2.", "aNone."]
