@@ -36,6 +36,15 @@ STARTUP_PROBE_TIMING = {
     "successThreshold": 1,
     "failureThreshold": 3600,
 }
+# A broker that gets a member's reply after its 30 s timeout takes it for the reply to a later request. So a
+# member that answers nothing for 20 s is killed within 25 s. A frozen process would ignore SIGTERM.
+HANG_PROBE_TIMING = {
+    "periodSeconds": 3,
+    "timeoutSeconds": 10,
+    "successThreshold": 1,
+    "failureThreshold": 2,
+    "terminationGracePeriodSeconds": 1,
+}
 
 
 def fill_in_preset(profile: Profile, probes_option: str | Options | None, pod_spec: Object | None) -> Object:
@@ -51,7 +60,10 @@ def fill_in_preset(profile: Profile, probes_option: str | Options | None, pod_sp
     options = _parse_probes_option(probes_option)
     if pod_spec is None:
         return {"preset": profile.default_probe_preset, **options}
-    current = find_server_container(pod_spec, profile.container_name).get("readinessProbe") or {}
+    server = find_server_container(pod_spec, profile.container_name)
+    if "terminationGracePeriodSeconds" in server.get("livenessProbe", {}):  # see HANG_PROBE_TIMING
+        return {"preset": profile.default_probe_preset, **options}
+    current = server.get("readinessProbe") or {}
     overridden = options.get("readiness") or {}
 
     def count_matching_fields(preset: str) -> int:
@@ -116,6 +128,9 @@ def build_probes(
             continue  # a TCP probe also succeeds on a hung server, so it cannot trigger a restart
         handler = tcp_handler if preset == "tcp" else build_probe_handler(profile, path)
         probes[f"{kind}Probe"] = {**handler, **dict(zip(_PROBE_TIMING_FIELDS, timing or ())), **fields}
+    if preset == "quick" and profile.hang_probe_path and generation > FIRST_GENERATION:
+        handler = build_probe_handler(profile, profile.hang_probe_path)
+        probes["livenessProbe"] = {**handler, **HANG_PROBE_TIMING, **(overrides.get("liveness") or {})}
     return probes
 
 
