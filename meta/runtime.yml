@@ -10,6 +10,7 @@ action_groups:
     - pc_apply
     - pc_backup
     - pc_backup_info
+    - pc_broker
     - pc_destroy
     - pc_drill
     - pc_evidence
@@ -42,6 +43,7 @@ action_groups:
     - pc_drill
     - pc_fence
     - pc_gather
+    - pc_broker
     - pc_hibernate
     - pc_monitoring
     - pc_partition_step
@@ -85,6 +87,8 @@ plugin_routing:
     pc_fence:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_gather:
+      action_plugin: robustmq.placement_center.pc_partition_step
+    pc_broker:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_hibernate:
       action_plugin: robustmq.placement_center.pc_partition_step

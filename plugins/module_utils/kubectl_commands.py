@@ -15,7 +15,10 @@ from .errors import PcError
 from .k8s.login import auth, kubeconfig
 
 T = t.TypeVar("T")
-KUBECTL_VERBS = "annotate|config|cordon|create|delete|describe|exec|patch|rollout|scale|taint|uncordon"
+KUBECTL_VERBS = (
+    "annotate|config|cordon|create|delete|describe|exec|get|logs|patch|port-forward|"
+    "rollout|scale|taint|uncordon"
+)
 KUBECTL_COMMAND_PATTERN = re.compile(rf"(?<![\w/-])kubectl(?= (?:{KUBECTL_VERBS}) )")
 LITERAL = re.compile(r"``([^`]+)``")
 

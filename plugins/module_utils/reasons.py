@@ -204,8 +204,24 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_discard_messages`` to the pods that the error names."
     ),
     "single_copy_topics": Rule(
-        "Run the ``backup`` playbook regularly. Configure the brokers to create new topics with two or more"
-        " replicas; existing topics keep their number of replicas."
+        "Run the ``backup`` playbook regularly. More replicas do not protect retained messages, last wills or"
+        " QoS 2 state, and their failover can lose acknowledged messages."
+    ),
+    "mqtt_published": Rule(
+        "Run the ``broker`` playbook with ``pc_broker_action=replace_password``, which also works with your"
+        " own broker. Clients that use the published password then need other credentials."
+    ),
+    "brokers_several": Rule(
+        "Stop every broker but one. Then run the ``broker`` playbook with ``pc_broker_action=remove``, which"
+        " names the topics that each broker stores and asks which brokers to unregister."
+    ),
+    "broker_outdated": Rule(
+        "Run the ``broker`` playbook. Its plan says whether it restarts the broker, which disconnects all"
+        " MQTT clients."
+    ),
+    "tls_secret_invalid": Rule(
+        "Put a PEM certificate and its unencrypted key into the keys tls.crt and tls.key of a Secret. Set"
+        " ``pc_broker_tls_secret`` to its name, and run the ``broker`` playbook."
     ),
     "restart_stalls_clients": Rule(
         "Run the ``deploy`` playbook with ``pc_member_services=true``, which restarts the members one at a"
@@ -527,8 +543,8 @@ RULES: t.Mapping[str, Rule] = {
         is_stuck=True,
     ),
     "leaders_apart": Rule(
-        "No action is needed while all members are serving, because writes continue. At a quiet time, run"
-        " the ``gather`` playbook to move all raft leaders to one member."
+        "Run the ``gather`` playbook soon, which moves all raft leaders to one member. Until then, a broker"
+        " can fail to deliver messages, and a backup can omit a member's messages."
     ),
     "member_leads": Rule(
         "A member that is a raft leader still has its data. To remove or replace it anyway, set"
@@ -726,7 +742,8 @@ RULES: t.Mapping[str, Rule] = {
         " playbook. Then take a new backup."
     ),
     "messages_not_covered": Rule(
-        "Back up the brokers' volumes with another tool. To protect the messages that the members store,"
+        "A backup includes a broker's volume only if the collection manages that broker."
+        " To protect the messages that the members store,"
         " take a new backup while all members are healthy, so that it contains every member's volume."
     ),
     "clock_off": Rule("Correct the clock of the host that runs the module."),

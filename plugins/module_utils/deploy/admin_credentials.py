@@ -20,9 +20,11 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
+from ..cluster.broker_names import get_login_secret_name
 from ..cluster.names import ADMIN_HASH_LENGTH, get_admin_secret_name, is_admin_secret_copy
 from ..errors import BadInput, Refused
 from ..server import toml
+from ..server.mqtt_records import PUBLISHED_LOGIN, Login
 from ..server.profiles import Profile
 from .settings import ClusterSpec
 
@@ -33,6 +35,9 @@ PUBLIC_DEFAULT_VALUES = {"password": "admin", "jwt_secret": "robustmq-change-me-
 MIN_JWT_SECRET_BYTES = 32
 MIN_JWT_SECRET_DISTINCT_CHARS = 8
 MAX_VALUE_BYTES = 4096  # per value; the kernel rejects environment variables larger than 128 KiB
+# A member that finds no MQTT user admin creates that user with this setting as its password.
+MQTT_PASSWORD_PATH, MQTT_PASSWORD_MIN_VERSION = "mqtt_runtime.auth.default_password", (0, 4, 10)
+MQTT_PASSWORD_KEY = "mqtt_password"  # in the immutable copy, unless an earlier release created that copy
 
 
 @dataclass(frozen=True)
@@ -42,6 +47,11 @@ class Credentials:
     username: str
     password: str = field(repr=False)
     jwt_secret: str = field(repr=False)
+
+    @property
+    def mqtt_password(self) -> str:
+        """The MQTT superuser's first password. It is derived, so that a lost copy can be rebuilt."""
+        return hmac.new(self.jwt_secret.encode(), b"first MQTT password", hashlib.sha256).hexdigest()[:48]
 
 
 @dataclass(frozen=True)
@@ -123,12 +133,11 @@ def parse_credentials(secret: Object) -> Credentials:
         text = f"Secret {name} is missing required keys: {', '.join(missing)}. Keys present: {present_keys}."
         raise Refused("admin_secret_incomplete", text)
 
-    return Credentials(
-        **{key: _decode_and_validate_secret_value(name, key, data[key]) for key in SECRET_KEYS}
-    )
+    return Credentials(**{key: decode_secret_value(name, key, data[key]) for key in SECRET_KEYS})
 
 
-def _decode_and_validate_secret_value(name: str, key: str, encoded: str) -> str:
+def decode_secret_value(name: str, key: str, encoded: str | None) -> str:
+    """Return a Secret's value, or raise Refused if the server cannot use it."""
     try:
         raw = base64.b64decode(encoded or "", validate=True)
         value = raw.decode()
@@ -186,7 +195,7 @@ def build_admin_secret(cluster: ClusterSpec, password: str, jwt_secret: str) -> 
 
     The caller must generate ``password`` and ``jwt_secret`` randomly.
     """
-    return _build_secret(
+    return build_secret(
         cluster,
         get_admin_secret_name(cluster.name),
         {"username": "admin", "password": password, "jwt_secret": jwt_secret},
@@ -209,9 +218,11 @@ def build_immutable_secret_copy(cluster: ClusterSpec, credentials: Credentials) 
 
     The values are quoted as TOML strings, because the server inserts them into its configuration file.
     """
-    quoted_values = {key: toml.quote_string(getattr(credentials, key)) for key in SECRET_KEYS}
+    quoted_values = {
+        key: toml.quote_string(getattr(credentials, key)) for key in (*SECRET_KEYS, MQTT_PASSWORD_KEY)
+    }
     return {
-        **_build_secret(cluster, build_immutable_secret_name(cluster, credentials), quoted_values),
+        **build_secret(cluster, build_immutable_secret_name(cluster, credentials), quoted_values),
         "immutable": True,
     }
 
@@ -226,7 +237,7 @@ def recover_secret_from_copy(cluster: ClusterSpec, secret_copy: Object) -> Objec
         for key in SECRET_KEYS:
             text = base64.b64decode(secret_copy["data"][key], validate=True).decode()
             values[key] = toml.parse(f"it = {text}")["it"]
-        secret = _build_secret(cluster, get_admin_secret_name(cluster.name), values)
+        secret = build_secret(cluster, get_admin_secret_name(cluster.name), values)
     except (KeyError, TypeError, ValueError, AttributeError):
         return None
     return (
@@ -236,7 +247,8 @@ def recover_secret_from_copy(cluster: ClusterSpec, secret_copy: Object) -> Objec
     )
 
 
-def _build_secret(cluster: ClusterSpec, name: str, values: t.Mapping[str, str]) -> Object:
+def build_secret(cluster: ClusterSpec, name: str, values: t.Mapping[str, str]) -> Object:
+    """Return a Secret with the cluster's labels."""
     data = {}
     for key, value in values.items():
         data[key] = base64.b64encode(value.encode()).decode()
@@ -248,6 +260,32 @@ def _build_secret(cluster: ClusterSpec, name: str, values: t.Mapping[str, str]) 
         "type": "Opaque",
         "data": data,
     }
+
+
+def build_mqtt_secret(cluster: ClusterSpec, login: Login) -> Object:
+    """Return the Secret from which users read the MQTT superuser's credentials. No pod references it."""
+    values = {"username": login.username, "password": login.password}
+    return build_secret(cluster, get_login_secret_name(cluster.name), values)
+
+
+def build_first_mqtt_secret(cluster: ClusterSpec, admin_secret: AdminSecret) -> Object:
+    """Return the Secret for the MQTT superuser that new members create."""
+    password = parse_credentials(admin_secret.secret).mqtt_password
+    return build_mqtt_secret(cluster, Login(PUBLISHED_LOGIN.username, password))
+
+
+def is_mqtt_password_variable(env_var: Object) -> bool:
+    """Return whether a container's variable passes the generated MQTT password."""
+    reference = (env_var.get("valueFrom") or {}).get("secretKeyRef") or {}
+    return reference.get("key") == MQTT_PASSWORD_KEY and "-admin-" in reference.get("name", "")
+
+
+def has_mqtt_password(template: Object) -> bool:
+    """Return whether a pod template passes the generated MQTT password."""
+    containers = template["spec"]["containers"]
+    return any(
+        is_mqtt_password_variable(each) for container in containers for each in container.get("env") or ()
+    )
 
 
 def reads_credentials_from_env(profile: Profile, files: t.Mapping[str, str]) -> bool:
@@ -267,16 +305,19 @@ def reads_credentials_from_env(profile: Profile, files: t.Mapping[str, str]) -> 
     )
 
 
-def build_credential_env_vars(profile: Profile, secret_name: str) -> list[Object]:
+def build_credential_env_vars(
+    profile: Profile, secret_name: str, with_mqtt_password: bool = False
+) -> list[Object]:
     """Return the container ``env`` entries that read the administrator credentials from a Secret.
 
     The list is empty if ``secret_name`` is empty.
     """
     if not secret_name:
         return []
+    mqtt = {MQTT_PASSWORD_KEY: profile.build_env_var_name(MQTT_PASSWORD_PATH)} if with_mqtt_password else {}
     return [
         {"name": name, "valueFrom": {"secretKeyRef": {"name": secret_name, "key": key}}}
-        for key, name in profile.admin_credential_env_vars.items()
+        for key, name in {**profile.admin_credential_env_vars, **mqtt}.items()
     ]
 
 
@@ -301,7 +342,7 @@ def _list_secret_key_refs(profile: Profile, template: Object) -> list[Object]:
     for container in template["spec"]["containers"]:
         for env_var in container.get("env") or []:
             key_ref = (env_var.get("valueFrom") or {}).get("secretKeyRef")
-            if key_ref and env_var["name"] in env_names:
+            if key_ref and (env_var["name"] in env_names or is_mqtt_password_variable(env_var)):
                 key_refs.append(key_ref)
     return key_refs
 

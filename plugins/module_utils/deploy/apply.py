@@ -12,6 +12,7 @@ from functools import partial
 from ..aliases import Object, Options
 from ..cluster import members as cluster_members
 from ..cluster import names, object_defaults
+from ..cluster.broker_names import get_login_secret_name
 from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.api_server_peers import ApiServerSource, parse_configured_sources
@@ -233,8 +234,11 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
         )
     _name, files = config_plan.resolve_mounted_config(cluster, params, facts)
     objects += admin_credentials.build_required_secrets(cluster, facts.admin_secret, files)
-    objects.append(_build_desired_statefulset(cluster, params, facts))
-    return objects
+    statefulset = _build_desired_statefulset(cluster, params, facts)
+    is_new = facts.server_never_ran or not (facts.statefulset or facts.list_reusable_pvcs(cluster))
+    if is_new and facts.admin_secret and admin_credentials.has_mqtt_password(statefulset["spec"]["template"]):
+        objects.append(admin_credentials.build_first_mqtt_secret(cluster, facts.admin_secret))
+    return [*objects, statefulset]
 
 
 def _build_desired_statefulset(
@@ -353,7 +357,7 @@ def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
         if change.action == "unchanged":
             continue
         obj = change.desired
-        if obj["kind"] == "Secret":
+        if obj["kind"] == "Secret" and change.current is None:
             kube.create(obj)
         elif change.current is None:
             kube.apply(obj, force=force)
@@ -426,7 +430,7 @@ def _dry_run_object(
         return admission_checks.dry_run_before_namespace_exists(kube, obj)
 
     if kind == "Secret":
-        return _dry_run_secret(kube, obj)
+        return _dry_run_secret(kube, obj, cluster.name)
     current = kube.get(kind, meta["name"], namespace)
     # An operation uses this PodDisruptionBudget to block evictions. A deployment must not undo that.
     if current and is_blocking_evictions(current):
@@ -443,7 +447,7 @@ def _dry_run_object(
     return ObjectChange(desired, current, kube.apply(desired, dry_run=True, force=force))
 
 
-def _dry_run_secret(kube: Kube, desired: Object) -> ObjectChange:
+def _dry_run_secret(kube: Kube, desired: Object, cluster_name: str) -> ObjectChange:
     """Dry-run the creation of a Secret. If the Secret exists, only compare its data; never overwrite it.
 
     :raises Refused: a Secret with this name exists and has different data.
@@ -452,7 +456,9 @@ def _dry_run_secret(kube: Kube, desired: Object) -> ObjectChange:
     current = kube.get("Secret", meta["name"], meta["namespace"])
     if current is None:
         return ObjectChange(desired, None, kube.create(desired, dry_run=True))
-    if current.get("data") != desired["data"]:
+    data = current.get("data") or {}
+    is_intact = data.items() <= desired["data"].items() and data.keys() >= set(admin_credentials.SECRET_KEYS)
+    if not is_intact and meta["name"] != get_login_secret_name(cluster_name):  # users may change that one
         text = (
             f"Secret {meta['name']} should be a copy of the administrator credentials, but its content"
             " does not match the hash in its name."

@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..cluster.broker_names import BROKER_ID
 from ..k8s.api_server_peers import find_api_server_policy_peers
 from ..server.defaults import ENGINE_PORT_KEY
 from ..server.profiles import Profile
@@ -14,7 +15,6 @@ from . import preserved_settings
 from .preserved_settings import MemberConfig
 from .startup import bootstrap
 
-FIRST_BROKER_ID = 101  # lower ids are reserved for members, including those that ``scale`` adds later
 LAST_BROKER_ID = 2**31 - 1  # the largest node id of the Kafka protocol
 
 
@@ -35,7 +35,7 @@ def build_connection_info(
     info = {
         "cluster_name": str(config.get("cluster_name", "")) or None,
         "meta_addrs": addresses,
-        "ids": {"first": max(FIRST_BROKER_ID, len(addresses) + 1), "last": LAST_BROKER_ID},
+        "ids": {"first": max(BROKER_ID, len(addresses) + 1), "last": LAST_BROKER_ID},
         "client_labels": _find_allowed_client_pod_labels(policy, profile) if policy_known else None,
         "ports": {
             "grpc": profile.grpc_port,

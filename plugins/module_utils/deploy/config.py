@@ -15,17 +15,17 @@ from ..server import config_keys as server_keys
 from ..server import defaults, toml
 from ..server.config_keys import FREE_FORM_TABLE, KEYS_BY_PROFILE, STRING_LIST
 from ..server.defaults import Settings
+from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.profiles import LOG_LEVELS, Profile, Version
 from . import admin_credentials, node_address
+from .preserved_settings import parse_config
 from .settings import ClusterSpec
-
-DEFAULT_MQTT_PASSWORD = "robustmq"  # the first MQTT user's default password, also in the server's template
-
 
 # Versions of the configuration and pod template that this collection renders. An existing cluster keeps its
 # generation until the user requests a change.
 FIRST_GENERATION, LATEST_GENERATION = 1, 2
 
+MQTT_PLACEHOLDER = {"auth": {"default_password": False}}  # an environment variable has the password
 IMMUTABLE_COPY_KINDS = ("ConfigMap", "Secret")  # pod templates reference immutable copies of these
 
 
@@ -37,6 +37,7 @@ def render_config_files(
     generation: int = LATEST_GENERATION,
     settings: Settings | None = None,
     uses_dns_names: bool | None = None,
+    generates_mqtt_password: bool = False,
 ) -> dict[str, str]:
     """Render the server's configuration files, and return their content by file name.
 
@@ -49,6 +50,7 @@ def render_config_files(
         None selects the values for a new cluster.
     :param uses_dns_names: whether members register their DNS names instead of their IP addresses. With None,
         they use DNS names if the settings make that safe.
+    :param generates_mqtt_password: take the first MQTT password from the environment.
     :raises BadInput: a key is unknown to the profile or the version, or the collection manages it.
     """
     profile = cluster.profile
@@ -63,8 +65,10 @@ def render_config_files(
             )
         if uses_dns_names:
             base[profile.advertised_address_key] = node_address.ADDRESS_PLACEHOLDER
+        if generates_mqtt_password and profile.admin_credential_env_vars:
+            base["mqtt_runtime"] = MQTT_PLACEHOLDER
     if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
-        base = _deep_merge(base, {"log": {"level": level}})
+        base = deep_merge(base, {"log": {"level": level}})
 
     files = {profile.config_file: render_config_with_overrides(cluster, base, overrides, version)}
     if generation > FIRST_GENERATION:
@@ -72,9 +76,14 @@ def render_config_files(
     return files
 
 
+def reads_mqtt_password_from_env(profile: Profile, files: t.Mapping[str, str]) -> bool:
+    """Return whether the configuration has a placeholder for the generated MQTT password."""
+    return get_by_dotted_path(parse_config(profile, files), admin_credentials.MQTT_PASSWORD_PATH) is False
+
+
 def merge_settings_into_config(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:
     """Return a copy of the configuration in which each setting is written to its TOML table."""
-    return _deep_merge(config, defaults.to_toml_tables(settings))
+    return deep_merge(config, defaults.to_toml_tables(settings))
 
 
 def render_logger_config(profile: Profile, level: str) -> dict[str, str]:
@@ -108,11 +117,11 @@ def render_config_with_overrides(
     verify that no value changed.
     """
     _reject_admin_credentials("config.values", overrides, cluster.profile)
-    _validate_keys_and_types("config.values", overrides, KEYS_BY_PROFILE[cluster.profile.name], version)
+    validate_keys_and_types("config.values", overrides, KEYS_BY_PROFILE[cluster.profile.name], version)
     _reject_managed_key_overrides(overrides, base)
     _validate_numeric_settings(cluster.profile, overrides)
 
-    merged = _deep_merge(base, overrides)
+    merged = deep_merge(base, overrides)
     _reject_default_mqtt_password(merged, cluster.profile)
     _reject_unsafe_node_timeout(merged, cluster.profile)
 
@@ -193,7 +202,7 @@ def _reject_default_mqtt_password(merged: Options, profile: Profile) -> None:
         return
     runtime = merged.get("mqtt_runtime") or {}
     auth = runtime.get("auth") or runtime  # before v0.4.10 the keys were directly in mqtt_runtime
-    if auth.get("default_password", DEFAULT_MQTT_PASSWORD) == DEFAULT_MQTT_PASSWORD:
+    if auth.get("default_password", PUBLISHED_LOGIN.password) == PUBLISHED_LOGIN.password:
         raise BadInput(
             "config.values.mqtt_runtime.auth.default_password",
             "...",
@@ -226,6 +235,8 @@ def find_unsupported_key(profile: Profile, config: Options, version: Version | N
     The result has the form ``key (versions that support it)``. A key is not reported if its value equals the
     value that this version uses anyway.
     """
+    if config.get("mqtt_runtime") == MQTT_PLACEHOLDER:  # this matters only at a cluster's first start
+        config = {name: value for name, value in config.items() if name != "mqtt_runtime"}
     explicit = defaults.read_settings_from_config(profile, config)
     implied = defaults.resolve_effective_settings(profile, defaults.omit_settings(config, explicit), version)
     redundant = [path for path, value in explicit.items() if implied[path] == value]
@@ -302,7 +313,7 @@ def validate_user_env(profile: Profile, env_names: t.Iterable[str]) -> None:
 
 def _reject_managed_key_overrides(overrides: Options, base: Options) -> None:
     for path in (*_MANAGED_KEYS, *_PER_MEMBER_KEYS):
-        required, override = _get_by_dotted_path(base, path), _get_by_dotted_path(overrides, path)
+        required, override = get_by_dotted_path(base, path), get_by_dotted_path(overrides, path)
         if isinstance(override, t.Mapping):  # raft ids are numbers in YAML, but TOML keys are strings
             override = {str(key): value for key, value in override.items()}
         is_managed = required is not None or path in _PER_MEMBER_KEYS
@@ -326,16 +337,18 @@ def _reject_managed_key_overrides(overrides: Options, base: Options) -> None:
         )
 
 
-def _get_by_dotted_path(config: Options, path: str) -> t.Any:
+def get_by_dotted_path(config: Options, path: str) -> t.Any:
+    """Return the value of a key such as ``table.key``, or None if it is not set."""
     value: t.Any = config
     for name in path.split("."):
         value = value.get(name) if isinstance(value, t.Mapping) else None
     return value
 
 
-def _validate_keys_and_types(
+def validate_keys_and_types(
     path: str, values: Options, keys: t.Mapping[str, t.Any], version: Version | None
 ) -> None:
+    """Raise BadInput for a key that the server does not have, or for a value of the wrong type."""
     for name, value in values.items():
         key_path = f"{path}.{name}"
         if name not in keys:
@@ -366,7 +379,7 @@ def _validate_keys_and_types(
                     f"Use a dictionary with any of these keys: {', '.join(sorted(key.value_type))}.",
                     "config_invalid",
                 )
-            _validate_keys_and_types(key_path, value, key.value_type, version)
+            validate_keys_and_types(key_path, value, key.value_type, version)
         elif expected_type := _describe_type_mismatch(value, key.value_type):
             raise BadInput(
                 key_path,
@@ -395,13 +408,14 @@ def _describe_type_mismatch(value: object, value_type: t.Any) -> str:
     return "" if fits else f"of type {value_type.__name__}"
 
 
-def _deep_merge(base: dict[str, t.Any], overrides: Options) -> dict[str, t.Any]:
+def deep_merge(base: dict[str, t.Any], overrides: Options) -> dict[str, t.Any]:
+    """Return the base tables with the overrides applied."""
     merged = dict(base)
     for name, value in overrides.items():
         key = str(name)
         existing = merged.get(key)
         merged[key] = (
-            _deep_merge(existing, value)
+            deep_merge(existing, value)
             if isinstance(existing, dict) and isinstance(value, t.Mapping)
             else value
         )
@@ -439,7 +453,7 @@ def parse_peer_addresses(profile: Profile, config_map: Object | None) -> dict[st
     """Return the members' addresses in a ConfigMap by raft id; empty if they cannot be parsed."""
     text = ((config_map or {}).get("data") or {}).get(profile.config_file, "")
     try:
-        peers = _get_by_dotted_path(toml.parse(text), ".".join(profile.peers_config_key))
+        peers = get_by_dotted_path(toml.parse(text), ".".join(profile.peers_config_key))
     except ValueError:
         return {}
     return {key: str(address) for key, address in peers.items()} if isinstance(peers, dict) else {}
@@ -450,7 +464,7 @@ def replace_peer_addresses(
 ) -> dict[str, str]:
     """Return the configuration files with their existing peer list replaced by ``addresses``."""
     config = toml.parse(files[profile.config_file])
-    table = _get_by_dotted_path(config, ".".join(profile.peers_config_key))
+    table = get_by_dotted_path(config, ".".join(profile.peers_config_key))
     table.clear()
     table.update(addresses)
     return {**files, profile.config_file: toml.render(config)}

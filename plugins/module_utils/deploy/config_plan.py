@@ -12,10 +12,10 @@ from ..errors import Refused
 from ..k8s.option_validation import stringify_values
 from ..server import defaults, toml
 from ..server.defaults import Settings
-from ..server.profiles import PROFILES, Profile
+from ..server.profiles import PROFILES, Profile, Version
 from ..volumes import data_annotations
+from . import admin_credentials, network, node_address, plan, preserved_settings, render
 from . import config as deploy_config
-from . import network, node_address, plan, preserved_settings, render
 from .plan import DeployFacts
 from .preserved_settings import MemberConfig
 from .settings import ClusterSpec
@@ -54,13 +54,19 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     config, profile = params["config"], cluster.profile
     version = render.parse_image_version(params["statefulset"])
 
-    def render_files(settings: Settings, generation: int = deploy_config.LATEST_GENERATION) -> dict[str, str]:
+    has_password = _generates_mqtt_password(profile, facts, version)
+
+    def render_files(
+        settings: Settings,
+        generation: int = deploy_config.LATEST_GENERATION,
+        with_password: bool = has_password,
+    ) -> dict[str, str]:
         values, level = config["values"], config["log_level"]
         uses_dns_names = _can_use_dns_names(
             profile, facts, settings | defaults.read_settings_from_config(profile, values)
         )
         return deploy_config.render_config_files(
-            cluster, values, level, version, generation, settings, uses_dns_names
+            cluster, values, level, version, generation, settings, uses_dns_names, with_password
         )
 
     new_cluster_settings = defaults.build_new_cluster_settings(profile, config["values"])
@@ -81,7 +87,11 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     existing = [*(candidate.files for candidate in mounted), (facts.config_map or {}).get("data", {})]
     # If both ConfigMaps were deleted, recover the content from the hash in the name of the mounted copy.
     if mounted and not any(existing):
-        guesses = (render_files({}), render_files(new_cluster_settings))
+        guesses = (
+            render_files({}),
+            render_files(new_cluster_settings),
+            render_files(new_cluster_settings, with_password=True),
+        )
         existing = [
             candidate
             for candidate in guesses
@@ -98,6 +108,17 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
         ):
             return render.build_config_maps(cluster, files, config["versioned"])
     return render.build_config_maps(cluster, acceptable[0], config["versioned"])
+
+
+def _generates_mqtt_password(profile: Profile, facts: DeployFacts, version: Version | None) -> bool:
+    """Return whether the members get a generated MQTT password. Existing members keep what they have."""
+    mounted = [config.files for config in facts.active_configs.configs[:1]]
+    for files in (*mounted, (facts.config_map or {}).get("data", {})):
+        if profile.config_file in files:
+            return deploy_config.reads_mqtt_password_from_env(profile, files)
+    if mounted and not facts.server_never_ran:
+        return False
+    return version is None or version >= admin_credentials.MQTT_PASSWORD_MIN_VERSION
 
 
 def _add_log_settings(profile: Profile, files: t.Mapping[str, str], level: str) -> dict[str, str]:
@@ -179,9 +200,18 @@ def check_raft_group_counts_unchanged(
     settings = preserved_settings.get_effective_settings(
         cluster.profile, build_desired_member_config(cluster, params, facts)
     )
-    return preserved_settings.check_raft_group_counts_unchanged(
-        _list_current_settings(cluster, facts), settings
-    )
+    if current := _list_current_settings(cluster, facts):
+        return preserved_settings.check_raft_group_counts_unchanged(current, settings)
+    return [
+        Refused(
+            "raft_groups_changed",
+            f"Cannot create a cluster with {path} = {settings[path]}: groups of one kind share a snapshot"
+            " file, so a member that restarts loads another group's log position.",
+            "Remove the key from ``pc_config``.",
+        )
+        for path in defaults.RAFT_GROUP_COUNT_KEYS
+        if settings.get(path, 1) > 1
+    ]
 
 
 def build_desired_member_config(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> MemberConfig:

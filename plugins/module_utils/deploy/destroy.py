@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object
 from ..cluster import members, names
+from ..cluster.broker_names import get_login_secret_name
 from ..cluster.names import DEFAULT_PVC_TEMPLATE
 from ..context import ModuleContext
 from ..errors import (
@@ -98,10 +99,8 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     ):  # the cluster never had all of its members
         annotations = {name: annotation._replace(members=0) for name, annotation in annotations.items()}
 
-    admin_secret_name = names.get_admin_secret_name(name)
-    kept_secret_names = tuple(
-        admin_secret_name for obj in secrets if obj["metadata"]["name"] == admin_secret_name
-    )
+    kept = {names.get_admin_secret_name(name), get_login_secret_name(name)}
+    kept_secret_names = tuple(sorted(kept.intersection(obj["metadata"]["name"] for obj in secrets)))
     temporary_copies = tuple(_iter_leftover_volume_copy_objects(kube, namespace, name))
 
     pod_or_template = (statefulset["spec"].get("template") if statefulset else next(iter(pods), None)) or {}
@@ -440,8 +439,8 @@ def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) ->
     result: dict[str, t.Any] = {
         "changed": bool(to_delete),
         "actions": [
-            *_build_action_entries("retain", [pvc_owner] if pvc_owner else []),
-            *_build_action_entries("delete", to_delete),
+            *build_action_entries("retain", [pvc_owner] if pvc_owner else []),
+            *build_action_entries("delete", to_delete),
         ],
         "kept": kept_storage,
         "kept_secrets": list(resources.kept_secret_names),
@@ -573,7 +572,8 @@ def _delete_leftover_volume_copy_objects(ctx: ModuleContext, copies: t.Sequence[
     return not_removed
 
 
-def _build_action_entries(action: str, objects: list[Object]) -> list[dict[str, str]]:
+def build_action_entries(action: str, objects: list[Object]) -> list[dict[str, str]]:
+    """Return the entries of the result key ``actions`` for these objects."""
     return [{"action": action, "kind": obj["kind"], "name": obj["metadata"]["name"]} for obj in objects]
 
 

@@ -6,10 +6,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ..aliases import Object
 from ..context import ModuleContext
 from ..errors import BadInput, Forbidden
 from ..operation.run_context import RunContext
+from ..wait import Waiter
 from . import destroy
+from .broker import removal
 
 NO_LEASE_WARNING = (
     "This account is not allowed to acquire the Lease that locks the cluster, so the destroy playbook did not"
@@ -43,4 +46,23 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
                 warnings.append(NO_LEASE_WARNING)
             # Read again, because the previous owner of the Lease may have changed the cluster.
             resources = destroy.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
-        return {**destroy.delete_cluster_resources(ctx, resources), "warnings": warnings}
+        result = destroy.delete_cluster_resources(ctx, resources)
+        return {**_delete_broker(ctx, result), "warnings": warnings}
+
+
+def _delete_broker(ctx: ModuleContext, result: Object) -> Object:
+    """Delete the managed broker, and add that to the result. Its PVC goes or stays with the members' PVCs."""
+    objects, pvcs = removal.find_objects(ctx), removal.find_pvcs(ctx)
+    if not objects and not pvcs:
+        return result
+    deleted, kept = ([*objects, *pvcs], []) if ctx.params["delete_claims"] else (objects, pvcs)
+    removal.delete_objects(ctx, deleted, Waiter(ctx.params["wait_timeout"]))
+    storage = "and PVC" if kept else "and any volume with the reclaim policy Retain"
+    return {
+        **result,
+        "changed": result["changed"] or bool(deleted),
+        "actions": [*result["actions"], *destroy.build_action_entries("delete", deleted)],
+        "kept": [*result["kept"], *destroy.list_kept_pvcs_and_volumes(kept, {})],
+        "summary": f"{result['summary']} Deleting the broker disconnects all MQTT clients;"
+        f" its Secrets {storage} stay.",
+    }

@@ -106,12 +106,12 @@ def build_network_policy(
     sources = {"grpc": [*peers, *clients, *api_server_peers], "http": [*http_clients, *api_server_peers]}
 
     rules = [
-        _build_ingress_rule(sources[port["name"]], port["containerPort"])
+        build_ingress_rule(sources[port["name"]], port["containerPort"])
         for port in build_container_ports(cluster.profile)
         if sources[port["name"]]
     ]
     if engine_ports:
-        rules.append(_build_ingress_rule([*peers, *clients], *engine_ports))
+        rules.append(build_ingress_rule([*peers, *clients], *engine_ports))
 
     meta: Object = {"name": cluster.name, "namespace": cluster.namespace, "labels": cluster.labels}
     if annotations := build_source_annotations(api_servers, are_api_servers_configured):
@@ -123,19 +123,19 @@ def build_network_policy(
         "ingress": rules,
     }
     if egress_restricted:
-        dns_ports = [
-            {"port": port, "protocol": protocol} for port in DNS_PORTS for protocol in ("UDP", "TCP")
-        ]
-        spec |= {
-            "policyTypes": ["Ingress", "Egress"],
-            "egress": [{"to": [*peers, *clients]}, {"ports": dns_ports}],
-        }
+        spec |= build_egress_fields([*peers, *clients])
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
         "metadata": meta,
         "spec": spec,
     }
+
+
+def build_egress_fields(peers: list[Object]) -> Object:
+    """Return the NetworkPolicy fields that allow traffic to these peers and to the cluster's DNS."""
+    dns_ports = [{"port": port, "protocol": protocol} for port in DNS_PORTS for protocol in ("UDP", "TCP")]
+    return {"policyTypes": ["Ingress", "Egress"], "egress": [{"to": peers}, {"ports": dns_ports}]}
 
 
 def list_open_engine_ports(policy: Object | None, profile: Profile) -> list[int]:
@@ -151,7 +151,7 @@ def build_engine_ports_patch(policy: Object, profile: Profile, ports: t.Iterable
     """Return the merge patch that replaces only the engine ports of a NetworkPolicy."""
     engine_rule = _find_engine_ingress_rule(policy, profile) or {}
     rules = [
-        _build_ingress_rule(engine_rule["from"], *ports) if rule is engine_rule else rule
+        build_ingress_rule(engine_rule["from"], *ports) if rule is engine_rule else rule
         for rule in policy["spec"]["ingress"]
     ]
     return {
@@ -178,6 +178,6 @@ def _find_engine_ingress_rule(policy: Object, profile: Profile) -> Object | None
     return None
 
 
-def _build_ingress_rule(sources: list[Object], *ports: int) -> Object:
+def build_ingress_rule(sources: list[Object], *ports: int) -> Object:
     """Return a rule that admits the sources to the ports. Empty ``sources`` would admit all traffic."""
     return {"from": sources, "ports": [{"port": port, "protocol": "TCP"} for port in ports]}

@@ -16,6 +16,18 @@ HIDDEN_VALUE = "..."
 LAST_APPLIED_ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
 
 
+def build_diff(current: Object | None, result: Object, mask: t.Callable[[str], str] = str) -> dict[str, str]:
+    """Return Ansible's diff for one object. ``mask`` is applied to all text."""
+    import yaml  # a dependency of the kubernetes library, which was checked earlier
+
+    header = mask(f"{result['kind']} {result['metadata']['name']}")
+    before, after = (
+        mask(yaml.safe_dump(obj, sort_keys=True)) if obj else ""
+        for obj in redact_old_and_new_object(current, result)
+    )
+    return {"before_header": header, "after_header": header, "before": before, "after": after}
+
+
 def redact_old_and_new_object(current: Object | None, dry_run_result: Object) -> tuple[Object, Object]:
     """Return redacted versions of an object before and after a change, for display in a diff."""
     if current is None:

@@ -171,7 +171,12 @@ def build_statefulset(
         not use them.
     """
     profile = cluster.profile
-    credential_env = admin_credentials.build_credential_env_vars(profile, admin_secret_name)
+    is_mqtt_password_set = profile.build_env_var_name(admin_credentials.MQTT_PASSWORD_PATH) in options["env"]
+    credential_env = admin_credentials.build_credential_env_vars(
+        profile,
+        admin_secret_name,
+        deploy_config.reads_mqtt_password_from_env(profile, files) and not is_mqtt_password_set,
+    )
     annotations = stringify_values("statefulset.annotations", options["annotations"])
     template = {
         "metadata": {"labels": cluster.labels, **_drop_empty_fields(annotations=annotations)},

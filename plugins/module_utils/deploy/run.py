@@ -330,7 +330,14 @@ def _finish_deployment_and_build_result(
         "admin_secret": admin_credentials.build_admin_secret_summary(
             facts.admin_secret, {change.desired["kind"] for change in changes}
         ),
-        "diff": [_build_diff(change, mask_secret_name) for change in differing],
+        "diff": [
+            redacted_diff.build_diff(
+                change.current,
+                bootstrap.predict_object_after_bootstrap(change.dry_run_result),
+                mask_secret_name,
+            )
+            for change in differing
+        ],
         "warnings": [
             *(warn_if_kubernetes_too_old(_read_kubernetes_version(ctx)) if sts_options else ()),
             *render.list_option_warnings(cluster, params),
@@ -475,16 +482,3 @@ def _check_preconditions_and_dry_run(
         template = next(obj["spec"]["template"] for obj in objects if obj["kind"] == "StatefulSet")
         raise_first([plan.build_adoption_required_error(statefulset, changes, template)])
     return DeployPlan(cluster, facts, changes, [], True)
-
-
-def _build_diff(change: plan.ObjectChange, mask_secret_name: t.Callable[[str], str]) -> dict[str, str]:
-    import yaml  # a dependency of the kubernetes library, which was checked earlier
-
-    header = mask_secret_name(f"{change.desired['kind']} {change.desired['metadata']['name']}")
-    before, after = (
-        mask_secret_name(yaml.safe_dump(obj, sort_keys=True)) if obj else ""
-        for obj in redacted_diff.redact_old_and_new_object(
-            change.current, bootstrap.predict_object_after_bootstrap(change.dry_run_result)
-        )
-    )
-    return {"before_header": header, "after_header": header, "before": before, "after": after}

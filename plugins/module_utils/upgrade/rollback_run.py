@@ -11,6 +11,7 @@ from ..cluster import history, views
 from ..cluster.model import Observation
 from ..context import ModuleContext
 from ..deploy import active_config, plan, settings
+from ..deploy.broker.findings import add_warning_if_outdated
 from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
 from ..operation.lease import check_for_unfinished_restore
@@ -102,4 +103,4 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
         return build_upgrade_options(ctx, False, None, is_rollback=True)
 
     result = run_rollout(ctx, build_options, "rolling-back", "rollback", changed=staged.changed)
-    return {**result, **details}
+    return add_warning_if_outdated(ctx, {**result, **details})

@@ -8,6 +8,7 @@ import typing as t
 
 from ..cluster.model import Observation
 from ..context import ModuleContext
+from ..deploy.broker.findings import add_warning_if_outdated
 from ..errors import BadInput, raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
 from .repair_run import repair_crashed_members
@@ -45,7 +46,7 @@ def update_requested_members(ctx: ModuleContext) -> dict[str, t.Any]:
     with report_changed_on_error(changed=bool(earlier_result.get("changed"))):
         result = run_rollout(ctx, build_options, "rolling", "update")
     return {
-        **result,
+        **add_warning_if_outdated(ctx, result),
         **{
             key: earlier_result[key]
             for key in ("changed", "receipt_path")

@@ -20,6 +20,7 @@ from ..cluster.names import (
     STATE_ANNOTATION,
 )
 from ..deploy import config, field_ownership, render, settings
+from ..deploy.admin_credentials import MQTT_PASSWORD_PATH, is_mqtt_password_variable
 from ..deploy.preserved_settings import MemberConfig
 from ..deploy.probes import adapt_readiness_probe_to_version, build_probes, fill_in_preset
 from ..deploy.settings import ClusterSpec
@@ -67,6 +68,10 @@ def build_updated_template(
     if params.get("env"):
         config.validate_user_env(spec.profile, params["env"])
         _merge_env(container, params["env"])
+
+    if config.get_by_dotted_path(params.get("config") or {}, MQTT_PASSWORD_PATH) and "env" in container:
+        # The generated password would override the user's.
+        container["env"] = [each for each in container["env"] if not is_mqtt_password_variable(each)]
 
     if params.get("grace_period") is not None:
         updated["spec"]["terminationGracePeriodSeconds"] = params["grace_period"]

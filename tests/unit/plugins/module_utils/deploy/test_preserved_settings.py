@@ -250,7 +250,7 @@ def test_deploy_on_kept_pvcs_uses_the_recorded_values_or_the_defaults_of_their_i
 @pytest.mark.parametrize(
     "facts, refused",
     [
-        (NOTHING, False),
+        (NOTHING, True),
         (running(implicit_files()), True),
         (running(implicit_files({"meta_runtime": {"data_raft_group_num": 2}})), False),
         (kept_pvcs(defaults.build_new_cluster_settings(PROFILE)), True),
@@ -325,3 +325,12 @@ def test_impossible_values_are_bad_input(wrong: dict[str, int]) -> None:
     with pytest.raises(BadInput) as raised:
         config.render_config_files(WHERE, defaults.to_toml_tables(wrong), "", None)
     assert raised.value.reason == "config_invalid"
+
+
+def test_only_a_new_cluster_without_its_own_mqtt_password_gets_a_generated_one():
+    def is_generated(facts, values=None):
+        return config.reads_mqtt_password_from_env(PROFILE, deployed(facts, values))
+
+    assert is_generated(NOTHING) and is_generated(running(deployed(NOTHING)))
+    assert not is_generated(NOTHING, {"mqtt_runtime": {"auth": {"default_password": "mine"}}})
+    assert not is_generated(running(implicit_files()), {"runtime": {"server_worker_threads": 20}})

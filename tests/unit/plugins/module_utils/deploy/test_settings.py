@@ -252,7 +252,7 @@ def test_every_profile_renders_its_own_keys_and_every_peer(profile: str) -> None
     where = cluster(profile)
     made = PROFILES[profile]
     text = config.render_config_files(where, {}, "", None)[made.config_file]
-    config._validate_keys_and_types(
+    config.validate_keys_and_types(
         "base",
         {**made.build_base_config("c", where.build_peer_addresses()), **made.build_log_config_section()},
         server_keys.KEYS_BY_PROFILE[profile],

@@ -1,0 +1,18 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+#
+# For the playbook broker, in addition to observe.yml. With a managed broker, restore, recover and wake need it too.
+# Apply with -n NAMESPACE, and bind the Role to the account.
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: placement-center-broker
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], verbs: [create, patch, delete]}
+  - {apiGroups: [""], resources: [pods], verbs: [delete]}
+  - {apiGroups: [""], resources: [services, configmaps], verbs: [get, create, patch, delete]}
+  - {apiGroups: [""], resources: [secrets], verbs: [get, create, patch]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, patch, delete]}
+  - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, list, create, patch, delete]}
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}

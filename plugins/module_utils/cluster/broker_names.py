@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The names, labels and settings of the broker that the ``broker`` playbook manages. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..untrusted import is_dict_with_value_types
+from .names import KEY_PREFIX, format_pvc_name
+
+BROKER_ID = 101  # also the pod's ordinal; lower ids are reserved for members
+CONTAINER = DEFAULT_NAME = "broker"
+CONFIG_FILE = "server.toml"
+SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
+
+BROKER_LABEL = f"{KEY_PREFIX}broker-of"  # the cluster's name
+RESTART_ANNOTATION = f"{KEY_PREFIX}broker-restart"  # the UID of the pod that must be replaced, if any
+SUBSCRIBED_ANNOTATION = f"{KEY_PREFIX}broker-subscribed"  # the container that has the subscriptions
+MEMBERS_ANNOTATION = f"{KEY_PREFIX}broker-members"  # the number of members in the configuration
+DIGEST_ANNOTATION = f"{KEY_PREFIX}broker-digest"  # on the pod: a hash of the configuration and certificate
+
+
+class BrokerSettings(t.NamedTuple):
+    """What a user can choose for the broker. Backup manifests store these fields by name."""
+
+    name: str
+    config: str = ""  # TOML
+    resources: t.Mapping[str, Object] = {}
+    tls_secret: str = ""
+    service_type: str = "ClusterIP"
+
+
+def are_valid_settings(fields: t.Any, cluster_name: str) -> bool:
+    """Return whether untrusted data has the fields of ``BrokerSettings`` for this cluster."""
+    types = {**dict.fromkeys(BrokerSettings._fields, str), "resources": dict}
+    return (
+        is_dict_with_value_types(fields, types)
+        and fields.keys() == types.keys()
+        and fields["name"] in list_possible_names(cluster_name)
+    )
+
+
+def list_possible_names(cluster_name: str) -> list[str]:
+    """Return the name of a new broker, and then the name of an adopted one if that differs."""
+    if cluster_name == "placement-center":
+        return [DEFAULT_NAME]
+    return [f"{cluster_name[:45]}-{DEFAULT_NAME}", DEFAULT_NAME]
+
+
+def get_pod_name(name: str) -> str:
+    """Return the name of the broker's pod."""
+    return f"{name}-{BROKER_ID}"
+
+
+def get_pvc_name(name: str) -> str:
+    """Return the name of the broker's PVC."""
+    return format_pvc_name(name, BROKER_ID)
+
+
+def get_login_secret_name(cluster_name: str) -> str:
+    """Return the name of the Secret that has the MQTT superuser's credentials."""
+    return f"{cluster_name}-mqtt"

@@ -1,0 +1,103 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the broker that the ``broker`` playbook manages, and reads its settings."""
+
+from __future__ import annotations
+
+import contextlib
+from dataclasses import dataclass
+
+from ..aliases import Object
+from ..errors import Forbidden
+from ..k8s.client import Kube
+from ..k8s.objects import get_container_status
+from ..server.profiles import find_server_container
+from . import broker_names, views
+from .broker_names import BROKER_LABEL, CONTAINER, BrokerSettings
+
+
+@dataclass(frozen=True)
+class Broker:
+    """A broker's StatefulSet, and its pod if that exists."""
+
+    statefulset: Object
+    pod: Object | None
+
+    @property
+    def name(self) -> str:
+        """The StatefulSet's name."""
+        return str(self.statefulset["metadata"]["name"])
+
+    @property
+    def annotations(self) -> dict[str, str]:
+        """The StatefulSet's annotations."""
+        return dict(self.statefulset["metadata"].get("annotations") or {})
+
+    @property
+    def container(self) -> Object:
+        """The server's container in the pod template."""
+        return find_server_container(self.statefulset["spec"]["template"]["spec"], CONTAINER)
+
+    @property
+    def is_ready(self) -> bool:
+        """Whether the pod is Ready and is not terminating."""
+        pod = views.parse_pod(self.pod, CONTAINER) if self.pod else None
+        return pod is not None and pod.ready and not pod.terminating
+
+    @property
+    def process_id(self) -> str:
+        """An ID that changes with every start of the server."""
+        return str(get_container_status(self.pod or {}, CONTAINER).get("containerID", ""))
+
+    @property
+    def has_subscriptions(self) -> bool:
+        """Whether the stored subscriptions were sent to the server since its start."""
+        return self.annotations.get(broker_names.SUBSCRIBED_ANNOTATION) == self.process_id
+
+    @property
+    def is_restart_due(self) -> bool:
+        """Whether an operation has stopped the broker or has yet to restart it."""
+        return broker_names.RESTART_ANNOTATION in self.annotations
+
+
+def read_broker(kube: Kube, namespace: str, name: str) -> Broker | None:
+    """Return the broker with this StatefulSet name, whoever manages it."""
+    statefulset = kube.get("StatefulSet", name, namespace)
+    if statefulset is None:
+        return None
+    selector = f"metadata.name={broker_names.get_pod_name(name)}"
+    return Broker(
+        statefulset, next(iter(kube.list_objects("Pod", namespace, field_selector=selector).items), None)
+    )
+
+
+def is_managed(obj: Object, cluster_name: str) -> bool:
+    """Return whether an object belongs to this cluster's managed broker."""
+    return bool((obj["metadata"].get("labels") or {}).get(BROKER_LABEL) == cluster_name)
+
+
+def find_managed_broker(kube: Kube, namespace: str, cluster_name: str) -> Broker | None:
+    """Return the cluster's managed broker, or None if this account can see none."""
+    for name in broker_names.list_possible_names(cluster_name):
+        with contextlib.suppress(Forbidden):  # a Role may allow only the members' StatefulSet
+            broker = read_broker(kube, namespace, name)
+            if broker and is_managed(broker.statefulset, cluster_name):
+                return broker
+    return None
+
+
+def read_settings(kube: Kube, broker: Broker) -> BrokerSettings:
+    """Return the settings that a broker has now."""
+    namespace = broker.statefulset["metadata"]["namespace"]
+    files = (kube.get("ConfigMap", broker.name, namespace) or {}).get("data") or {}
+    service = kube.get("Service", broker.name, namespace)
+    volumes = {
+        each["name"]: each for each in broker.statefulset["spec"]["template"]["spec"].get("volumes", ())
+    }
+    return BrokerSettings(
+        broker.name,
+        files.get(broker_names.CONFIG_FILE, ""),
+        broker.container.get("resources") or {},
+        volumes.get("tls", {}).get("secret", {}).get("secretName", ""),
+        service["spec"]["type"] if service else "ClusterIP",
+    )

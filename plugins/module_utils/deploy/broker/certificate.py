@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Creates and checks the broker's TLS certificate. Only this file uses the package cryptography."""
+
+from __future__ import annotations
+
+import base64
+import datetime
+import typing as t
+
+from ...aliases import Object
+from ...errors import Refused
+
+try:
+    from cryptography import x509
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives import hashes, serialization
+    from cryptography.hazmat.primitives.asymmetric import ec
+except ImportError:
+    HAS_CRYPTOGRAPHY = False
+else:
+    HAS_CRYPTOGRAPHY = True
+
+LIFETIME = datetime.timedelta(days=3650)  # nothing renews the certificate
+
+
+def create_self_signed(hosts: t.Sequence[str], now: float) -> dict[str, str]:
+    """Return the data of a TLS Secret with a new certificate for these host names."""
+    _require_library()
+    key = ec.generate_private_key(ec.SECP256R1())
+    subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, hosts[0])])
+    start = datetime.datetime.fromtimestamp(now, datetime.UTC) - datetime.timedelta(days=1)
+    certificate = (
+        x509.CertificateBuilder(subject, subject, key.public_key(), x509.random_serial_number())
+        .not_valid_before(start)
+        .not_valid_after(start + LIFETIME)
+        .add_extension(x509.SubjectAlternativeName(map(x509.DNSName, hosts)), critical=False)
+        .sign(key, hashes.SHA256())
+    )
+    pem = serialization.Encoding.PEM
+    key_bytes = key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    return {"tls.crt": certificate.public_bytes(pem).decode(), "tls.key": key_bytes.decode()}
+
+
+def check_secret(name: str, secret: Object | None) -> Object:
+    """Return a TLS Secret if it has a certificate with its key, and raise Refused otherwise."""
+    _require_library()
+    if secret is None:
+        raise Refused("tls_secret_invalid", f"TLS Secret {name} does not exist.")
+    data = secret.get("data") or {}
+    try:
+        problem = "has no PEM certificate in tls.crt"
+        certificate = x509.load_pem_x509_certificate(base64.b64decode(data.get("tls.crt") or ""))
+        problem = "has no unencrypted PEM private key in tls.key"
+        key = serialization.load_pem_private_key(base64.b64decode(data.get("tls.key") or ""), None)
+        problem = "has a private key that does not belong to its first certificate"
+        form = serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
+        if key.public_key().public_bytes(*form) == certificate.public_key().public_bytes(*form):
+            return secret
+    except (ValueError, TypeError, UnsupportedAlgorithm):
+        pass
+    raise Refused("tls_secret_invalid", f"TLS Secret {name} {problem}.")
+
+
+def _require_library() -> None:
+    if not HAS_CRYPTOGRAPHY:
+        raise Refused(
+            "missing_library", "The Python package cryptography is not installed.", "Install it with pip."
+        )

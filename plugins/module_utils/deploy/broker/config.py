@@ -1,0 +1,107 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Renders the broker's configuration file. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...aliases import Object, Options
+from ...errors import BadInput, Refused
+from ...server import defaults, toml
+from ...server.config_keys import KEYS_BY_PROFILE
+from ...server.profiles import Version
+from .. import config
+from ..admin_credentials import MQTT_PASSWORD_PATH
+from ..settings import ClusterSpec
+
+MQTT_PORTS = {"mqtt": 1883, "mqtts": 1885}
+ENGINE_PORT = defaults.ENGINE_PORT_WITHOUT_TABLE
+TLS_DIR = "/robustmq/tls"
+DAY_SECONDS = 86400
+RETENTION_SECONDS = 7 * DAY_SECONDS  # the server deletes older messages, whatever their expiry
+# A key of the configuration -> the key of the broker's Secret that has its value as a TOML string.
+SECRET_KEY_BY_PATH = {
+    "mqtt_runtime.auth.default_user": "mqtt-username.toml",
+    MQTT_PASSWORD_PATH: "mqtt-password.toml",
+    "admin.password": "admin-password.toml",
+    "admin.jwt_secret": "jwt-secret.toml",
+}
+_DEFAULTS = {
+    "runtime.server_worker_threads": 16,  # with one thread for each core, the server hangs on small nodes
+    "mqtt_runtime.broker_worker_threads": 16,
+    "admin.username": "admin",
+    "mqtt_runtime.auth.durable_sessions_enable": True,
+    # This also applies to MQTT 5 clients that ask for no expiry, whose sessions would pile up in a week.
+    "mqtt_runtime.protocol.default_session_expiry_interval": DAY_SECONDS,
+    "mqtt_runtime.protocol.max_session_expiry_interval": RETENTION_SECONDS,
+    "mqtt_runtime.protocol.max_message_expiry_interval": RETENTION_SECONDS,
+}
+
+
+def render_config(
+    cluster: ClusterSpec,
+    access: Object,
+    member_settings: defaults.Settings,
+    current: str,
+    overrides: Options,
+    version: Version | None,
+) -> str:
+    """Return the defaults, overridden by the current file, by the user's values and by the managed keys.
+
+    :param access: the members' ``cluster_name`` and ``meta_addrs``.
+    :raises PcError: a value or the current file is invalid.
+    """
+    managed = _list_managed_values(cluster, access)
+    for path in managed:
+        if config.get_by_dotted_path(overrides, path) is not None:
+            hint = "Remove the key from ``pc_broker_config``."
+            raise BadInput(f"config.{path}", "...", "the collection manages this key.", hint, "config_owned")
+    config.validate_keys_and_types("config", overrides, KEYS_BY_PROFILE[cluster.profile.name], version)
+
+    topic_keys = (defaults.TOPIC_PARTITIONS_KEY, defaults.TOPIC_REPLICAS_KEY)
+    tables = _set_values({}, {**_DEFAULTS, **{path: member_settings[path] for path in topic_keys}})
+    try:
+        tables = config.deep_merge(config.deep_merge(tables, toml.parse(current)), overrides)
+        return toml.render(_sort_keys(_set_values(tables, managed)))
+    except (ValueError, TypeError, AttributeError):
+        hint = "Correct ``pc_broker_config``, or delete the broker's ConfigMap to return to the defaults."
+        raise Refused("config_invalid", "The broker's configuration is not valid TOML.", hint) from None
+
+
+def _list_managed_values(cluster: ClusterSpec, access: Object) -> Object:
+    profile = cluster.profile
+    return {
+        "cluster_name": access["cluster_name"] or cluster.name,
+        "meta_addrs": access["meta_addrs"],
+        "roles": ["broker", "engine"],  # without "engine", the server does not load the list of shards
+        "grpc_port": profile.grpc_port,
+        "http_port": profile.http_port,
+        "data_path": profile.data_dir,
+        **profile.build_log_config_section(),
+        defaults.ENGINE_PORT_KEY: ENGINE_PORT,
+        "storage_runtime.data_path": [f"{profile.data_dir}/engine"],
+        "mqtt_runtime.server.tcp_port": MQTT_PORTS["mqtt"],
+        "mqtt_runtime.server.tls_port": MQTT_PORTS["mqtts"],
+        "broker_network.tls_cert": f"{TLS_DIR}/tls.crt",
+        "broker_network.tls_key": f"{TLS_DIR}/tls.key",
+        # Environment variables replace these. Without them, the server does not start.
+        **dict.fromkeys(("broker_id", profile.advertised_address_key, *SECRET_KEY_BY_PATH), False),
+    }
+
+
+def _set_values(tables: Object, value_by_path: Options) -> Object:
+    for path, value in value_by_path.items():
+        *table_names, key = path.split(".")
+        table = tables
+        for name in table_names:
+            table = table.setdefault(name, {})
+        table[key] = value
+    return tables
+
+
+def _sort_keys(value: t.Any) -> t.Any:
+    """Return tables with sorted keys, so that the same settings always give the same file."""
+    return (
+        {key: _sort_keys(value[key]) for key in sorted(value, key=str)} if isinstance(value, dict) else value
+    )

@@ -1,0 +1,68 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The warnings about brokers and the MQTT password that ``status`` and the operations report."""
+
+from __future__ import annotations
+
+from ...aliases import Object
+from ...cluster import broker_names
+from ...cluster.managed_broker import Broker, find_managed_broker
+from ...cluster.model import Reason
+from ...context import ModuleContext
+from ...server.mqtt_calls import MqttClient
+from ...server.mqtt_records import PUBLISHED_LOGIN
+from ...server.profiles import Profile, find_server_container
+from ...server.shards import has_message_storage
+
+
+def check_published_password(mqtt: MqttClient) -> list[Reason]:
+    """Return a warning if the server's published credentials log in."""
+    text = (
+        "The MQTT user admin has the server's published password, so anyone who reaches a broker can log in."
+    )
+    return [Reason("mqtt_published", text)] if mqtt.accepts(PUBLISHED_LOGIN) else []
+
+
+def check_broker_count(mqtt: MqttClient) -> list[Reason]:
+    """Return a warning if more than one broker is registered."""
+    brokers = mqtt.list_brokers()
+    text = (
+        f"Confidentiality risk: {len(brokers)} brokers are registered, so clients can receive other clients'"
+        f" messages: {', '.join(map(str, brokers[:5]))}."
+    )
+    return [Reason("brokers_several", text)] if len(brokers) > 1 else []
+
+
+def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> list[Reason]:
+    """Return a warning if the ``broker`` playbook has something to do. ``members`` is their StatefulSet."""
+    image = find_server_container(members["spec"]["template"]["spec"], profile.container_name)["image"]
+    replicas = members["spec"]["replicas"]
+    problems = {
+        "is not ready, so MQTT clients cannot connect": not broker.is_ready,
+        "must be restarted after an operation": broker.is_restart_due,
+        "has restarted, and persistent sessions get no messages unless they subscribe again": (
+            not broker.has_subscriptions
+        ),
+        f"does not run the members' image {image}": broker.container["image"] != image,
+        f"is not configured for {replicas} members": (
+            broker.annotations.get(broker_names.MEMBERS_ANNOTATION) != str(replicas)
+        ),
+    }
+    problem = next((text for text, applies in problems.items() if applies), "")
+    text = f"The broker in pod {broker_names.get_pod_name(broker.name)} {problem}."
+    return [Reason("broker_outdated", text)] if problem and replicas else []
+
+
+def add_warning_if_outdated(ctx: ModuleContext, result: Object) -> Object:
+    """Return a finished operation's result, with a warning if the managed broker needs an update."""
+    if (
+        ctx.check_mode
+        or result.get("state") not in ("done", "rolled_back")
+        or not has_message_storage(ctx.profile)
+    ):
+        return result
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    members = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) if broker else None
+    for reason in check_managed_broker(broker, members, ctx.profile) if broker and members else ():
+        result = {**result, "warnings": [*result.get("warnings", ()), f"{reason.code}: {reason.message}"]}
+    return result

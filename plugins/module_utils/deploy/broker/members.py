@@ -1,0 +1,61 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads what a broker needs to know about the members."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...aliases import Object
+from ...cluster import evaluation, shard_loss
+from ...cluster.model import Observation
+from ...cluster.observe import Observer
+from ...context import ModuleContext
+from ...errors import Refused
+from ...k8s.client import require_statefulset
+from ...server.mqtt_calls import MqttClient
+from ...server.shards import has_message_storage
+from ...timing import STUCK_TIMEOUT_SECONDS
+from ...wait import describe_wait_by_reasons, poll_until_timeout
+from ..settings import ClusterSpec
+
+
+class Members(t.NamedTuple):
+    """A cluster's members, and a client for their MQTT records."""
+
+    spec: ClusterSpec
+    statefulset: Object
+    mqtt: MqttClient
+
+
+def build_mqtt_client(observer: Observer, observation: Observation) -> MqttClient:
+    """Return a client that asks only members with complete records."""
+    ranked = shard_loss.rank_members_for_listing_shards(observation, observer.profile.kv_raft_group)
+    pods = [f"{observer.name}-{member.ordinal}" for member in ranked]
+    return MqttClient(observer.kube, observer.namespace, observer.profile, pods)
+
+
+def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
+    """Return the members, which must at least accept writes.
+
+    :raises Refused: the profile has no brokers, or the cluster is still not usable after a short wait.
+    """
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    profile = ctx.choose_server_profile(statefulset)
+    if not has_message_storage(profile):
+        text = f"Cannot manage a broker for profile {profile.name}. Only profile v0_4 is supported."
+        raise Refused(
+            "other_profile", text, "Run your own brokers, or deploy a new cluster with RobustMQ 0.4."
+        )
+    observer = ctx.create_observer(profile)
+    for _attempt in poll_until_timeout(STUCK_TIMEOUT_SECONDS, 1.0):
+        observation = observer.observe()
+        health = evaluation.evaluate_health(observation, ctx.build_health_limits(profile))
+        accepts_writes = health.groups and all(group.writes_possible for group in health.groups)
+        if health.healthy or (accepts_writes and not must_be_healthy):
+            spec = ClusterSpec(ctx.namespace, ctx.name, statefulset["spec"]["replicas"], "", profile)
+            return Members(spec, statefulset, build_mqtt_client(observer, observation))
+        describe_wait_by_reasons(health.reasons)
+    reason = health.reasons[0]
+    text = f"Cannot change the broker while the cluster is unhealthy. {reason.message}"
+    raise Refused(reason.code, text, reason.hint or None)

@@ -1,0 +1,153 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks the broker's preconditions, and dry-runs its objects."""
+
+from __future__ import annotations
+
+import secrets
+import typing as t
+from dataclasses import replace
+
+from ...aliases import Object, Options
+from ...cluster import broker_names
+from ...cluster.broker_names import BROKER_ID, BrokerSettings
+from ...cluster.managed_broker import is_managed
+from ...errors import Refused, raise_first
+from ...k8s.client import Kube
+from ...k8s.selectors import matches_selector
+from ...server import toml, versions
+from ...server.mqtt_records import Login
+from .. import active_config, admin_credentials, network, preserved_settings
+from ..plan import ObjectChange
+from . import certificate, config
+from .members import Members
+from .render import BrokerObjects
+
+
+def check_no_other_broker(members: Members, name: str) -> None:
+    """Raise Refused unless the broker with this name would be the only one."""
+    host = f"{broker_names.get_pod_name(name)}.{name}-headless.{members.spec.namespace}."
+    raise_first(
+        [
+            Refused(
+                "brokers_several",
+                f"Cannot run a second broker: {other} is registered. With two brokers, clients receive other"
+                " clients' messages.",
+            )
+            for other in members.mqtt.list_brokers()
+            if other.id != BROKER_ID or not other.address.startswith(host)
+        ]
+    )
+
+
+def plan_objects(
+    members: Members, settings: BrokerSettings, login: Login, overrides: Options, adopt: bool = False
+) -> list[ObjectChange]:
+    """Return the change to each of the broker's objects, with the StatefulSet last.
+
+    :raises PcError: a setting is invalid, or an object cannot be written.
+    """
+    cluster, kube = members.spec, members.mqtt.kube
+    member_config = active_config.read_pod_template_config(kube, cluster.profile, members.statefulset)
+    access = active_config.read_broker_connection_info(
+        kube, cluster.profile, members.statefulset["metadata"], member_config
+    )
+    version = versions.parse_image_version(member_config.image)
+    if version and version < admin_credentials.MQTT_PASSWORD_MIN_VERSION:
+        text = f"Cannot manage a broker with image {member_config.image}: it needs RobustMQ 0.4.10 or later."
+        raise Refused("config_other_version", text, "Upgrade the members, or run your own broker.")
+    if not access["meta_addrs"]:
+        raise Refused(
+            "config_missing",
+            "Cannot read the members' addresses from their ConfigMap.",
+            "Run the ``deploy`` playbook.",
+        )
+
+    member_settings = preserved_settings.get_effective_settings(cluster.profile, member_config)
+    settings = settings._replace(
+        config=config.render_config(cluster, access, member_settings, settings.config, overrides, version),
+        tls_secret=settings.tls_secret or get_default_tls_secret(settings.name),
+    )
+    builder = BrokerObjects(cluster, members.statefulset, settings)
+    new_tls_secrets, tls_secret = _read_or_build_tls_secret(kube, builder)
+    policies = kube.list_objects("NetworkPolicy", cluster.namespace).items
+    statefulset = builder.build_statefulset(access["client_labels"] or {}, tls_secret["data"]["tls.crt"])
+    _check_members_admit_broker(statefulset, access["client_labels"])
+    objects = [
+        *new_tls_secrets,
+        _build_credentials(kube, builder, login),
+        builder.build_config_map(),
+        builder.build_network_policy(
+            network.is_egress_restricted(policies, replace(cluster, name=settings.name))
+        ),
+        *builder.build_services(),
+        statefulset,
+    ]
+    return [_dry_run(kube, obj, cluster.name, adopt) for obj in objects]
+
+
+def get_default_tls_secret(name: str) -> str:
+    """Return the name of the TLS Secret that is generated if it is missing."""
+    return f"{name}-tls"
+
+
+def _check_members_admit_broker(statefulset: Object, client_labels: t.Mapping[str, str] | None) -> None:
+    labels = statefulset["spec"]["template"]["metadata"]["labels"]
+    if client_labels is None or not matches_selector({"matchLabels": client_labels}, labels):
+        hint = (
+            "Add a podSelector for the label app=robustmq to ``pc_clients``, and run the ``deploy`` playbook."
+        )
+        raise Refused("bad_input", "The members' NetworkPolicy would not admit the broker's pod.", hint)
+
+
+def _read_or_build_tls_secret(kube: Kube, builder: BrokerObjects) -> tuple[list[Object], Object]:
+    """Return the Secrets to create, and the Secret to use."""
+    name, secret_name, namespace = (
+        builder.settings.name,
+        builder.settings.tls_secret,
+        builder.cluster.namespace,
+    )
+    secret = kube.get("Secret", secret_name, namespace)
+    if secret or secret_name != get_default_tls_secret(name):
+        return [], certificate.check_secret(secret_name, secret)
+    service = f"{name}.{namespace}"
+    hosts = (name, service, f"{service}.svc", f"{service}.svc.cluster.local", "localhost")
+    secret = builder.build_secret(
+        secret_name, certificate.create_self_signed(hosts, kube.now()), "kubernetes.io/tls"
+    )
+    return [secret], secret
+
+
+def _build_credentials(kube: Kube, builder: BrokerObjects, login: Login) -> Object:
+    """Return the Secret for the server's environment. It keeps the credentials of the broker's HTTP API."""
+    name = builder.credentials_name
+    data = (kube.get("Secret", name, builder.cluster.namespace) or {}).get("data") or {}
+    kept = {
+        key: admin_credentials.decode_secret_value(name, key, data[key])
+        if key in data
+        else secrets.token_hex(32)
+        for key in ("admin-password", "jwt-secret")
+    }
+    values = {**kept, "mqtt-username": login.username, "mqtt-password": login.password}
+    return builder.build_secret(
+        name, kept | {f"{key}.toml": toml.quote_string(text) for key, text in values.items()}
+    )
+
+
+def _dry_run(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> ObjectChange:
+    kind, metadata = desired["kind"], desired["metadata"]
+    current = kube.get(kind, metadata["name"], metadata["namespace"])
+    if current is None:
+        return ObjectChange(desired, None, kube.create(desired, dry_run=True))
+    is_free = broker_names.BROKER_LABEL not in (current["metadata"].get("labels") or {})
+    if not is_managed(current, cluster_name) and not (adopt and is_free):
+        raise Refused(
+            "set_foreign",
+            f"{kind} {metadata['name']} exists, but the broker playbook did not create it for this cluster.",
+            "If it belongs to this cluster's broker, run the ``broker`` playbook with ``pc_adopt=true``.",
+        )
+    if kind == "StatefulSet":  # this field is immutable, and the members' volumes may have grown since
+        desired["spec"]["volumeClaimTemplates"] = current["spec"].get("volumeClaimTemplates")
+    if kind == "NetworkPolicy":  # keep the user's limits on who may connect, and to which ports
+        desired["spec"]["ingress"] = current["spec"].get("ingress") or desired["spec"]["ingress"]
+    return ObjectChange(desired, current, kube.apply(desired, dry_run=True, force=True))

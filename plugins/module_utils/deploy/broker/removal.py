@@ -1,0 +1,111 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Deletes the managed broker's objects, and unregisters brokers."""
+
+from __future__ import annotations
+
+import contextlib
+
+from ...aliases import Object
+from ...cluster import broker_names
+from ...cluster.broker_names import BROKER_ID, BROKER_LABEL
+from ...cluster.managed_broker import find_managed_broker, is_managed
+from ...context import ModuleContext
+from ...errors import Forbidden, Refused
+from ...operation.clients import broker_pod
+from ...operation.run_context import RunContext
+from ...server import shards
+from ...server.shard_calls import read_shards
+from ...server.shards import RegisteredBroker
+from ...wait import Waiter
+from . import lifecycle
+from .members import Members
+
+
+def find_objects(ctx: ModuleContext) -> list[Object]:
+    """Return the managed broker's objects in the order of deletion. Its Secrets are never deleted."""
+    objects = []
+    for name in broker_names.list_possible_names(ctx.name):
+        kinds = [(kind, name) for kind in ("StatefulSet", "Service", "NetworkPolicy")]
+        for kind, object_name in (*kinds, ("Service", f"{name}-headless"), ("ConfigMap", name)):
+            with contextlib.suppress(Forbidden):
+                obj = ctx.kube.get(kind, object_name, ctx.namespace)
+                if obj and is_managed(obj, ctx.name):
+                    objects.append({**obj, "kind": kind})
+    return objects
+
+
+def find_pvcs(ctx: ModuleContext) -> list[Object]:
+    """Return the managed broker's PVC, if it exists."""
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    names = [broker.name] if broker else broker_names.list_possible_names(ctx.name)
+    pvcs = ctx.kube.list_objects(
+        "PersistentVolumeClaim", ctx.namespace, "" if broker else f"{BROKER_LABEL}={ctx.name}"
+    )
+    return [pvc for pvc in pvcs.items if pvc["metadata"]["name"] in map(broker_names.get_pvc_name, names)]
+
+
+def delete_objects(ctx: ModuleContext, objects: list[Object], waiter: Waiter) -> None:
+    """Delete these objects. The NetworkPolicy stays for as long as the server runs."""
+    for obj in objects:
+        ctx.kube.delete(obj, dry_run=ctx.check_mode)
+        if obj["kind"] == "StatefulSet" and not ctx.check_mode:
+            lifecycle.wait_until_pods_are_gone(ctx.kube, obj, waiter)
+
+
+def remove_brokers(run: RunContext, members: Members) -> list[str]:
+    """Unregister the brokers that ``discard_messages`` names, and return the plan.
+
+    The managed broker is deleted first. Any other broker must already be stopped.
+
+    :raises Refused: the option names no broker, or names one that still runs.
+    """
+    ctx, registered = run.ctx, members.mqtt.list_brokers()
+    named = set(filter(None, map(str.strip, ctx.params["discard_messages"])))
+    objects = [*find_objects(ctx), *find_pvcs(ctx)]
+    is_valid = named and all(name.removeprefix("broker-").isdecimal() and "-" in name for name in named)
+    if not is_valid and (registered or objects):
+        losses = " ".join(f"{_describe_loss(members, broker)}." for broker in registered)
+        hint = f"Set ``pc_discard_messages`` to the brokers to remove, in the form broker-{BROKER_ID}."
+        raise Refused("messages_at_risk", f"Removing a broker discards its messages. {losses}", hint)
+
+    leaving = [broker for broker in registered if f"broker-{broker.id}" in named]
+    objects = objects if f"broker-{BROKER_ID}" in named else []
+    managed = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    for broker in leaving:
+        if not (managed and objects and broker.id == BROKER_ID):
+            _check_stopped(members, broker)
+    plan = [
+        *([lifecycle.describe_restart(managed.name, "delete")] if managed and objects else []),
+        *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in objects),
+        *(f"unregister and discard: {_describe_loss(members, broker)}" for broker in leaving),
+    ]
+    ctx.progress.log_changes([f"plan: {line}" for line in plan])
+    if plan and not ctx.check_mode:
+        run.take_lease()
+        delete_objects(ctx, objects, run.waiter)
+        for broker in leaving:
+            members.mqtt.write(shards.build_unregister_node_request(broker.id))
+    return plan
+
+
+def _describe_loss(members: Members, broker: RegisteredBroker) -> str:
+    mqtt = members.mqtt
+    listed = read_shards(mqtt.kube, mqtt.namespace, mqtt.pods[0], mqtt.profile)
+    topics = (
+        "unknown"
+        if listed is None
+        else shards.format_topics(s.topic for s in listed if s.leader == broker.id)
+    )
+    return f"{broker} stores these topics: {topics or 'none'}"
+
+
+def _check_stopped(members: Members, broker: RegisteredBroker) -> None:
+    """Raise Refused if the broker runs, because it would register again, or if it is also a member."""
+    namespace = broker_pod.get_namespace_of_host(broker.address, members.spec.namespace)
+    pod = broker_pod.find_pod(broker.address, members.mqtt.kube.list_objects("Pod", namespace).items)
+    if pod or broker.id in map(members.spec.profile.member_id, members.spec.ordinals):
+        hint = (
+            "Stop that broker first, for example by scaling its StatefulSet down. A member is never removed."
+        )
+        raise Refused("messages_at_risk", f"Cannot unregister {broker}: it is still running.", hint)

@@ -1,0 +1,163 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds the broker's Kubernetes objects. Pure."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import typing as t
+from dataclasses import dataclass
+
+from ...aliases import Object
+from ...cluster import broker_names, names, object_defaults
+from ...cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
+from ...k8s.security import CONTAINER_SECURITY_CONTEXT
+from ...server.profiles import find_server_container
+from .. import admin_credentials, network
+from ..config import render_logger_config
+from ..settings import ClusterSpec
+from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH, TLS_DIR
+
+DEFAULT_RESOURCES = {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"memory": "2Gi"}}
+# The broker's pod gets these fields from the members' pods.
+INHERITED_FIELDS = ("securityContext", "imagePullSecrets", "nodeSelector", "tolerations", "priorityClassName")
+
+
+@dataclass(frozen=True)
+class BrokerObjects:
+    """The builder of one broker's objects."""
+
+    cluster: ClusterSpec
+    members: Object  # their StatefulSet
+    settings: BrokerSettings
+
+    @property
+    def selector(self) -> dict[str, str]:
+        """The labels that select the broker's pod."""
+        return names.build_selector_labels(self.settings.name)
+
+    @property
+    def credentials_name(self) -> str:
+        """The name of the Secret from which the server gets its passwords."""
+        return f"{self.settings.name}-credentials"
+
+    def build_secret(self, name: str, values: t.Mapping[str, str], secret_type: str = "Opaque") -> Object:
+        """Return a Secret of the broker."""
+        data = admin_credentials.build_secret(self.cluster, name, values)["data"]
+        return self._build("v1", "Secret", name, type=secret_type, data=data)
+
+    def build_config_map(self) -> Object:
+        """Return the ConfigMap with the server's configuration."""
+        files = {
+            broker_names.CONFIG_FILE: self.settings.config,
+            **render_logger_config(self.cluster.profile, ""),
+        }
+        return self._build("v1", "ConfigMap", self.settings.name, data=files)
+
+    def build_services(self) -> list[Object]:
+        """Return the clients' Service, and the headless Service that gives the pod its DNS name."""
+        name, ports = self.settings.name, [{"name": key, "port": port} for key, port in MQTT_PORTS.items()]
+        client = {"type": self.settings.service_type, "selector": self.selector, "ports": ports}
+        headless = {"clusterIP": "None", "publishNotReadyAddresses": True, "selector": self.selector}
+        return [
+            self._build("v1", "Service", name, spec=client),
+            self._build("v1", "Service", f"{name}-headless", spec=headless),
+        ]
+
+    def build_network_policy(self, is_egress_restricted: bool) -> Object:
+        """Return the policy that opens only MQTT. The other ports, such as Kafka's, need no credentials."""
+        peers = [{"podSelector": self.members["spec"]["selector"]}]
+        spec: Object = {
+            "podSelector": {"matchLabels": self.selector},
+            "policyTypes": ["Ingress"],
+            "ingress": [
+                {"ports": [{"port": port, "protocol": "TCP"} for port in MQTT_PORTS.values()]},
+                network.build_ingress_rule(peers, self.cluster.profile.grpc_port, ENGINE_PORT),
+            ],
+        }
+        if is_egress_restricted:
+            spec |= network.build_egress_fields(peers)
+        return self._build("networking.k8s.io/v1", "NetworkPolicy", self.settings.name, spec=spec)
+
+    def build_statefulset(self, client_labels: t.Mapping[str, str], certificate: str) -> Object:
+        """Return the StatefulSet. A new configuration or certificate changes its pod template.
+
+        :param client_labels: the pod labels that the members' NetworkPolicy admits.
+        """
+        name, member_spec = self.settings.name, self.members["spec"]["template"]["spec"]
+        digest = hashlib.sha256(json.dumps([self.settings.config, certificate]).encode()).hexdigest()[:16]
+        inherited = object_defaults.inherit_from_statefulset(self.members, object_defaults.ObjectDefaults())
+        template = {
+            "metadata": {
+                "labels": {**inherited.pod_labels, **client_labels, **self.selector},
+                "annotations": {**inherited.pod_annotations, broker_names.DIGEST_ANNOTATION: digest},
+            },
+            "spec": {
+                **{key: member_spec[key] for key in INHERITED_FIELDS if key in member_spec},
+                "automountServiceAccountToken": False,
+                "enableServiceLinks": False,
+                "containers": [self._build_container()],
+                "volumes": [
+                    {"name": "config", "configMap": {"name": name}},
+                    {"name": "tls", "secret": {"secretName": self.settings.tls_secret}},
+                ],
+            },
+        }
+        claims = {
+            each["metadata"]["name"]: each["spec"] for each in self.members["spec"]["volumeClaimTemplates"]
+        }
+        claim = {
+            "metadata": {"name": names.DEFAULT_PVC_TEMPLATE},
+            "spec": claims[names.find_data_pvc_template(self.members)],
+        }
+        spec = {
+            "serviceName": f"{name}-headless",
+            "replicas": 1,
+            "ordinals": {"start": BROKER_ID},
+            "selector": {"matchLabels": self.selector},
+            "template": template,
+            "volumeClaimTemplates": [claim],
+        }
+        statefulset = self._build("apps/v1", "StatefulSet", name, spec=spec)
+        statefulset["metadata"]["annotations"] = {broker_names.MEMBERS_ANNOTATION: str(self.cluster.replicas)}
+        return statefulset
+
+    def _build_container(self) -> Object:
+        profile, name = self.cluster.profile, self.settings.name
+        member = find_server_container(self.members["spec"]["template"]["spec"], profile.container_name)
+        # The members keep sending updates to a node's first address, so the broker registers a DNS name.
+        host = f"{name}-$({profile.node_id_env_var}).{name}-headless.{self.cluster.namespace}.svc"
+        pod_index = {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}
+        env = [
+            {"name": profile.node_id_env_var, "valueFrom": pod_index},
+            {"name": profile.advertised_address_env_var, "value": f'"{host}"'},
+        ]
+        for path, key in SECRET_KEY_BY_PATH.items():
+            # The reference needs its own variable, because an adopted broker has these names with a value.
+            source = key.upper().replace("-", "_").replace(".", "_")
+            env += [
+                {"name": source, "valueFrom": {"secretKeyRef": {"name": self.credentials_name, "key": key}}},
+                {"name": profile.build_env_var_name(path), "value": f"$({source})"},
+            ]
+        return {
+            "name": broker_names.CONTAINER,
+            "image": member["image"],
+            "imagePullPolicy": "IfNotPresent",
+            "command": profile.build_command(),
+            "env": env,
+            "ports": [{"name": key, "containerPort": port} for key, port in MQTT_PORTS.items()],
+            "readinessProbe": {"tcpSocket": {"port": "mqtt"}, "periodSeconds": 2, "failureThreshold": 5},
+            "resources": self.settings.resources or DEFAULT_RESOURCES,
+            "securityContext": {**CONTAINER_SECURITY_CONTEXT, "readOnlyRootFilesystem": True},
+            "volumeMounts": [
+                {"name": "config", "mountPath": profile.config_dir},
+                {"name": "tls", "mountPath": TLS_DIR},
+                {"name": names.DEFAULT_PVC_TEMPLATE, "mountPath": profile.data_dir},
+            ],
+        }
+
+    def _build(self, api_version: str, kind: str, name: str, **fields: t.Any) -> Object:
+        labels = {**self.selector, BROKER_LABEL: self.cluster.name}
+        metadata = {"name": name, "namespace": self.cluster.namespace, "labels": labels}
+        return {"apiVersion": api_version, "kind": kind, "metadata": metadata, **fields}

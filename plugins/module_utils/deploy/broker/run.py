@@ -1,0 +1,190 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Implements the module ``pc_broker``."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...aliases import Object, Options
+from ...cluster import broker_names
+from ...cluster.broker_names import BrokerSettings
+from ...cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
+from ...cluster.model import Reason
+from ...context import ModuleContext
+from ...errors import Refused, report_changed_on_error
+from ...k8s.option_validation import validate_resources
+from ...operation.run_context import RunContext
+from ...server.mqtt_records import PUBLISHED_LOGIN
+from .. import active_config, apply, node_address
+from ..plan import ObjectChange
+from ..redacted_diff import build_diff
+from . import findings, lifecycle, plan, removal
+from .config import MQTT_PORTS
+from .login import plan_login
+from .members import Members, read_members
+from .offsets import rewind_offsets
+
+
+def run_action(ctx: ModuleContext) -> Object:
+    """Carry out the option ``action``, and return the module's result."""
+    with RunContext(ctx, "broker") as run:
+        run.raise_if_restore_unfinished()
+        action = ctx.params["action"]
+        members = read_members(ctx, must_be_healthy=action != "restart")
+        result = ACTIONS[action](run, members)
+        return {
+            "changed": bool(result["plan"]),
+            "state": "planned" if ctx.check_mode else "done",
+            "concerns": [reason.to_dict("code", "message") for reason in _list_warnings(members)],
+            **result,
+        }
+
+
+def deploy_broker(
+    run: RunContext, members: Members, settings: BrokerSettings, overrides: Options, adopt: bool = False
+) -> Object:
+    """Create or update the broker, wait until it serves, and return the keys for the result."""
+    ctx, name = run.ctx, settings.name
+    current = read_broker(ctx.kube, ctx.namespace, name)
+    login = plan_login(members)
+    if any(user.username == PUBLISHED_LOGIN.username for user in login.users_to_set):
+        for reason in findings.check_published_password(members.mqtt):  # clients may use that password
+            raise reason.to_error()
+    changes = plan.plan_objects(members, settings, login.login, overrides, adopt)
+    differing = [change for change in changes if change.action != "unchanged"]
+    lines = [
+        *login.describe(),
+        *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
+        *_describe_pod_change(current, changes[-1]),
+    ]
+    if _announce(run, lines):
+        with report_changed_on_error(changed=True):
+            login.carry_out(members)
+            if current is None or not current.statefulset["spec"]["replicas"]:
+                rewind_offsets(run, members)
+            apply.apply_changes(ctx.kube, differing, force=True)
+            lifecycle.start(run, members, name)
+
+    host = f"{name}.{ctx.namespace}.svc"
+    volumes = changes[-1].desired["spec"]["template"]["spec"]["volumes"]
+    tls_secret = next(volume["secret"]["secretName"] for volume in volumes if "secret" in volume)
+    connection = {
+        "host": host,
+        "port": MQTT_PORTS["mqtt"],
+        "tls_port": MQTT_PORTS["mqtts"],
+        "username": login.login.username,
+        "secret_name": broker_names.get_login_secret_name(ctx.name),
+    }
+    summary = [
+        (
+            f"MQTT clients connect to {host}:{MQTT_PORTS['mqtt']}, or with TLS to port {MQTT_PORTS['mqtts']}"
+            f" (the certificate is in Secret {tls_secret})."
+        ),
+        *_describe_login(ctx, login.login.username),
+        "To connect from this machine, run:",
+        f"``kubectl port-forward service/{name} {MQTT_PORTS['mqtt']} -n {ctx.namespace}``",
+    ]
+    return {
+        "plan": lines,
+        "summary": summary,
+        "connection": connection,
+        "diff": [build_diff(change.current, change.dry_run_result) for change in differing],
+    }
+
+
+def _deploy(run: RunContext, members: Members) -> Object:
+    ctx, params = run.ctx, run.ctx.params
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    name = broker.name if broker else _choose_name(ctx, members)
+    plan.check_no_other_broker(members, name)
+    broker = broker or read_broker(ctx.kube, ctx.namespace, name)
+    if broker and broker.statefulset["spec"]["replicas"] > 1:
+        raise Refused("brokers_several", f"StatefulSet {name} has several replicas, but only one is safe.")
+
+    settings = read_settings(ctx.kube, broker) if broker else BrokerSettings(name)
+    settings = settings._replace(
+        **{key: params[key] for key in ("tls_secret", "service_type") if params[key]}
+    )
+    if params["resources"]:
+        settings = settings._replace(resources=validate_resources("resources", params["resources"]))
+    return deploy_broker(run, members, settings, params["config"], params["adopt"])
+
+
+def _choose_name(ctx: ModuleContext, members: Members) -> str:
+    """Return the name under which a broker of this cluster has registered, or else a new broker's name."""
+    names = broker_names.list_possible_names(ctx.name)
+    pods = {broker.address.partition(".")[0] for broker in members.mqtt.list_brokers()}
+    return next((name for name in names if broker_names.get_pod_name(name) in pods), names[0])
+
+
+def _describe_pod_change(current: Broker | None, change: ObjectChange) -> list[str]:
+    if current is None:
+        return []
+    statefulset = current.statefulset
+    is_outdated = statefulset["spec"]["template"] != change.dry_run_result["spec"][
+        "template"
+    ] or not statefulset["status"].get("updatedReplicas")
+    if current.pod and (current.is_restart_due or is_outdated):
+        return [lifecycle.describe_restart(current.name)]
+    if current.is_ready and current.has_subscriptions:
+        return []
+    return [f"give pod {broker_names.get_pod_name(current.name)} the subscriptions of persistent sessions"]
+
+
+def _restart(run: RunContext, members: Members) -> Object:
+    ctx = run.ctx
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    if broker is None:
+        hint = "To restart a broker of your own, delete its pod."
+        raise Refused("set_missing", f"Cluster {ctx.name} has no managed broker.", hint)
+    lines = [lifecycle.describe_restart(broker.name)]
+    if _announce(run, lines):
+        lifecycle.restart(run, members, broker)
+    return {"plan": lines, "summary": lines}
+
+
+def _replace_password(run: RunContext, members: Members) -> Object:
+    login = plan_login(members, replace_published=True)
+    if _announce(run, login.describe()):
+        login.carry_out(members)
+    return {"plan": login.describe(), "summary": _describe_login(run.ctx, login.login.username)}
+
+
+def _remove(run: RunContext, members: Members) -> Object:
+    lines = removal.remove_brokers(run, members)
+    return {"plan": lines, "summary": lines or ["No such broker exists."]}
+
+
+def _announce(run: RunContext, lines: list[str]) -> bool:
+    """Show the plan. If it is to be carried out, take the Lease and return True."""
+    run.ctx.progress.log_changes([f"plan: {line}" for line in lines])
+    if not lines or run.ctx.check_mode:
+        return False
+    run.take_lease()
+    return True
+
+
+def _describe_login(ctx: ModuleContext, username: str) -> list[str]:
+    secret = broker_names.get_login_secret_name(ctx.name)
+    return [
+        f"The MQTT superuser is {username}. This command prints its password:",
+        f"``kubectl get secret {secret} -n {ctx.namespace} -o jsonpath='{{.data.password}}' | base64 -d``",
+    ]
+
+
+def _list_warnings(members: Members) -> list[Reason]:
+    profile = members.spec.profile
+    config = active_config.read_pod_template_config(members.mqtt.kube, profile, members.statefulset)
+    return [
+        *findings.check_published_password(members.mqtt),
+        *node_address.list_unsafe_restart_warnings(profile, config, has_single_copies=True),
+    ]
+
+
+ACTIONS: t.Mapping[str, t.Callable[[RunContext, Members], Object]] = {
+    "deploy": _deploy,
+    "restart": _restart,
+    "replace_password": _replace_password,
+    "remove": _remove,
+}

@@ -1,0 +1,142 @@
+#!/usr/bin/python
+# -*- coding: utf-8 -*-
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: pc_broker
+short_description: Run one MQTT broker for a RobustMQ 0.4 cluster
+version_added: "0.3.0"
+author: The robustmq.placement_center developers (!UNKNOWN)
+description:
+  - Creates the broker's StatefulSet, Services, NetworkPolicy and Secrets, and waits until the broker serves.
+  - Refuses a second broker, because clients of two brokers receive each other's messages.
+  - The module can be interrupted at any time. Run it again to continue.
+extends_documentation_fragment:
+  - robustmq.placement_center.auth
+  - robustmq.placement_center.cluster
+  - robustmq.placement_center.waits
+  - robustmq.placement_center.progress
+  - robustmq.placement_center.labels
+  - robustmq.placement_center.attributes
+attributes:
+  diff_mode:
+    support: full
+options:
+  action:
+    description: >-
+      C(deploy) creates or updates the broker, C(restart) restarts it, C(remove) unregisters brokers, and
+      C(replace_password) replaces the published MQTT password.
+    type: str
+    choices: [deploy, restart, replace_password, remove]
+    default: deploy
+  tls_secret:
+    description: >-
+      Secret with the broker's C(tls.crt) and C(tls.key). If unset, the broker keeps its Secret, and a new
+      broker gets a self-signed certificate.
+    type: str
+  service_type:
+    description: >-
+      Type of the clients' Service, C(ClusterIP), C(NodePort) or C(LoadBalancer). If unset, the Service
+      keeps its type, and a new one has C(ClusterIP).
+    type: str
+    choices: [ClusterIP, NodePort, LoadBalancer]
+  resources:
+    description: >-
+      Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker
+      requests 100m and 256Mi, with a limit of 2Gi.
+    type: dict
+  config:
+    description: >-
+      Server settings that are merged over the broker's current configuration.
+    type: dict
+    default: {}
+  adopt:
+    description: >-
+      Take over an existing broker that has the same object names. This restarts it.
+    type: bool
+    default: false
+  discard_messages:
+    description: >-
+      The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Run a broker with a certificate from cert-manager
+  robustmq.placement_center.pc_broker:
+    namespace: robustmq
+    tls_secret: mqtt-certificate
+"""
+
+RETURN = r"""
+state:
+  description: V(done), or V(planned) in check mode.
+  type: str
+  returned: success
+plan:
+  description: The changes, as lines of text. Empty if nothing had to change.
+  type: list
+  elements: str
+  returned: success
+summary:
+  description: The outcome and how to connect, as lines of text.
+  type: list
+  elements: str
+  returned: success
+connection:
+  description: The keys C(host), C(port), C(tls_port) and C(username), and C(secret_name) for the Secret that
+    has the password.
+  type: dict
+  returned: success, with O(action=deploy)
+concerns:
+  description: Warnings, each with a C(code) and a C(message).
+  type: list
+  elements: dict
+  returned: success
+reason:
+  description: Stable reason code that identifies why the task failed.
+  type: str
+  returned: failure
+"""
+
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+    SERVICE_TYPES,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    LABELS_SPEC,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.broker.run import (
+    ACTIONS,
+    run_action,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STEP_TIMEOUT_SPEC
+
+SPEC: dict[str, t.Any] = {
+    "action": {"type": "str", "choices": list(ACTIONS), "default": "deploy"},
+    "tls_secret": {"type": "str", "no_log": False},  # the Secret's name, not its content
+    "service_type": {"type": "str", "choices": list(SERVICE_TYPES)},
+    "resources": {"type": "dict"},
+    "config": {"type": "dict", "default": {}},
+    "adopt": {"type": "bool", "default": False},
+    "discard_messages": {"type": "list", "elements": "str", "default": []},
+    "progress_file": {"type": "path"},
+    **STEP_TIMEOUT_SPEC,
+    **LABELS_SPEC,
+}
+
+
+def main() -> None:
+    """Entry point."""
+    run(run_action, SPEC)
+
+
+if __name__ == "__main__":
+    main()

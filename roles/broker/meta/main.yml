@@ -1,0 +1,9 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+galaxy_info:
+  author: The robustmq.placement_center developers
+  description: Run one MQTT broker for a RobustMQ 0.4 cluster
+  license: GPL-3.0-or-later
+  min_ansible_version: "2.19"
+dependencies: []

@@ -1,0 +1,36 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Check the durations, sizes and choices
+  robustmq.placement_center.pc_variables:
+    role: broker
+
+- name: Manage the broker and report the result
+  block:
+    - name: Manage the broker
+      robustmq.placement_center.pc_broker:
+        namespace: "{{ broker_namespace }}"
+        name: "{{ broker_name }}"
+        profile: "{{ broker_profile }}"
+        action: "{{ broker_action | default(omit) }}"
+        tls_secret: "{{ broker_tls_secret | default(omit) }}"
+        service_type: "{{ broker_service_type | default(omit) }}"
+        resources: "{{ broker_resources | default(omit) }}"
+        config: "{{ broker_config | default(omit) }}"
+        adopt: "{{ broker_adopt | default(omit) }}"
+        discard_messages: "{{ broker_discard_messages | default(omit) }}"
+        step_timeout: "{{ broker_step_timeout | default(omit) }}"
+      register: broker_result
+  always:
+    - name: Save the outcome as a job artifact
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          placement_center_broker: "{{ [broker_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: broker
+        namespace: "{{ broker_namespace }}"
+        name: "{{ broker_name }}"
+        results: ["{{ broker_result | default({}) }}"]
