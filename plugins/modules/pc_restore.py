@@ -130,6 +130,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+managed_broker:
+  description: Whether the restore restarts a broker that the C(broker) playbook manages.
+  type: bool
+  returned: success or held
 state:
   description: Outcome of the restore. V(planned) for a dry run, V(done) if it finished, V(held) if it stopped
     before the end, or V(rolled_back) if it was undone.

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds the part of a manifest that describes the volumes of all members (schema 2)."""
+"""Builds the part of a manifest that describes the volumes of all members (schemas 2 and 3)."""
 
 from __future__ import annotations
 
@@ -46,6 +46,9 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
     ids_with_own_copy = {
         node for ordinal, node in member_ids.items() if ordinal not in restore_layout.members_without_own_copy
     }
+    broker = captured.broker if captured.broker and captured.broker.storage_location else None
+    if broker:
+        ids_with_own_copy.add(broker.member.id)
     shards = (
         None
         if captured.shards is None
@@ -59,9 +62,11 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
         for group in copies.leaders
     }
     are_all_opened = all(captured.volumes[ordinal].raft_state for ordinal in used_ordinals)
+    are_all_opened &= broker is None or broker.raft_state is not None
     return {
         **main_manifest,
-        "schema": manifests.SCHEMA_ALL_VOLUMES,
+        **({"broker": broker.settings._asdict()} if broker else {}),
+        "schema": manifests.SCHEMA_WITH_BROKER if broker else manifests.SCHEMA_ALL_VOLUMES,
         "level": main_manifest["level"] if are_all_opened else min(main_manifest["level"], 1),
         "content": _add_log_difference_to_unapplied_count(
             main_manifest["content"],
@@ -69,8 +74,8 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
         ),
         "others": [
             _build_secondary_volume_entry(volume)
-            for volume in captured.volumes.values()
-            if volume.storage_location and not volume.is_main
+            for volume in (*captured.volumes.values(), broker)
+            if volume and volume.storage_location and not volume.is_main
         ],
         "layout": {
             **restore_layout.to_manifest(),

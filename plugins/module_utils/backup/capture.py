@@ -21,6 +21,7 @@ from ..reasons import get_rule
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard, has_message_storage
 from . import layout
+from .broker_volume import BrokerVolumeCopy, plan_broker_copy
 from .layout import LastLogIndexBounds, LogEndsByGroup, VolumeCopySet
 from .steps import BackupRun, CopyContext
 from .volume import VolumeCopy
@@ -41,6 +42,7 @@ class CapturedVolumes:
     leaders: dict[str, int] = field(default_factory=dict)  # raft group -> ordinal
     log_indexes_before: LogIndexes = field(default_factory=dict)  # read just before each member was copied
     log_indexes_after: LogIndexes = field(default_factory=dict)  # upper bound for each copy's last index
+    broker: BrokerVolumeCopy | None = None
 
     def build_copy_set(self, log_ends: t.Mapping[int, LogEndsByGroup]) -> VolumeCopySet:
         """Return the facts needed to choose which volume copy each member is restored from.
@@ -123,8 +125,8 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
 
     volumes = [
         volume
-        for volume in captured.volumes.values()
-        if volume.storage_location or not volume.unusable_reason
+        for volume in (*captured.volumes.values(), captured.broker)
+        if volume and (volume.storage_location or not volume.unusable_reason)
     ]
     for volume in volumes:
         if not volume.is_main:
@@ -169,6 +171,10 @@ def _try_capture_volumes(
 
     captured.main_copy.state_after = run.raft_monitor.observe()
     run.record_checker.read_records_after_copy(main_member)
+    if has_message_storage(observer.profile) and (broker := plan_broker_copy(run, main_member)):
+        # This comes last, so that no restored consumer offset points beyond the broker's messages.
+        captured.broker = broker
+        _run_in_parallel(lambda volume: volume.capture(attempt), [broker])
     return captured
 
 

@@ -43,17 +43,15 @@ def summarize_shard_coverage(
     The summary has two lists, ``covered`` and ``not_covered``. Each row groups the shards that have the same
     leader node and, if they are not covered, the same reason.
 
-    :param ids_with_own_copy: IDs of the members that are restored from their own copy.
+    :param ids_with_own_copy: IDs of the members and brokers that are restored from their own copy.
     """
     groups: dict[tuple[int, str], list[Shard]] = defaultdict(list)
     for shard in shards:
         reason = ""
         if shard.in_memory:
             reason = IN_MEMORY
-        elif shard.leader not in member_ids:
-            reason = ON_BROKER
         elif shard.leader not in ids_with_own_copy:
-            reason = NO_OWN_COPY
+            reason = NO_OWN_COPY if shard.leader in member_ids else ON_BROKER
         groups[shard.leader, reason].append(shard)
 
     summary: Object = {"covered": [], "not_covered": []}

@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..errors import end_sentence
 from ..redact import sanitize_line
@@ -14,7 +15,10 @@ from . import coverage, manifests
 
 
 def format_member_list(ordinals: t.Collection[int]) -> str:
-    """Format member ordinals for a message, such as ``member 2`` or ``members 1, 2, 3``."""
+    """Format member ordinals for a message, such as ``member 2`` or ``members 1, 2, 3 and the broker``."""
+    if BROKER_ID in ordinals:
+        members = set(ordinals) - {BROKER_ID}
+        return f"{format_member_list(members)} and the broker" if members else "the broker"
     return f"member{'s' if len(ordinals) > 1 else ''} {', '.join(map(str, sorted(ordinals)))}"
 
 

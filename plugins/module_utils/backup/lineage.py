@@ -43,5 +43,5 @@ def _is_continuation(later: Object, earlier: Object) -> bool:
 
 def _collect_pvc_uids(manifest: Object) -> set[str]:
     """Return the UIDs of the members' PVCs. Up to version 0.2.0, a manifest names only the copied PVCs."""
-    copied = (volume["source"].get("claim_uid", "") for volume in manifests.list_volumes(manifest))
+    copied = (volume["source"].get("claim_uid", "") for volume in manifests.list_member_volumes(manifest))
     return {*copied, *manifest["cluster"].get("pvc_uids", ())} - {""}

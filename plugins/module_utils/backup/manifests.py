@@ -20,6 +20,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from ..aliases import Object
+from ..cluster.broker_names import BROKER_ID, BrokerSettings, are_valid_settings
 from ..cluster.names import KEY_PREFIX
 from ..copies.mover_output import HashedFile
 from ..k8s.storage.volume_specs import ReadySnapshot
@@ -32,7 +33,8 @@ from .layout import RestoreLayout
 
 # Schema 1 describes the copy of one volume. Schema 2 has the same keys for its main copy, and adds the other
 # members' volumes (``others``), the way to restore them (``layout``) and the message shards (``shards``).
-SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES = 1, 2
+# Schema 3 adds the managed broker's settings (``broker``). Its volume is the last entry of ``others``.
+SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER = 1, 2, 3
 STATEFULSET_LABEL, BACKUP_LABEL, STATE_LABEL = (
     f"{KEY_PREFIX}set",
     f"{KEY_PREFIX}backup",
@@ -149,7 +151,7 @@ def find_signature_problem(
     payload = to_canonical_json(manifest).encode()
     if hashlib.sha256(payload).hexdigest() != signature.sha256:
         return "manifest_damaged"
-    if manifest.get("schema") not in (SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES):
+    if manifest.get("schema") not in (SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER):
         return "manifest_unknown_schema"
     if not signing_keys:
         return "signature_unknown"
@@ -297,7 +299,13 @@ def is_well_formed(manifest: Object) -> bool:
         None not in node_ids
         and all(is_dict_with_value_types(obj, _OBJECT_SCHEMA) for obj in manifest["objects"])
         and (not has_all_volumes(manifest) or _is_valid_restore_layout(manifest))
+        and (manifest.get("schema") != SCHEMA_WITH_BROKER or _is_valid_broker(manifest))
     )
+
+
+def _is_valid_broker(manifest: Object) -> bool:
+    has_volume = list_volumes(manifest)[-1]["source"]["ordinal"] == BROKER_ID
+    return has_volume and are_valid_settings(manifest.get("broker"), manifest["cluster"]["name"])
 
 
 def _is_valid_volume(volume: Object) -> bool:
@@ -315,7 +323,7 @@ def _is_valid_restore_layout(manifest: Object) -> bool:
     ) or not is_dict_with_value_types(manifest["layout"], _LAYOUT_SCHEMA):
         return False
     layout = manifest["layout"]
-    stored_copies = [volume["source"]["ordinal"] for volume in list_volumes(manifest)]
+    stored_copies = [volume["source"]["ordinal"] for volume in list_member_volumes(manifest)]
     ordinals = [parse_non_negative_int(ordinal) for ordinal in layout["copy_of"]]
     start_first = layout["start_first"]
     return (
@@ -344,7 +352,18 @@ def _is_utc_timestamp(text: str) -> bool:
 
 def has_all_volumes(manifest: t.Mapping[str, t.Any]) -> bool:
     """Return whether the manifest describes every member's volume, rather than one."""
-    return manifest.get("schema") == SCHEMA_ALL_VOLUMES
+    return manifest.get("schema") in (SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER)
+
+
+def read_broker_settings(manifest: t.Mapping[str, t.Any]) -> BrokerSettings | None:
+    """Return the settings of the broker whose volume is in the backup; None if there is no such broker."""
+    return BrokerSettings(**manifest["broker"]) if manifest.get("schema") == SCHEMA_WITH_BROKER else None
+
+
+def list_member_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
+    """Return the result of ``list_volumes`` without the broker's volume."""
+    volumes = list_volumes(manifest)
+    return volumes[:-1] if manifest.get("schema") == SCHEMA_WITH_BROKER else volumes
 
 
 def list_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
@@ -370,7 +389,9 @@ def read_restore_layout(manifest: t.Mapping[str, t.Any]) -> RestoreLayout:
 
 
 def find_volume_for_member(manifest: t.Mapping[str, t.Any], ordinal: int) -> Object:
-    """Return the manifest of the volume that a member is restored from."""
+    """Return the manifest of the volume that a member, or the broker, is restored from."""
+    if ordinal == BROKER_ID and read_broker_settings(manifest):
+        return list_volumes(manifest)[-1]
     source_ordinal = read_restore_layout(manifest).copy_of.get(ordinal, manifest["source"]["ordinal"])
     return next(volume for volume in list_volumes(manifest) if volume["source"]["ordinal"] == source_ordinal)
 

@@ -8,6 +8,7 @@ import time
 import typing as t
 
 from ..aliases import Object, Options
+from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.commit_index import has_usable_pvc
@@ -26,6 +27,7 @@ from ..server.shard_calls import read_shards
 from ..server.shards import has_message_storage
 from . import catalog, coverage, gaps, lineage, manifests, plan
 from .all_volumes import build_all_volumes_manifest
+from .broker_volume import plan_broker_copy
 from .capture import capture_volumes, verify_volumes
 from .catalog import RetentionPolicy
 from .cold import ColdBackupScaler
@@ -138,7 +140,8 @@ def _read_volume_sizes_by_ordinal(previous_manifest: Object, ordinals: range) ->
     ):
         return dict.fromkeys(ordinals, manifests.compute_total_bytes(previous_manifest))
     return {
-        volume["source"]["ordinal"]: volume["bytes"] for volume in manifests.list_volumes(previous_manifest)
+        volume["source"]["ordinal"]: volume["bytes"]
+        for volume in manifests.list_member_volumes(previous_manifest)
     }
 
 
@@ -201,12 +204,14 @@ def _warn_about_clock_skew(offset_seconds: float) -> list[Reason]:
 def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
     """Return what check mode reports: the members that would be copied, and the shards on their volumes."""
     observer = backup_run.raft_monitor.observer
-    ordinals = [main_ordinal]
+    ordinals, broker = [main_ordinal], None
     shards: Object | None = coverage.summarize_shard_coverage((), (), ())
     if has_message_storage(observer.profile):
         observation, _health = backup_run.raft_monitor.observe()
         copied_members = [member for member in observation.members if has_usable_pvc(member)]
         ordinals = [member.ordinal for member in copied_members]
+        if broker := plan_broker_copy(backup_run, observation.members[0]):
+            copied_members.append(broker.member)
         listed_shards = read_shards(
             backup_run.kube, observer.namespace, f"{observer.name}-{main_ordinal}", observer.profile
         )
@@ -218,8 +223,9 @@ def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
                 listed_shards, member_ids, [member.id for member in copied_members]
             )
         )
+    sources = format_member_list([*ordinals, BROKER_ID] if broker else ordinals)
     return {
-        "summary": f"The backup would copy {format_member_list(ordinals)}.",
+        "summary": f"The backup would copy {sources}.",
         "members": ordinals,
         "shards": shards,
         "concerns": [
@@ -257,13 +263,14 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
         backup_run.runner, policy, signing_keys, manifest, backup_run.log
     )
     concerns = [*dict.fromkeys(backup_run.warnings), *warnings, *concerns]
-    copied_ordinals = [volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)]
+    copied_ordinals = [volume["source"]["ordinal"] for volume in manifests.list_member_volumes(manifest)]
+    sources = format_member_list([volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)])
     return {
         "changed": True,
         "state": "done",
         **base_result,
         "summary": (
-            f"Created backup {manifest['id']} of {format_member_list(copied_ordinals)} with verification"
+            f"Created backup {manifest['id']} of {sources} with verification"
             f" level {manifest['level']} ({manifests.VERIFICATION_LEVELS[manifest['level']]})."
             + (f" Deleted the expired {catalog.format_backup_ids(removed)}." if removed else "")
         ),

@@ -20,6 +20,7 @@ from ..copies.snapshot_clone import VolumeCopier
 from ..copies.storage_speed import StorageSpeed
 from ..deploy import admission_checks
 from ..deploy.address_repair import AddressRepair
+from ..deploy.broker.findings import add_warning_if_outdated
 from ..deploy.manual_scaling import detect_manual_scaling
 from ..deploy.settings import require_odd_replicas
 from ..errors import Conflict, FieldConflict, PcError, end_sentence, raise_first, retry_on_conflict
@@ -356,6 +357,7 @@ def scale_cluster(ctx: ModuleContext) -> Object:
 
     current_ordinals = get_desired_ordinals(statefulset)
     replicas = requested_replicas or require_odd_replicas(len(current_ordinals))
-    return run_after_moving_leaders_if_needed(
+    result = run_after_moving_leaders_if_needed(
         ctx, current_ordinals[replicas:], lambda: ScaleOperation(ctx, replicas).execute()
     )
+    return add_warning_if_outdated(ctx, result)

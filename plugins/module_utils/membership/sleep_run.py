@@ -7,9 +7,11 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy.address_repair import AddressRepair
+from ..deploy.broker import lifecycle
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
@@ -37,7 +39,14 @@ class HibernateOperation(StepwiseOperation):
 
     def describe_plan(self, state: StepState) -> list[str]:
         """Return lines that describe the order in which the members stop."""
-        return sleep.build_hibernate_plan(state)
+        lines = sleep.build_hibernate_plan(state)
+        broker = find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name) if lines else None
+        return [lifecycle.describe_restart(broker.name, "stop"), *lines] if broker and broker.pod else lines
+
+    def prepare_writes(self, state: StepState) -> None:
+        """Stop the managed broker, so that no client writes while the members stop."""
+        if broker := find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name):
+            lifecycle.stop(self.ctx.kube, broker, self.run_context.waiter)
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action to hibernate the cluster."""
@@ -57,7 +66,8 @@ class WakeOperation(StepwiseOperation):
 
     def execute(self) -> Object:
         """Wake the cluster and return the result of ``pc_hibernate``."""
-        return self.run(self.observe_initial_state(), f"{self.ctx.name} is awake.")
+        result = self.run(self.observe_initial_state(), f"{self.ctx.name} is awake.")
+        return lifecycle.finish_restart(self.ctx, result)
 
     def prepare_writes(self, state: StepState) -> None:
         """Repair the members' DNS names, which are missing if another tool has restored the namespace."""

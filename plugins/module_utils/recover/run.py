@@ -19,6 +19,7 @@ from ..backup.plan import BackupOptions
 from ..backup.run import build_backup_run
 from ..backup.store import BackupStore
 from ..cluster import names, shard_loss
+from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Reason
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.shard_survey import read_shards_with_offsets
@@ -26,6 +27,7 @@ from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
 from ..deploy import settings
 from ..deploy.active_config import has_shard_failover
+from ..deploy.broker import lifecycle
 from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
 from ..expand import decide
 from ..k8s import option_validation
@@ -95,6 +97,8 @@ def recover_cluster(ctx: ModuleContext) -> Object:
         )
     else:
         result = Recovery(effective_ctx).recover(may_copy=not ctx.check_mode)
+        if not result.get("then"):
+            result = lifecycle.finish_restart(effective_ctx, result)
 
     if effective_ctx.check_mode and result["plan"]:
         summary = f"Nothing was changed. Set pc_confirm={ctx.name} to carry out this plan."
@@ -261,7 +265,9 @@ class Recovery(StepwiseOperation):
     ) -> list[str]:
         """Return plan lines that say which broker messages are lost together with these members' volumes.
 
-        The list is empty if no messages are lost. A loss never fails the recovery, even if its extent is
+        A further line announces the restart of a managed broker.
+
+        A loss never fails the recovery, even if its extent is
         unknown, because the user accepts the whole plan by setting ``pc_confirm``.
         """
         if not ordinals:
@@ -278,7 +284,15 @@ class Recovery(StepwiseOperation):
         loss = shard_loss.predict_message_loss_on_replacement(
             placement, ordinal_by_raft_id, shards_can_fail_over and are_all_stopped and has_failover
         )
-        return shard_loss.format_message_loss_lines(loss, self.ctx.name)
+        lines = shard_loss.format_message_loss_lines(loss, self.ctx.name)
+        broker = find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name)
+        return [*lines, lifecycle.describe_restart(broker.name)] if broker else lines
+
+    def prepare_writes(self, state: StepState) -> None:
+        """Record that the managed broker must restart, because it caches offsets of the lost messages."""
+        broker = find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name)
+        if broker and self.damage.lost_members:
+            lifecycle.request_restart(self.ctx.kube, broker)
 
     def _diagnose_problems_other_than_volume_loss(self, state: StepState) -> Object | None:
         """Diagnose a cluster that has lost no volume, and return a result that names the playbook to run.

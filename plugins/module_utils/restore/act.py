@@ -11,7 +11,9 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import names
+from ..cluster.managed_broker import find_managed_broker
 from ..deploy.address_repair import AddressRepair
+from ..deploy.broker import lifecycle
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube
@@ -78,6 +80,7 @@ class RestoreExecutor:
             model.SaveOriginalState: self._save_original_state_in_journal,
             model.RetainVolume: self._set_reclaim_policy_to_retain,
             model.RestoreVolumes: self._restore_volumes,
+            model.StopBroker: self._stop_broker,
             model.BlockClients: self._block_clients,
             model.MarkMembersStopping: self._mark_members_stopping_in_journal,
             model.ScaleStatefulSet: self._scale_statefulset,
@@ -102,7 +105,7 @@ class RestoreExecutor:
     def _save_original_state_in_journal(self, state: RestoreState, _action: model.SaveOriginalState) -> None:
         # Fail before anything is changed if an admission policy forbids deleting the members' PVCs.
         for pvc_name in (
-            set(map(self.planned_journal.member_pvc_name, self.planned_journal.ordinals))
+            set(map(self.planned_journal.member_pvc_name, self.planned_journal.volume_ordinals))
             & self.observer.raw_objects.pvcs.keys()
         ):
             pvc_writes.delete_pvc(self.kube, self.observer.raw_objects.pvcs[pvc_name], dry_run=True)
@@ -286,6 +289,11 @@ class RestoreExecutor:
                 state, _get_journal(state)
             )
         self.kube.merge_patch("StatefulSet", self.planned_journal.namespace, self.planned_journal.name, patch)
+
+    def _stop_broker(self, state: RestoreState, _action: model.StopBroker) -> None:
+        journal = _get_journal(state)
+        if broker := find_managed_broker(self.kube, journal.namespace, journal.name):
+            lifecycle.stop(self.kube, broker, self.volume_restorer.job_runner.waiter)
 
     def _delete_pod(self, _state: RestoreState, action: model.DeletePod) -> None:
         metadata = {

@@ -8,7 +8,7 @@ A restore has these steps:
 2. Set the reclaim policy of the original volumes to Retain.
 3. Restore the backup to a new volume for each member, through a temporary staging PVC, and verify every
    file. The original members keep serving.
-4. Block clients and stop the original members.
+4. Stop the managed broker, block clients and stop the original members.
 5. Recreate each member's PVC, bound to its restored volume.
 6. Recreate missing objects, such as the StatefulSet, from the backup manifest.
 7. Start the restored members and verify them.
@@ -59,6 +59,7 @@ from .model import (
     RetainVolume,
     SaveOriginalState,
     ScaleStatefulSet,
+    StopBroker,
     UnblockClients,
     UpdateOriginalVolumeLabels,
     are_pvcs_bound_to_volumes,
@@ -153,7 +154,7 @@ def _decide_how_to_restore_volumes(
     Jobs and ConfigMaps that a killed run left behind are deleted only after all volumes are restored, because
     an interrupted copy needs those objects to continue.
     """
-    pending_ordinals = tuple(ordinal for ordinal in journal.ordinals if ordinal not in journal.new)
+    pending_ordinals = tuple(ordinal for ordinal in journal.volume_ordinals if ordinal not in journal.new)
     if pending_ordinals:
         return RestoreVolumes(pending_ordinals)
     if state.temporary_objects:
@@ -188,6 +189,8 @@ def _decide_how_to_stop_old_members(
             " Restoring the backup would discard those writes."
         )
         return Hold.from_reasons(Reason("quorum_lives", message))
+    if state.is_broker_running:
+        return StopBroker()
     if (
         has_running_or_desired_pods(state)
         and options.can_isolate_clients
@@ -356,7 +359,7 @@ def _decide_how_to_delete_staging_pvcs(
 
     No member mounts a staging PVC, so no member has to stop.
     """
-    for ordinal in journal.ordinals:
+    for ordinal in journal.volume_ordinals:
         if journal.staging_pvc_name(ordinal) in state.pvcs:
             return _decide_how_to_delete_restored_pvc(
                 state, options, journal.staging_pvc_name(ordinal), ordinal

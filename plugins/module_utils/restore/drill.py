@@ -89,7 +89,9 @@ class RestoreTester:
             self.kube.create(
                 objects.build_scratch_namespace(self.scratch_namespace, self.drill_labels, cluster_namespace)
             )
-        self.volume_restorer.restore_volumes(journal, list(journal.ordinals), {}, self._label_restored_volume)
+        self.volume_restorer.restore_volumes(
+            journal, journal.volume_ordinals, {}, self._label_restored_volume
+        )
 
         api_server_peers = read_api_server_peers(self.kube, journal.namespace, journal.name)
         self._create_object_with_drill_labels(
@@ -172,7 +174,8 @@ class RestoreTester:
         patch_pv_after_owner_check(
             self.kube, volume_name, {"metadata": {"labels": self.drill_labels}}, is_staging_pvc
         )
-        self.volumes_by_ordinal[ordinal] = volume_name
+        if ordinal in self.journal.ordinals:  # the broker's files are verified, but no broker is started
+            self.volumes_by_ordinal[ordinal] = volume_name
 
     def _move_volume_to_member_pvc(self, ordinal: int, volume_name: str, delay_binding: bool = False) -> None:
         """Move a restored volume from its temporary (staging) PVC to the PVC that the test member mounts.
@@ -404,6 +407,7 @@ def run_restore_test(
     deleted_leftovers = drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
     statefulset = manifest_objects.find_statefulset(manifest) or {}
     template_name = find_data_pvc_template(statefulset)
+    pvc_settings = objects.build_pvc_settings(manifest, statefulset, template_name)
     journal = objects.DrillJournal(
         backup=backup.id,
         run="drill",
@@ -414,7 +418,8 @@ def run_restore_test(
         first=get_desired_ordinals(statefulset).start,
         replicas=manifest["cluster"]["replicas"],
         before=None,
-        like=objects.build_pvc_settings(manifest, statefulset, template_name),
+        like=pvc_settings,
+        broker=objects.build_broker_entry(manifest, pvc_settings),
         prepared_namespace=scope.prepared_namespace,
     )
     mover = backup_source.build_mover_config_for_backup(

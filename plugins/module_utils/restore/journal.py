@@ -32,6 +32,8 @@ from dataclasses import asdict, dataclass, field, replace
 from ..aliases import Object
 from ..backup import catalog, manifests
 from ..backup.manifests import BackupRef
+from ..cluster import broker_names
+from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..cluster.names import (
     JOURNAL_KEY,
@@ -99,6 +101,8 @@ class RestoreJournal:
     back: bool = False  # a rollback has started
     opened: bool = False  # clients may have written to the restored members, so no rollback is possible
     ended: str = ""  # DONE or ROLLED_BACK; empty while the restore is unfinished
+    # The managed broker's ``name``, and its own ``like`` if its volume is restored. Not stored if empty.
+    broker: Object = field(default_factory=dict)
 
     @property
     def backup_ref(self) -> BackupRef:
@@ -111,12 +115,23 @@ class RestoreJournal:
         return range(self.first, self.first + self.replicas)
 
     @property
+    def volume_ordinals(self) -> tuple[int, ...]:
+        """The ordinals that get a restored volume: the members', and the broker's if the backup has it."""
+        return (*self.ordinals, *([BROKER_ID] if "like" in self.broker else []))
+
+    def get_pvc_settings(self, ordinal: int) -> Object:
+        """Return the size, StorageClass, access mode and labels of a new PVC."""
+        return dict(self.broker.get("like", self.like) if ordinal == BROKER_ID else self.like)
+
+    @property
     def labels(self) -> dict[str, str]:
         """The labels for the objects that this restore creates."""
         return build_restore_labels(self.name, self.backup)
 
     def member_pvc_name(self, ordinal: int) -> str:
-        """Return the name of the PVC that the member's pod mounts."""
+        """Return the name of the PVC that the member's or the broker's pod mounts."""
+        if ordinal == BROKER_ID and self.broker:
+            return broker_names.get_pvc_name(self.broker["name"])
         return format_pvc_name(self.name, ordinal, self.template)
 
     def staging_pvc_name(self, ordinal: int) -> str:
@@ -156,7 +171,7 @@ def is_volume_safe_to_delete(journal: RestoreJournal, volume: Object) -> bool:
         return False
 
     pvc_name = volume["spec"]["claimRef"]["name"]
-    is_staging = pvc_name in map(journal.staging_pvc_name, journal.ordinals)
+    is_staging = pvc_name in map(journal.staging_pvc_name, journal.volume_ordinals)
     labels = volume["metadata"].get("labels") or {}
     has_restore_labels = journal.labels.items() <= labels.items()
     return is_staging or (has_restore_labels and not has_retained_volume_annotation(volume))
@@ -164,8 +179,8 @@ def is_volume_safe_to_delete(journal: RestoreJournal, volume: Object) -> bool:
 
 def is_member_or_staging_pvc(journal: RestoreJournal, namespace: str, name: str) -> bool:
     """Return whether the PVC is a member's PVC or one of this restore's temporary (staging) PVCs."""
-    member_pvcs = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
-    staging_pvcs = {journal.staging_pvc_name(ordinal) for ordinal in journal.ordinals}
+    member_pvcs = {journal.member_pvc_name(ordinal) for ordinal in journal.volume_ordinals}
+    staging_pvcs = {journal.staging_pvc_name(ordinal) for ordinal in journal.volume_ordinals}
     return namespace == journal.namespace and name in member_pvcs | staging_pvcs
 
 
@@ -290,6 +305,8 @@ def build_unsigned_config_map(journal: RestoreJournal) -> Object:
 def serialize_journal(journal: RestoreJournal) -> dict[str, str]:
     """Return ConfigMap data that contains the journal as JSON."""
     fields = asdict(journal)
+    if not journal.broker:
+        del fields["broker"]
     fields["old"] = {ordinal: [original.pvc, original.volume] for ordinal, original in journal.old.items()}
     return {JOURNAL_KEY: json.dumps(fields, sort_keys=True, indent=1)}
 
@@ -343,3 +360,10 @@ def _validate_journal_fields(fields: Object) -> None:
         raise ValueError("a raft log index in the journal's field 'newest' is not an integer")
     if not is_dict_with_value_types(fields["like"], _PVC_SETTINGS_FIELD_TYPES):
         raise ValueError("the PVC settings in the journal's field 'like' are not valid")
+    broker = fields.get("broker", {})
+    if broker != {} and not (
+        is_dict_with_value_types(broker, {"name": str})
+        and broker["name"] in broker_names.list_possible_names(fields["name"])
+        and is_dict_with_value_types(broker.get("like", fields["like"]), _PVC_SETTINGS_FIELD_TYPES)
+    ):
+        raise ValueError("the journal's field 'broker' is not valid")

@@ -37,11 +37,8 @@ def format_plan_lines(manifest: Object, warnings: t.Iterable[Reason]) -> list[st
         shard_count = sum(row["shards"] for row in (manifest["shards"] or {}).get("covered", ()))
         shards = f"{shard_count} shards" if manifest["shards"] else "the shards"
         lines.append(
-            f"messages: {shards} on the members will be reset to the time of the backup, so messages that"
+            f"messages: {shards} will be reset to the time of the backup, so messages that"
             " were published after the backup will be lost"
-        )
-        lines.append(
-            "after the restore, restart every broker, because brokers load topics and offsets only at startup"
         )
     if first_ordinals := manifests.read_restore_layout(manifest).start_first:
         lines.append(

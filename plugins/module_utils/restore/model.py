@@ -74,6 +74,7 @@ class RestoreState:
     helper_pods: tuple[Pod, ...] = ()  # of other, unfinished operations
     first_members_caught_up: bool = False  # the members that start first have the longest restored logs
     old_members_accept_writes: bool = False  # a raft group accepts writes and has every member as a voter
+    is_broker_running: bool = False  # the managed broker has a pod, or its StatefulSet will create one
 
 
 def has_running_or_desired_pods(state: RestoreState) -> bool:
@@ -154,6 +155,8 @@ def decide_how_to_stop_members(state: RestoreState, options: RestoreRunOptions) 
 
     Return None once no member pod exists and no volume is mounted or attached.
     """
+    if state.is_broker_running:
+        return StopBroker()
     if state.sts is not None and state.sts.replicas:
         if not state.history.scaled_to_zero:
             return ScaleStatefulSet(0)
@@ -259,6 +262,7 @@ def _list_progress_indicators(state: RestoreState) -> t.Iterator[model.ProgressF
     yield "journal", stage, journal.stopped, len(journal.new), state.is_journal_current
     replicas = state.sts.replicas if state.sts else None
     yield "statefulset", stage, replicas, len(state.pod_names), state.network_policy_state
+    yield "broker", stage, state.is_broker_running
     yield (
         "remaining",
         stage,
@@ -272,7 +276,7 @@ def _list_progress_indicators(state: RestoreState) -> t.Iterator[model.ProgressF
 
     restored_volumes = set(journal.new.values())
     original_volumes = {original.volume for original in journal.old.values()}
-    for ordinal in journal.ordinals:
+    for ordinal in journal.volume_ordinals:
         for name in (journal.member_pvc_name(ordinal), journal.staging_pvc_name(ordinal)):
             pvc = state.pvcs.get(name)
             yield "pvc", stage, name, *_summarize_pvc_status(pvc, restored_volumes, original_volumes)
@@ -328,6 +332,10 @@ class RestoreVolumes(t.NamedTuple):
     """Restore the backup to a new volume for each of these members, and verify every file."""
 
     ordinals: tuple[int, ...]
+
+
+class StopBroker(t.NamedTuple):
+    """Stop the managed broker, which caches the members' data."""
 
 
 class BlockClients(t.NamedTuple):
@@ -445,6 +453,7 @@ WriteAction: t.TypeAlias = (
     SaveOriginalState
     | RetainVolume
     | RestoreVolumes
+    | StopBroker
     | BlockClients
     | MarkMembersStopping
     | ScaleStatefulSet

@@ -16,7 +16,8 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..backup import manifests
-from ..cluster.names import KEY_PREFIX, POD_NAME_LABEL, find_data_pvc_template
+from ..cluster.broker_names import BROKER_ID, BROKER_LABEL
+from ..cluster.names import KEY_PREFIX, POD_NAME_LABEL, build_selector_labels, find_data_pvc_template
 from ..copies import isolation
 from ..errors import Refused
 from ..k8s.objects import DISABLED_DNS_SETTINGS
@@ -45,10 +46,7 @@ def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, tem
             break
 
     sizes = [template_spec.get("resources", {}).get("requests", {}).get("storage", "0")]
-    for volume in manifests.list_volumes(manifest):
-        _method, location = manifests.read_storage_location(volume)
-        pvc = volume["source"]
-        sizes += [pvc["size"], pvc.get("capacity") or "0", str(location.get("size") or 0)]
+    sizes += map(_get_required_size, manifests.list_member_volumes(manifest))
     access_modes = template_spec.get("accessModes") or [source["mode"] or "ReadWriteOnce"]
     return {
         "size": max(sizes, key=parse_quantity),
@@ -58,13 +56,38 @@ def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, tem
     }
 
 
+def _get_required_size(volume: Object) -> str:
+    _method, location = manifests.read_storage_location(volume)
+    pvc = volume["source"]
+    return str(
+        max(pvc["size"], pvc.get("capacity") or "0", str(location.get("size") or 0), key=parse_quantity)
+    )
+
+
+def build_broker_entry(manifest: Object, member_settings: Object) -> Object:
+    """Return the journal's field ``broker`` for the backup's broker; empty if the backup has none.
+
+    :param member_settings: the result of ``build_pvc_settings``, whose StorageClass the broker shares.
+    """
+    settings = manifests.read_broker_settings(manifest)
+    if settings is None:
+        return {}
+    labels = {**build_selector_labels(settings.name), BROKER_LABEL: manifest["cluster"]["name"]}
+    size = _get_required_size(manifests.find_volume_for_member(manifest, BROKER_ID))
+    return {"name": settings.name, "like": {**member_settings, "size": size, "labels": labels}}
+
+
 def build_staging_pvc(journal: RestoreJournal, ordinal: int, snapshot_name: str) -> Object:
     """Return the temporary PVC into which a member's data is restored.
 
     :param snapshot_name: the VolumeSnapshot to use as the data source; empty for an empty volume.
     """
     return build_pvc(
-        journal.namespace, journal.staging_pvc_name(ordinal), journal.labels, journal.like, snapshot_name
+        journal.namespace,
+        journal.staging_pvc_name(ordinal),
+        journal.labels,
+        journal.get_pvc_settings(ordinal),
+        snapshot_name,
     )
 
 
@@ -75,7 +98,8 @@ def build_member_pvc(journal: RestoreJournal, ordinal: int, volume_name: str) ->
     original spec and labels, and the annotation that describes the data on the volume.
     """
     pvc_name = journal.member_pvc_name(ordinal)
-    pvc = build_pvc(journal.namespace, pvc_name, journal.like["labels"], journal.like)
+    settings = journal.get_pvc_settings(ordinal)
+    pvc = build_pvc(journal.namespace, pvc_name, settings["labels"], settings)
     original = journal.old.get(ordinal)
     if original is not None and original.volume == volume_name:
         pvc["spec"] = {

@@ -13,6 +13,7 @@ from ..aliases import Object
 from ..backup import manifests
 from ..cluster import evaluation, views
 from ..cluster import names as cluster_names
+from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Pod, Reason
 from ..cluster.names import RESTORE_LABEL
 from ..cluster.observe import Observer
@@ -160,7 +161,7 @@ class RestoreObserver:
         back.
         """
         original_pvcs = {}
-        for ordinal in journal.ordinals:
+        for ordinal in journal.volume_ordinals:
             pvc = self.raw_objects.pvcs.get(journal.member_pvc_name(ordinal))
             if pvc:
                 original_pvcs[ordinal] = OriginalPvc(
@@ -237,7 +238,7 @@ class RestoreObserver:
         The members' status is added too.
         """
         ordinals_by_pvc = {}
-        for ordinal in journal.ordinals:
+        for ordinal in journal.volume_ordinals:
             ordinals_by_pvc[journal.member_pvc_name(ordinal)] = ordinal
             ordinals_by_pvc[journal.staging_pvc_name(ordinal)] = ordinal
         pvcs = {
@@ -264,8 +265,10 @@ class RestoreObserver:
             attachment["spec"]["source"].get("persistentVolumeName") for attachment in attachments
         }
 
+        broker = find_managed_broker(self.kube, journal.namespace, journal.name) if journal.broker else None
         state = replace(
             state,
+            is_broker_running=bool(broker and (broker.pod or broker.statefulset["spec"]["replicas"])),
             pvcs=pvcs,
             volumes={name: parse_persistent_volume(volume) for name, volume in cluster_volumes.items()},
             foreign_volumes=frozenset(
@@ -293,7 +296,7 @@ class RestoreObserver:
 
         The members are queried only if the current step of the restore needs their status.
         """
-        are_volumes_restored = len(journal.new) == journal.replicas
+        are_volumes_restored = len(journal.new) == len(journal.volume_ordinals)
         are_pvcs_swapped = (
             bool(journal.new)
             and are_volumes_restored

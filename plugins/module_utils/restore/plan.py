@@ -249,7 +249,7 @@ def _check_storage_class_and_quota(
             )
             yield Refused("driver_differs", message)
 
-    pvc_count = manifest["cluster"]["replicas"]
+    pvc_count = manifest["cluster"]["replicas"] + bool(manifests.read_broker_settings(manifest))
     demand = compute_quota_needed_for_pvcs(class_name, pvc_settings["size"], pvc_count)
     for shortage, _amount in find_exceeded_quotas(target.quotas, demand):
         message = (
@@ -360,15 +360,15 @@ def format_restore_plan(
     if not manifests.read_record_digest(manifest):
         lines.append(f"  {verify.CONTENT_NOT_RECORDED_MESSAGE}")
 
-    for ordinal in journal.ordinals:
+    for ordinal in journal.volume_ordinals:
         original = journal.old.get(ordinal)
         old_volume = (
             f"its current volume {original.volume} is kept unchanged"
             if original and original.volume
             else "it currently has no volume"
         )
-        new_volume = f"gets a new volume of {journal.like['size']}"
-        if manifests.has_all_volumes(manifest):
+        new_volume = f"gets a new volume of {journal.get_pvc_settings(ordinal)['size']}"
+        if manifests.has_all_volumes(manifest) and ordinal in journal.ordinals:
             source_ordinal = manifests.find_volume_for_member(manifest, ordinal)["source"]["ordinal"]
             new_volume += f" with the backed-up data of member {source_ordinal}"
         lines.append(f"  PVC {journal.member_pvc_name(ordinal)} {new_volume}; {old_volume}")
@@ -438,7 +438,7 @@ def describe_restore_stage(journal: RestoreJournal) -> str:
     if journal.stopped:
         return "the original members are being stopped and their PVCs switched to the restored volumes"
     if journal.new:
-        return f"{len(journal.new)} of {journal.replicas} volumes are restored"
+        return f"{len(journal.new)} of {len(journal.volume_ordinals)} volumes are restored"
     return "no member has been stopped yet"
 
 
@@ -482,6 +482,7 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
             f"restoring the backup to new volumes for {format_member_list(action.ordinals)}; no member is"
             " stopped during this step"
         ),
+        model.StopBroker: lambda _action: "stopping the broker, which disconnects all MQTT clients",
         model.BlockClients: lambda _action: (
             "blocking client connections; the members can still reach each other"
         ),

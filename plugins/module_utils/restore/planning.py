@@ -26,7 +26,7 @@ from ..server.calls import KeyValueClient
 from ..server.profiles import Profile, find_server_container
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard
-from . import backup_source, manifest_objects, message_coverage, objects, verify
+from . import backup_source, broker, manifest_objects, message_coverage, objects, verify
 from . import plan as restore_plan
 from .journal import DONE, JournalSigner, RestoreJournal
 from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
@@ -156,7 +156,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         refusals += AddressRepair(ctx.kube, ctx.namespace, ctx.name, journal.replicas, profile).check()
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
     if not plan.is_already_restored:
-        plan = replace(plan, lines=(*plan.lines, *update_lines))
+        plan = replace(plan, lines=(*plan.lines, *update_lines, *broker.format_plan_lines(journal, profile)))
     if statefulset and target.statefulset is None:
         fitted = fit_statefulset_to_namespace(ctx.kube, statefulset, ctx.namespace)
         user_lines = [f"  {line}" for line in describe_security_context_change(statefulset, fitted)]
@@ -332,6 +332,7 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
     The cluster's original PVCs, replica count and NetworkPolicy are added later, after they are observed.
     """
     template_name = names.find_data_pvc_template(statefulset)
+    pvc_settings = objects.build_pvc_settings(manifest, statefulset, template_name)
     return RestoreJournal(
         backup=manifest["id"],
         run=secrets.token_hex(4),
@@ -342,7 +343,8 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
         first=find_server_profile(ctx, manifest).first_ordinal,  # a hibernation moves ordinals.start
         replicas=manifest["cluster"]["replicas"],
         before=None,
-        like=objects.build_pvc_settings(manifest, statefulset, template_name),
+        like=pvc_settings,
+        broker=broker.build_journal_entry(ctx, manifest, pvc_settings),
     )
 
 

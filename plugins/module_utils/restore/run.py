@@ -15,6 +15,7 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
 from ..deploy.address_repair import AddressRepair
+from ..deploy.broker import lifecycle
 from ..errors import Conflict, PcError, Refused, end_sentence
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import LoopResult
@@ -28,6 +29,7 @@ from . import journal as restore_journal
 from . import plan as restore_plan
 from .act import RestoreExecutor, RestoreOperation
 from .backup_source import VolumeRestorer
+from .broker import restore_mqtt_service
 from .journal import DONE, ROLLED_BACK, RestoreJournal
 from .model import RestoreRunOptions, RestoreState
 from .planning import (
@@ -51,7 +53,34 @@ def restore_cluster(ctx: ModuleContext) -> Object:
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
     keys = store.read_verification_keys(ctx.params["signing_key_file"])
     build_plan = build_rollback_plan if ctx.params["rollback"] else build_restore_plan
-    return run_procedure(_RestoreProcedure(ctx, build_plan(ctx, keys, ctx.progress)))
+    plan = build_plan(ctx, keys, ctx.progress)
+    try:
+        result = run_procedure(_RestoreProcedure(ctx, plan))
+    except PcError as error:
+        if error.partial_result.get("state") == ROLLED_BACK:
+            error.partial_result = _start_broker_after_rollback(ctx, error.partial_result)
+        raise
+    if result["state"] == ROLLED_BACK:
+        return _start_broker_after_rollback(ctx, result)
+    if not plan.confirmed or not has_message_storage(find_server_profile(ctx, plan.manifest)):
+        return result
+    try:
+        with RunContext(ctx, "broker") as run:
+            changed, warnings = restore_mqtt_service(run, plan.manifest)
+    except PcError as error:
+        text = f"The members are restored, but the MQTT service is not. {error}"
+        raise Refused(error.reason, text, error.hint, result) from error
+    concerns = [*result["concerns"], *_format_warnings(warnings)]
+    return {**result, "changed": result["changed"] or changed, "concerns": concerns}
+
+
+def _start_broker_after_rollback(ctx: ModuleContext, result: Object) -> Object:
+    """Start the managed broker. A failure is only a warning: the cluster may have been down before."""
+    try:
+        return lifecycle.finish_restart(ctx, result)
+    except PcError as error:
+        warning = Reason("broker_outdated", f"The broker is still stopped. {error}")
+        return {**result, "concerns": [*result["concerns"], *_format_warnings([warning])]}
 
 
 class _RestoreProcedure(Procedure[RestoreState]):
@@ -206,6 +235,7 @@ def _build_result(plan: RestorePlan, journal: RestoreJournal, existing_volumes: 
         "plan": list(plan.lines),
         "lost": lost_log_entries,
         "kept": restore_plan.list_retained_volumes(journal, existing_volumes),
+        "managed_broker": bool(journal.broker),
         "made": list(plan.objects_to_recreate),
         "concerns": _format_warnings(plan.warnings),
         "receipt_path": "",

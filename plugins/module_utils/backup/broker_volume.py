@@ -1,0 +1,79 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies the managed broker's volume, which has messages but no raft data."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from ..aliases import Object
+from ..cluster import broker_names, views
+from ..cluster.broker_names import BROKER_ID, CONTAINER, BrokerSettings
+from ..cluster.managed_broker import find_managed_broker, read_settings
+from ..cluster.model import Member, Pvc, Reason
+from ..copies import commit_index
+from ..copies.verification import VolumeCopyVerifier
+from ..errors import end_sentence
+from .steps import QUOTA_WAIT_SECONDS, BackupRun, CopyContext
+from .volume import VolumeCopy
+
+
+@dataclass(kw_only=True)
+class BrokerVolumeCopy(VolumeCopy):
+    """The copy of the broker's volume, and the settings with which a restore recreates the broker."""
+
+    settings: BrokerSettings
+    pvc: Pvc
+
+    def _find_pvc(self) -> Pvc:
+        return self.pvc
+
+    def _verify_with_test_server(self, pvc: str, main_copy: CopyContext, statefulset: Object) -> None:
+        """Open the copy's database with an isolated member. A broker would not start without the members."""
+        run, groups = self.run, commit_index.describe_raft_groups(*main_copy.state_before)
+        observer = run.raft_monitor.observer
+        verifier = VolumeCopyVerifier(
+            observer, run.ref.labels, run.waiter, quota_wait_seconds=QUOTA_WAIT_SECONDS
+        )
+        outcome = verifier.run_server_on_copy(
+            statefulset, observer.profile.first_ordinal, pvc, run.ref.object_name("open"), groups
+        )
+        if isinstance(outcome, str):
+            text = (
+                f"Could not start a test server on the copy of the broker's volume: {end_sentence(outcome)}"
+            )
+            run.warnings.append(Reason("not_opened", text))
+        else:
+            self.raft_state = {}
+            run.log("a test server opened the copy")
+
+
+def plan_broker_copy(run: BackupRun, any_member: Member) -> BrokerVolumeCopy | None:
+    """Return the copy to make, or None if there is no managed broker with a usable volume."""
+    namespace = run.store.namespace
+    broker = find_managed_broker(run.kube, namespace, run.store.name)
+    claim = (
+        run.kube.get("PersistentVolumeClaim", broker_names.get_pvc_name(broker.name), namespace)
+        if broker
+        else None
+    )
+    if broker is None or claim is None:
+        return None
+    pvc, pod = (
+        views.parse_pvc(claim, BROKER_ID),
+        views.parse_pod(broker.pod, CONTAINER) if broker.pod else None,
+    )
+    node = replace(any_member, ordinal=BROKER_ID, id=BROKER_ID, pod=pod, pvc=pvc, raft=None)
+    if not commit_index.has_usable_pvc(node):
+        return None
+    broker_run = replace(
+        run,
+        name_suffix="-b",
+        log=lambda line: run.log(f"broker: {line}"),
+        # No raft index would show that the copy misses unsynced messages.
+        disk_sync_seconds=run.options.max_unsynced_seconds(run.raft_monitor.observer.profile),
+    )
+    source = "snapshot" if run.options.source == "snapshot" else "live"
+    return BrokerVolumeCopy(
+        broker_run, node, source, None, is_main=False, settings=read_settings(run.kube, broker), pvc=pvc
+    )
