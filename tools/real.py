@@ -26,6 +26,7 @@ TEST_FOLDERS = (
     "tests/real",
     "tests/integration/membership",
     "tests/integration/log_hold",
+    "tests/integration/broker",
     "tests/integration/upgrade/test_client_probe.py",
     "tests/integration/upgrade/test_address_migration.py",
 )

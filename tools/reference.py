@@ -142,6 +142,7 @@ PLAYBOOK_EFFECTS = {
         "scale": "Yes. Members join or leave.",
         "expand": "Yes. A member restarts only if its file system cannot grow while mounted.",
         "drain": "Yes. Members restart one at a time.",
+        "broker": "Yes. A restart of the broker disconnects all MQTT clients.",
         "gather": "Yes. Writes stop during an election.",
         "hibernate": "Yes. **All members stop.**",
         "wake": "Yes. All members start.",

@@ -30,6 +30,7 @@ TOPICS = {
         "canary order in_place bring_image image_timeout allow_downgrade allow_unknown_version write_probe"
         " mqtt_secret max_write_gap_ms pause_writes guard paused revision unfinished_only"
     ),
+    "Broker": "broker_action broker_tls_secret broker_service_type broker_resources broker_config",
     "Members and nodes": "ordinal node cordon gather fence backup_first",
     "Backup": (
         "backup_method snapshot_class backup_verify allow_small keep_last keep_daily keep_weekly"
@@ -45,7 +46,8 @@ TOPICS = {
     ),
     "Replacing a member and recovery": "discard discard_messages node_off fill seed_from lost survivor",
     "Status, monitoring and schedules": (
-        "status_format must_pass what_if metrics_dest monitoring monitoring_dest runbook_url schedules"
+        "status_probe"
+        " status_format must_pass what_if metrics_dest monitoring monitoring_dest runbook_url schedules"
         " schedule_image time_zone pushgateway_image"
     ),
     "Records, reports and support bundles": (

@@ -53,6 +53,7 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
     rollback: &rollback {organization: *organization, name: placement-center rollback, type: job_template}
     scale: &scale {organization: *organization, name: placement-center scale, type: job_template}
     schedule: &schedule {organization: *organization, name: placement-center schedule, type: job_template}
+    broker: &broker {organization: *organization, name: placement-center broker, type: job_template}
     gather: &gather {organization: *organization, name: placement-center gather, type: job_template}
     hibernate: &hibernate {organization: *organization, name: placement-center hibernate, type: job_template}
     wake: &wake {organization: *organization, name: placement-center wake, type: job_template}
@@ -430,6 +431,27 @@ job_templates:
           - *timeout
           - *messages
     natural_key: *gather
+  - <<: *template
+    name: placement-center broker
+    description: Creates, updates, restarts or removes the MQTT broker. A restart disconnects all clients.
+    playbook: playbooks/broker.yml
+    related:
+      <<: *related
+      survey_spec:
+        <<: *survey
+        spec:
+          - *namespace
+          - *name
+          - <<: *choice
+            variable: pc_broker_action
+            question_name: Action
+            question_description: replace_password replaces the server's published MQTT password.
+            default: deploy
+            choices: [deploy, restart, replace_password, remove]
+          - {<<: *text, variable: pc_broker_tls_secret, question_name: TLS Secret, question_description: Empty keeps the current certificate.}
+          - *messages
+          - *timeout
+    natural_key: *broker
   - <<: *template
     name: placement-center hibernate
     description: Backs up the cluster, then stops all members.

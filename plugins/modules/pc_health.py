@@ -89,6 +89,18 @@ options:
     type: int
     version_added: "0.2.0"
     default: 0
+  probe:
+    version_added: "0.3.0"
+    description: Send MQTT test messages through a broker, and count the cluster as unhealthy if they do not
+      flow. This creates a few topics. It applies to the profile V(v0_4), and not in check mode.
+    type: bool
+    default: false
+  mqtt_secret:
+    version_added: "0.3.0"
+    description: Secret with the keys C(username) and C(password) for O(probe). If empty, the probe uses the
+      credentials that the broker's pod references.
+    type: str
+    default: ""
   proof_max_age:
     description: With O(protection), warn if no backup has passed a restore test within this many days. V(0)
       means no limit.
@@ -143,6 +155,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+messages_flow:
+  description: Whether the test messages of O(probe) were accepted and delivered on their own topics. Null if
+    that was not tested.
+  type: bool
+  returned: success
 healthy:
   description: Whether the cluster passed all health checks.
   type: bool

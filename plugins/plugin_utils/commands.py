@@ -18,6 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
 
 COLLECTION = "robustmq.placement_center"
 PLAYBOOKS = (
+    "broker",
     *("backup", "deploy", "destroy", "drain", "drill", "evidence", "expand", "fence", "gather", "hibernate"),
     *("history", "pause", "recover", "replace_member", "report", "restart", "restore", "rollback", "scale"),
     *("fleet", "monitoring", "schedule", "status", "upgrade", "wake"),

@@ -7,6 +7,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.warning_list import (
+    merge_by_code,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import end_sentence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import get_rule
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
@@ -34,11 +37,14 @@ NEXT_BY_STATE = {
 }
 NEXT_BY_OPERATION = {
     "backup": "To test that the backup can be restored, run the drill playbook.",
+    "broker": "To test that MQTT messages flow, run the status playbook with pc_status_probe=true.",
     "deploy": "Connect the brokers, then run the backup playbook.",
     "evidence": "Review the support bundle before you share it.",
     "hibernate": "To start the members again, run the wake playbook.",
     "report": "Open the report in a browser.",
 }
+# After a success, the hint of the first of these warnings is the next step.
+URGENT_WARNINGS = ("brokers_several", "broker_outdated", "mqtt_published")
 UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the rollback playbook."
 FLEET_ADVICE = "For all findings of one cluster, run the status playbook with -e pc_hosts=HOST."
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
@@ -82,7 +88,7 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
     if failure:
         advice, to_paste = _suggest_next_step_after_failure(run, failure)
     else:
-        advice, to_paste = _suggest_next_step_after_success(run, results[-1], bool(warnings))
+        advice, to_paste = _suggest_next_step_after_success(run, results[-1], warnings)
     rows += [SummaryRow("Next", advice), *(SummaryRow("", command) for command in to_paste)]
     return [SummaryRow(label, sanitize_line(text)) for label, text in rows if text]
 
@@ -166,6 +172,8 @@ def _format_warning_or_error(finding: str | Result, hint: str = "") -> str:
 def _list_warnings(result: Result) -> list[str]:
     receipt = result.get("receipt") or {}
     findings = [finding for each in (result, receipt) for finding in each.get("concerns") or ()]
+    if all(isinstance(finding, t.Mapping) for finding in findings):
+        findings = merge_by_code(findings)
     warnings = [_format_warning_or_error(finding) for finding in [*findings, *(result.get("warnings") or ())]]
     is_new_backup = result.get("id") and result.get("state") == "done"
     if is_new_backup and result.get("level") in WARNING_BY_BACKUP_LEVEL:
@@ -253,7 +261,7 @@ def _is_stopped_by_updated_member(run: PlaybookRun, failure: Result) -> bool:
 
 
 def _suggest_next_step_after_success(
-    run: PlaybookRun, result: Result, has_warnings: bool
+    run: PlaybookRun, result: Result, warnings: t.Sequence[str]
 ) -> tuple[str, list[str]]:
     """Return advice on what to do after a successful run, and the commands to paste for it."""
     state = result.get("state")
@@ -277,10 +285,24 @@ def _suggest_next_step_after_success(
         advice = NEXT_BY_STATE[state]
     elif run.operation == "backup" and result.get("level") == 0:
         advice = "Run the backup playbook with pc_backup_verify=true to create a usable backup."
-    elif run.operation == "restore" and result.get("changed"):
-        advice = "Restart every broker, because brokers cache the earlier data. Then run the status playbook."
+    elif broker_advice := _suggest_step_for_brokers(run, result, warnings):
+        advice = broker_advice
     elif run.operation in NEEDS_NO_CHECK:
-        advice = "Review the warnings." if has_warnings else "No action is needed."
+        advice = "Review the warnings." if warnings else "No action is needed."
     else:
         advice = NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the status playbook.")
     return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)
+
+
+def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: t.Sequence[str]) -> str:
+    """Return what the MQTT service needs after a successful run; empty if it needs nothing."""
+    if run.operation == "restore" and result.get("changed") and not result.get("managed_broker"):
+        return "Restart every broker, because brokers cache the earlier data. Then run the status playbook."
+    for code in URGENT_WARNINGS:
+        if any(text.startswith(code) for text in warnings):
+            return get_rule(code).hint.replace("``", "")
+    # Only the profile whose members have a storage engine can have a managed broker.
+    accesses = (each["broker"] for each in run.results if each and each.get("broker"))
+    if run.operation == "deploy" and any(access.get("ports", {}).get("engine") for access in accesses):
+        return "To serve MQTT clients, run the broker playbook, unless you have your own broker."
+    return ""

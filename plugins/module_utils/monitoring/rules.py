@@ -193,6 +193,23 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "member {{ $labels.pod }} does not have the same records as the other members.",
     )
 
+    several = target.select_status("reason", 'code="brokers_several"')
+    yield Alert(
+        "SeveralBrokers",
+        "critical",
+        "2m",
+        _unless(f"max({several}) > 0", hibernating),
+        "more than one broker is registered, so clients can receive other clients' messages.",
+    )
+    stalled = f"min({target.select_status('messages_flow')}) == 0"
+    yield Alert(
+        "MessagesNotFlowing",
+        "critical",
+        "2m",
+        _unless(_ignore_disturbed_status(target, stalled), hibernating, _query_operation_running(target)),
+        "MQTT test messages were refused, not delivered, or delivered under the wrong topic.",
+    )
+
     room = f"min by (group) ({target.select_status('log_hold_room_entries')})"
     yield Alert(
         "LogHoldFilling",

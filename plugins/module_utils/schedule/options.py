@@ -30,7 +30,7 @@ VARIABLES_BY_PLAYBOOK = {
     "status": (
         *_COMMON,
         *("pc_backup_max_age", "pc_proof_max_age", "pc_content", "pc_checks", "pc_measure_timeout"),
-        *("pc_min_free_percent", "pc_metrics_dest"),
+        *("pc_min_free_percent", "pc_metrics_dest", "pc_status_probe", "pc_mqtt_secret"),
     ),
 }
 DRILL_NAMESPACE_HINT = "Create an empty namespace, and set ``pc_drill_namespace`` to its name."

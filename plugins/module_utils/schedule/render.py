@@ -112,6 +112,8 @@ def _build_account(spec: ScheduleSpec, playbook: str, variables: Options) -> lis
     account = _build_object(spec, "v1", "ServiceAccount", name, spec.namespace)
     is_cold = variables.get("pc_backup_source") == "cold"
     own_rules = rights.build_namespace_rules(playbook, spec.name, is_cold, spec.pod_secrets)
+    if variables.get("pc_status_probe"):
+        own_rules += rights.build_probe_rules(spec.name, variables.get("pc_mqtt_secret", ""))
     roles = [
         ("Role", name, spec.namespace, own_rules),
         ("ClusterRole", global_name, "", rights.build_cluster_rules(playbook)),

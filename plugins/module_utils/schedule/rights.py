@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..cluster.broker_names import list_possible_names
 
 SNAPSHOTS = "snapshot.storage.k8s.io"
 NETWORKING = "networking.k8s.io"
@@ -75,6 +76,14 @@ def build_namespace_rules(
     if playbook == "drill" and pod_secrets:
         rules.append(_build_rule("", "secrets", "get", pod_secrets))
     return rules
+
+
+def build_probe_rules(name: str, mqtt_secret: str) -> list[Object]:
+    """Return the further rules with which ``status`` sends MQTT test messages."""
+    secrets = (
+        [mqtt_secret] if mqtt_secret else [f"{broker}-credentials" for broker in list_possible_names(name)]
+    )
+    return [_build_rule("", "pods/portforward", "get create"), _build_rule("", "secrets", "get", secrets)]
 
 
 def build_cluster_rules(playbook: str) -> list[Object]:

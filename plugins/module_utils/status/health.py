@@ -24,6 +24,7 @@ from ..deploy.active_config import read_broker_connection_info, read_pod_templat
 from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
+from ..server.shards import has_message_storage
 from ..timing import STUCK_TIMEOUT_SPEC
 from ..wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
 from .causes import explain_health_problems
@@ -44,6 +45,8 @@ HEALTH_SPEC: dict[str, t.Any] = {
         "default": [],
         "options": {"that": {"type": "str", "required": True}, "says": {"type": "str", "required": True}},
     },
+    "probe": {"type": "bool", "default": False},
+    "mqtt_secret": {"type": "str", "default": "", "no_log": False},
     "protection": {"type": "bool", "default": False},
     "backup_max_age": {"type": "int", "default": 0},
     "proof_max_age": {"type": "int", "default": 0},
@@ -167,7 +170,16 @@ def _explain_and_report(
         "broker": broker,
         "single_copy_topics": single_copies,
         "credentials_expire": ctx.kube.read_credential_expiry() if statefulset else None,
+        "messages_flow": None,
     }
+    if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
+        from .mqtt_service import check_mqtt_service  # a plain health check does not load the probe
+
+        mqtt = check_mqtt_service(ctx, observer, observation, statefulset)
+        details["messages_flow"] = mqtt.messages_flow
+        health = evaluation.add_health_problems(health, mqtt.problems)
+        warnings += mqtt.warnings
+        notes = [mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):
         from .protection_reader import read_protection  # loads the backup package
         from .scheduled_jobs import check_scheduled_jobs
@@ -254,7 +266,7 @@ def _build_result_or_fail(
         "waited_seconds": round(wait_result.elapsed_seconds, 1),
         **report.build_health_result(observation, health),
     }
-    if params["must_pass"] and not wait_result.is_stable:
+    if params["must_pass"] and not (wait_result.is_stable and health.healthy):
         reasons = health.reasons or (
             Reason("not_stable", "The cluster did not stay healthy for long enough."),
         )

@@ -16,6 +16,7 @@ DESCRIPTIONS = {
     "healthy": "1 if the cluster passed all health checks.",
     "reason": "1 for each reason code that the status check reported.",
     "writes_possible": "1 if every raft group has a leader that a majority follows.",
+    "messages_flow": "1 if MQTT test messages passed through a broker and every member.",
     "quorum_at_risk": "1 if the failure of one more member would stop writes, or if writes have stopped.",
     "hibernated": "1 if the hibernate playbook has stopped the cluster.",
     "raft_voters": "The number of voters in a raft group.",
@@ -90,6 +91,7 @@ def _list_samples(result: Object, name: str, now: float) -> t.Iterator[Sample]:
 
 def _list_raft_samples(result: Object) -> t.Iterator[Sample]:
     yield "writes_possible", {}, result["writes_possible"]
+    yield "messages_flow", {}, result.get("messages_flow")
     yield "quorum_at_risk", {}, result["quorum_at_risk"]
     for group in result["groups"]:
         labels = {"group": group["name"]}

@@ -53,6 +53,14 @@ argument_specs:
         description: Warn if the newest usable backup is older than this many hours. 0 turns the warning off.
         type: raw
         version_added: "0.2.0"
+      status_probe:
+        version_added: 0.3.0
+        description: Send MQTT test messages through a broker, and count the cluster as unhealthy if they do not flow. This creates a few topics.
+        type: bool
+      status_mqtt_secret:
+        version_added: 0.3.0
+        description: Secret with the keys C(username) and C(password) for the test messages. If empty, the broker's own credentials are used.
+        type: str
       status_proof_max_age:
         description: Warn if no restore test (C(drill)) passed within this many days. 0 turns the warning off.
         type: raw

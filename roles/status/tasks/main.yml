@@ -20,6 +20,8 @@
         measure_timeout: "{{ status_measure_timeout }}"
         content: "{{ status_content | default(omit) }}"
         checks: "{{ status_checks }}"
+        probe: "{{ status_probe | default(omit) }}"
+        mqtt_secret: "{{ status_mqtt_secret | default(omit) }}"
         protection: true
         backup_max_age: "{{ status_backup_max_age | default(omit) }}"
         proof_max_age: "{{ status_proof_max_age | default(omit) }}"

@@ -20,6 +20,7 @@ from .model import ProbeDisconnected, ProbeFailure, ProbeStatus, ProbeUnusable
 if t.TYPE_CHECKING:
     from .mqtt_connection import MqttConnection
 
+FIRST_PAYLOAD = b"{}"  # creates a topic
 RECONNECT_SECONDS = 1.0
 TOPIC_CREATION_PAUSE_SECONDS = 0.1  # each new topic takes three raft writes
 # A topic has one message in flight. The broker queues a request, and may drop it after another 30 s.
@@ -41,6 +42,7 @@ class ClientProbe:
         self._log = MessageLog(interval_seconds)
         self._undelivered: dict[tuple[str, bytes], Message] = {}
         self._topics: topics.TopicLeaders = {}
+        self.misdelivered_count = 0  # deliveries whose payload was not published on their topic
         self._broker = ""
         self._failure: ProbeFailure | None = None
         self._progress_at = self._polled_at = time.monotonic()
@@ -136,7 +138,9 @@ class ClientProbe:
             if topic is None or self._stop_event.is_set():
                 break
             if topic not in created:
-                connection.wait_for_success(connection.publish(topic, b"{}"), "first message to a topic")
+                connection.wait_for_success(
+                    connection.publish(topic, FIRST_PAYLOAD), "first message to a topic"
+                )
                 created.add(topic)
             self._stop_event.wait(TOPIC_CREATION_PAUSE_SECONDS)
             shards = self.lookup.read_shards()
@@ -160,7 +164,7 @@ class ClientProbe:
                     if topic in latest and not self._is_next_message_due(latest[topic], now):
                         continue
                     messages = self._log.messages.setdefault(topic, [])
-                    payload = json.dumps({"probe": secrets.token_hex(8)}).encode()
+                    payload = json.dumps({"probe": secrets.token_hex(8), "topic": topic}).encode()
                     latest[topic] = self._undelivered[topic, payload] = Message(now)
                     messages.append(latest[topic])
                     in_flight[connection.publish(topic, payload)] = latest[topic]
@@ -178,5 +182,8 @@ class ClientProbe:
             elif is_accepted is not None:
                 in_flight.pop(packet).is_refused = True
         while connection.deliveries:
-            if message := self._undelivered.pop(connection.deliveries.pop(), None):
+            topic, payload = connection.deliveries.pop()
+            if message := self._undelivered.pop((topic, payload), None):
                 message.delivered_at = now
+            elif payload != FIRST_PAYLOAD and f'"{topic}"'.encode() not in payload:
+                self.misdelivered_count += 1

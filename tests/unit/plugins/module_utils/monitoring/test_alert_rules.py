@@ -176,6 +176,11 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         {name_status("reason", code="content_stale", pod="pc-2"): during(1, None)},
         "MemberIncomplete",
     ),
+    "two brokers": (
+        {name_status("reason", code="brokers_several", pod=""): during(1, None)},
+        "SeveralBrokers",
+    ),
+    "messages stall": ({name_status("messages_flow"): during(0, 1)}, "MessagesNotFlowing"),
     "the log hold fills": (
         {name_status("log_hold_room_entries", group="offset_0"): during(90_000, 197_000)},
         "LogHoldFilling",

@@ -1,0 +1,18 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Run the MQTT broker
+  hosts: "{{ lookup('robustmq.placement_center.targets', pc_hosts | default('') | robustmq.placement_center.structured('localhost')) }}"
+  connection: local
+  become: false
+  gather_facts: false
+  vars_files: [vars/names.yml]
+  module_defaults:
+    group/robustmq.placement_center.all: "{{ pc_shared_connection }}"
+    group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
+    group/robustmq.placement_center.pods: "{{ pc_shared_pods }}"
+  pre_tasks:
+    - name: Check the variables
+      ansible.builtin.import_tasks: tasks/first.yml
+  roles:
+    - role: robustmq.placement_center.broker

@@ -1,0 +1,103 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks the brokers for ``status``: their number, the MQTT password and, on request, message flow."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ..aliases import Object
+from ..cluster.managed_broker import find_managed_broker
+from ..cluster.model import Observation, Reason
+from ..cluster.observe import Observer
+from ..context import ModuleContext
+from ..deploy.broker import findings
+from ..deploy.broker.members import build_mqtt_client
+from ..errors import PcError
+from ..operation.clients.broker_lookup import BrokerLookup
+from ..operation.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
+from ..operation.clients.probe import ClientProbe
+from ..wait import describe_wait, poll_until_timeout
+
+PUBLISH_INTERVAL_SECONDS = 0.2
+# A broker uses four connections to each member in turn, and a fault may affect only one of them.
+OBSERVATION_SECONDS = 3.0
+STALL_SECONDS = 20.0
+MAX_SECONDS = 120.0  # includes the creation of the probe's topics
+STALL_HINT = (
+    "If all members are healthy, run the ``broker`` playbook with ``pc_broker_action=restart``, which"
+    " disconnects all MQTT clients. If you run your own broker, delete its pod instead."
+)
+
+
+class MqttStatus(t.NamedTuple):
+    """The findings about the MQTT service."""
+
+    warnings: list[Reason]
+    problems: list[Reason]
+    messages_flow: bool | None = None  # None if that was not tested
+
+    def describe(self) -> str:
+        """Return the line for the status screen."""
+        if self.messages_flow is None:
+            return "MQTT messages: not tested (pc_status_probe=true sends test messages)"
+        return f"MQTT messages: {'flowing' if self.messages_flow else 'NOT flowing'}"
+
+
+def check_mqtt_service(
+    ctx: ModuleContext, observer: Observer, observation: Observation, statefulset: Object
+) -> MqttStatus:
+    """Return the findings. This sends messages only with the option ``probe``, and never in check mode."""
+    mqtt, warnings = build_mqtt_client(observer, observation), []
+    if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+        warnings += findings.check_managed_broker(broker, statefulset, observer.profile)
+    if not mqtt.pods:  # the health checks say why
+        return MqttStatus(warnings, [])
+    try:
+        warnings += findings.check_broker_count(mqtt)
+        warnings += findings.check_published_password(mqtt)
+    except PcError as error:
+        warnings.append(Reason("unknown_fact", f"Cannot check the brokers and the MQTT password. {error}"))
+    if not ctx.params["probe"] or ctx.check_mode:
+        return MqttStatus(warnings, [])
+
+    lookup = BrokerLookup(
+        ctx.create_api_client(), ctx.namespace, observer.profile, ctx.params["mqtt_secret"], mqtt.pods
+    )
+    probe = ClientProbe(
+        lookup, {each.id: each.ordinal for each in observation.members}, PUBLISH_INTERVAL_SECONDS
+    )
+    probe.start()
+    try:
+        reason = _watch_probe(probe)
+    finally:
+        probe.stop()
+    if reason and reason.code == "clients_not_measured":
+        return MqttStatus([*warnings, reason], [])
+    return MqttStatus(warnings, [reason] if reason else [], reason is None)
+
+
+def _watch_probe(probe: ClientProbe) -> Reason | None:
+    """Return None if messages flow twice, some seconds apart, and none is refused or misdelivered."""
+    flowed_at = 0.0
+    for _attempt in poll_until_timeout(MAX_SECONDS, PUBLISH_INTERVAL_SECONDS):
+        status = probe.get_status(flowed_at + OBSERVATION_SECONDS)
+        describe_wait(status.problem)
+        if isinstance(status.failure, NoBrokerRegistered | ProbeUnusable) or (
+            flowed_at and not status.problem
+        ):
+            break
+        if not status.problem:
+            flowed_at = time.monotonic()
+        elif min(status.seconds_since_progress, time.monotonic() - flowed_at) > STALL_SECONDS:
+            break
+
+    problem = status.problem
+    if probe.misdelivered_count:
+        problem = f"The broker delivered {probe.misdelivered_count} message(s) under the wrong topic."
+    elif isinstance(status.failure, NoBrokerRegistered | ProbeUnusable | ProbeDisconnected):
+        return Reason("clients_not_measured", f"Cannot test whether MQTT messages flow. {problem}")
+    elif refused := probe.measure(flowed_at)["refused"]:
+        problem = f"The broker refused {refused} test message(s)."
+    return Reason("clients_stalled", problem, hint=STALL_HINT) if problem else None
