@@ -119,6 +119,8 @@ optional:
     without: Only the monitoring playbook needs these rights, and no earlier release has that playbook.
   - rights: ["port-forward: *"]
     without: Members are reached only through the pod proxy, as before. If that is blocked, the error names this right (k8s/http/pod_routes.py).
+  - rights: ["broker: *"]
+    without: Only a managed broker needs these rights, and no earlier release created one.
   - rights: ["client-probe: *"]
     without: A rolling update runs as before, and warns that MQTT clients are not measured (upgrade/client_gate.py).
   - rights: ["member-services: *"]

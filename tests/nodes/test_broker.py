@@ -13,8 +13,9 @@ from testbed.settings import PAUSE_IMAGE
 from tests.integration.log_hold.support import expect_no_loss_under_load
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.tutorial_runs import TutorialRun, build_mosquitto_environment
 from tests.integration.support.services.slow_storage import slow_storage_class
-from tests.real.support.broker import Broker
+from tests.real.support.broker import Broker, ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.message_check import compare
 from tests.real.support.messages import Sample
@@ -59,10 +60,8 @@ def members(undeployed, storage):
     return undeployed
 
 
-def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
-    members: RealCluster, tmp_path: pathlib.Path
-) -> None:
-    broker = Broker.install(members, tmp_path, storage_class=str(MOVABLE_STORAGE["pc_storage_class"]))
+def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(members: RealCluster) -> None:
+    broker = ManagedBroker.deploy(members)
     kubectl("run", "stranger", f"--image={PAUSE_IMAGE}", "-n", members.namespace)
     kubectl("wait", "pod", "stranger", "--for=condition=Ready", "--timeout=90s", "-n", members.namespace)
     member = members.list_member_pods()[0]["status"]["podIP"]
@@ -123,3 +122,9 @@ def test_with_the_log_hold_a_slow_move_needs_no_write_pause(undeployed):
         with expect_no_loss_under_load(undeployed):
             node = read_member_nodes(undeployed)[3]
             print(undeployed.play_successfully("drain", pc_node=node, pc_cordon=True).output)
+
+
+def test_the_tutorial_with_enforced_policies(undeployed, tmp_path):
+    run = TutorialRun(undeployed, tmp_path, undeployed.server.image)
+    run.env |= build_mosquitto_environment()
+    run.follow(with_clients=True)

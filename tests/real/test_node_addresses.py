@@ -35,5 +35,5 @@ def test_a_cluster_with_ip_addresses_gets_names_and_a_broker_can_be_down_or_remo
     assert kept == new.expected
 
     broker.stop()
-    assert "grpc-status:0" in broker.unregister(tmp_path)
+    fresh.play_successfully("broker", pc_broker_action="remove", pc_discard_messages="broker-101")
     wait_until(Messages(fresh).read_registered_hosts, lambda hosts: hosts.keys() == {1, 2, 3})

@@ -27,6 +27,7 @@ CALLED = {
     "kubernetes": "the package ``kubernetes``",
     "markupsafe": "the package ``MarkupSafe``",
     "openshift_client": "the package ``openshift-client``",
+    "cryptography": "the package ``cryptography``",
     "paho": "the package ``paho-mqtt``",
     "urllib3": "the package ``urllib3``",
     "websocket": "the package ``websocket-client``",

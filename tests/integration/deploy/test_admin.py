@@ -201,9 +201,10 @@ def test_what_starts_the_server_elsewhere_has_a_login_too(cluster: Cluster) -> N
     )
 
     gone = cluster.play("destroy", pc_confirm=NAME)
-    assert gone.exit_code == 0 and gone.last_result("pc_destroy")["kept_secrets"] == [ADMIN_SECRET], (
-        gone.output
-    )
+    assert gone.exit_code == 0 and gone.last_result("pc_destroy")["kept_secrets"] == [
+        ADMIN_SECRET,
+        f"{NAME}-mqtt",
+    ], gone.output
     assert not copies(cluster) and read_secret(cluster) == after
 
 

@@ -36,6 +36,14 @@ ORDER: list[tuple[str, str]] = [
     ("deploy -e pc_namespace=a", ""),
     ("deploy -e pc_adopt=true --check --diff", ""),
     ("deploy -e pc_adopt=true", ""),
+    # This cluster's profile has no brokers. The tests in the folder broker run these commands on v0_4.
+    ("broker", "other_profile"),
+    ("broker -e @cluster.yml", "other_profile"),
+    *(
+        (f"broker -e pc_broker_action={name}", "other_profile")
+        for name in ("replace_password", "restart", "remove")
+    ),
+    ("status -e pc_status_probe=true", ""),
     ("status", ""),
     ("status -e @cluster.yml", ""),
     ("status -e pc_must_pass=true", ""),

@@ -14,4 +14,4 @@ from tests.integration.support.playbooks.tutorial_runs import TutorialRun
 
 @pytest.mark.long
 def test_tutorial_without_the_broker_steps(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    TutorialRun(cluster, tmp_path).follow(install_broker=None)
+    TutorialRun(cluster, tmp_path).follow(with_clients=False)

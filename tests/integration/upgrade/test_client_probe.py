@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The client probe, with the broker of ``broker.rst``. ``make real`` runs these tests on the real server."""
+"""The client probe, with a user's own broker. ``make real`` runs these tests on the real server."""
 
 from __future__ import annotations
 

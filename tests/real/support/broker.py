@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A broker alongside the members, installed with the commands and the manifest of ``broker.rst``.
+"""A broker alongside the members, from the ``broker`` playbook or from a user's own manifest.
 
 The broker runs the members' image, which is either a real server or the reference member.
 """
@@ -12,34 +12,26 @@ import json
 import pathlib
 import re
 import subprocess
-import textwrap
 import typing as t
 import urllib.request
+import uuid
 from dataclasses import dataclass
 
-from tests.documented import RST
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import login
 
 from .mqtt import Connection, Credentials
-from .records import GRPC_PORT
 
+OWN_BROKER = pathlib.Path(__file__).parent / "own_broker"
 POD = "broker-101"
 SUPERUSER = "mqtt-admin"
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 HTTP_PORT = 58080
 
 
-def read_block(name: str) -> str:
-    """Return the named code block of the documentation."""
-    text = "".join((RST / page).read_text() for page in ("broker.rst", "node_addresses.rst"))
-    (block,) = re.findall(rf"    :name: {name}\n\n((?:    .*\n|\n)+)", text)
-    return textwrap.dedent(block)
-
-
-def _run_block(name: str, replacements: dict[str, str], folder: pathlib.Path) -> str:
-    script = re.sub(r"^[$>] ", "", read_block(name), flags=re.MULTILINE)
+def _run_script(name: str, replacements: dict[str, str], folder: pathlib.Path) -> str:
+    script = (OWN_BROKER / name).read_text()
     for old, new in replacements.items():
         script = script.replace(old, new)
     result = subprocess.run(["bash", "-ec", script], cwd=folder, capture_output=True, text=True, check=False)
@@ -69,17 +61,18 @@ class Broker:
 
     @classmethod
     def install(cls, cluster: Cluster, folder: pathlib.Path, storage_class: str = "ssd") -> Broker:
-        """Follow the steps in ``broker.rst``, and wait until the broker is Ready.
+        """Create a user's own broker, and wait until it is Ready.
 
         :param folder: receives the certificate files.
         """
         with forward_port(cluster.namespace, f"{NAME}-1") as address:
-            responses = _run_block("broker-default-user", {f"127.0.0.1:{HTTP_PORT}": address}, folder)
+            responses = _run_script("default-user.txt", {f"127.0.0.1:{HTTP_PORT}": address}, folder)
         assert responses.count('"code":0') == 2, responses
-        _run_block("broker-secrets", {"-n robustmq": f"-n {cluster.namespace}"}, folder)
+        _run_script("secrets.txt", {"-n robustmq": f"-n {cluster.namespace}"}, folder)
         pod_spec = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
         manifest = (
-            read_block("broker-manifest")
+            (OWN_BROKER / "manifest.yml")
+            .read_text()
             .replace(PUBLISHED_IMAGE, pod_spec["containers"][0]["image"])
             .replace("storageClassName: ssd", f"storageClassName: {storage_class}")
         )
@@ -95,7 +88,7 @@ class Broker:
 
     @property
     def secrets(self) -> dict[str, str]:
-        """The passwords and other values that the commands in ``broker.rst`` generated."""
+        """The passwords and other values that ``install`` generated."""
         return login.read_secret(self.cluster, "broker-credentials")
 
     @property
@@ -135,12 +128,6 @@ class Broker:
         kubectl("scale", "statefulset/broker", "--replicas=1", "-n", self.cluster.namespace)
         self.wait_until_ready()
 
-    def unregister(self, folder: pathlib.Path) -> str:
-        """Run the documented commands against the raft leader, and return their output."""
-        leader = self.cluster.read_raft_metrics(1)["metadata_0"]["current_leader"]
-        with forward_port(self.cluster.namespace, f"{NAME}-{leader}", GRPC_PORT) as address:
-            return _run_block("broker-unregister", {f"127.0.0.1:{GRPC_PORT}": address}, folder)
-
     def wait_until_ready(self) -> None:
         """Block until the MQTT port listens."""
 
@@ -150,3 +137,25 @@ class Broker:
         wait_until(
             read_status, lambda s: any(c["ready"] for c in s.get("containerStatuses", ())), 240, pause=1
         )
+
+
+class ManagedBroker(Broker):
+    """The broker of the ``broker`` playbook."""
+
+    @classmethod
+    def deploy(cls, cluster: Cluster, **variables: t.Any) -> ManagedBroker:
+        cluster.play_successfully("broker", **variables)
+        return cls(cluster)
+
+    @property
+    def superuser(self) -> Credentials:
+        """The user in the cluster's MQTT Secret."""
+        secret = login.read_secret(self.cluster, f"{NAME}-mqtt")
+        return Credentials(secret["username"], secret["password"])
+
+    def assert_delivers(self, topic: str = "check") -> None:
+        payload = uuid.uuid4().hex
+        with self.connect() as client:
+            client.publish_until_accepted(topic, payload)
+            client.subscribe(topic)
+            wait_until(lambda: payload in [message.payload for message in client.received])

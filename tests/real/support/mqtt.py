@@ -14,6 +14,8 @@ from paho.mqtt.properties import Properties
 from paho.mqtt.reasoncodes import ReasonCode
 from paho.mqtt.subscribeoptions import SubscribeOptions
 
+from tests.integration.support.eventually import wait_until
+
 PORT = 1883
 TIMEOUT_SECONDS = 45.0  # longer than the 30 s after which the broker gives up on a storage node
 SESSION_SECONDS = 1800  # the broker's default maximum
@@ -97,6 +99,10 @@ class Connection:
     def publish(self, topic: str, payload: str, retain: bool = False) -> int | None:
         """Publish at QoS 1. Return the reason code of the PUBACK, or None if no PUBACK arrives."""
         return self._wait_for_answer(self._client.publish(topic, payload, qos=1, retain=retain).mid)
+
+    def publish_until_accepted(self, topic: str, payload: str) -> None:
+        """Publish again after a refusal. A busy server can refuse a new topic's first message."""
+        wait_until(lambda: self.publish(topic, payload) == SUCCESS, seconds=30, pause=0.5)
 
     def subscribe(self, topic_filter: str) -> None:
         """Subscribe at QoS 1, without retained messages.

@@ -192,6 +192,11 @@ def reject_outgoing_connections(
     return _filter_packets(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming="", outgoing=outgoing)
 
 
+def drop_port_packets(cluster: Cluster, pod: str, port: int) -> contextlib.AbstractContextManager[None]:
+    """Drop the packets to one port of a pod, as a partition does. Open connections stay open."""
+    return _filter_packets(cluster, [pod], policy="accept", incoming=f"tcp dport {port} drop", outgoing="")
+
+
 def reset_port_connections(cluster: Cluster, pod: str, port: int) -> contextlib.AbstractContextManager[None]:
     """Reset the open connections to a pod's port, and reject new ones."""
     return _filter_packets(

@@ -45,6 +45,7 @@ KILL_KINDS = {
     "pc_apply": ("Service", "Endpoints", "EndpointSlice"),
     "pc_partition_step": ("Pod",),
     "pc_restart": ("Pod",),
+    "pc_broker": ("Secret", "ConfigMap", "NetworkPolicy", "Service", "StatefulSet", "PersistentVolumeClaim"),
 }
 
 

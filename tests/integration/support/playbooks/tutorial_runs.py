@@ -10,8 +10,8 @@ import os
 import pathlib
 import re
 import subprocess
-import typing as t
 
+from testbed import packages
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.tutorial import PAGE, Commands, File, find_missing_lines, parse_steps
@@ -32,23 +32,19 @@ class TutorialRun:
         self.env = {**os.environ, "ANSIBLE_NOCOLOR": "1", "XDG_STATE_HOME": str(folder / ".state")}
         self._replacements = {PUBLISHED_IMAGE: image, STORAGE_CLASS_PLACEHOLDER: self.storage_class}
 
-    def follow(self, install_broker: t.Callable[[], object] | None) -> None:
+    def follow(self, with_clients: bool) -> None:
         """Run every step in order, and assert that the last step leaves nothing behind.
 
-        :param install_broker: is called before the first step that needs a broker. None omits those steps.
+        :param with_clients: also run the steps that need Mosquitto's clients.
         """
-        has_broker = False
         with contextlib.ExitStack() as cleanup:
             self._create_storage_class(cleanup)
             for step in parse_steps(PAGE.read_text()):
                 if isinstance(step, File):
                     (self.folder / step.name).write_text(self._adapt(step.content))
                     continue
-                if step.needs_broker and not has_broker:
-                    if install_broker is None:
-                        continue
-                    install_broker()
-                    has_broker = True
+                if step.needs_broker and not with_clients:
+                    continue
                 if port_forward := PORT_FORWARD_PATTERN.fullmatch(step.script):
                     self._start_port_forward(port_forward[1], port_forward[2], cleanup)
                 else:
@@ -120,3 +116,17 @@ class TutorialRun:
         return [
             f"{obj['kind']}/{obj['metadata']['name']}" for obj in (*volumes, *snapshots, namespace) if obj
         ]
+
+
+def build_mosquitto_environment() -> dict[str, str]:
+    """Unpack Debian's MQTT clients into the cache, and return the variables needed to run them."""
+    programs = packages.ensure_unpacked("mosquitto-clients") / "usr/bin"
+    library_folders = [
+        str(folder)
+        for package in ("libmosquitto1", "libcjson1")
+        for folder in packages.ensure_unpacked(package).glob("usr/lib/*-linux-gnu")
+    ]
+    return {
+        "PATH": f"{programs}{os.pathsep}{os.environ['PATH']}",
+        "LD_LIBRARY_PATH": os.pathsep.join(library_folders),
+    }

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import re
-import textwrap
 import typing as t
 
 import pytest
@@ -18,17 +16,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 
 from tests.documented import RST
 
+MANIFEST = RST.parents[2] / "tests/real/support/own_broker/manifest.yml"
 PASSWORD_VARIABLE = "ROBUST_MQ_SERVER_MQTT_RUNTIME_AUTH_DEFAULT_PASSWORD"
 
 
 class DocumentedBroker:
-    """The pod, ConfigMap and Secret of ``broker.rst``."""
+    """The pod, ConfigMap and Secret of a user's own broker."""
 
     def __init__(self) -> None:
-        (block,) = re.findall(
-            r":name: broker-manifest\n\n((?:    .*\n|\n)+)", (RST / "broker.rst").read_text()
-        )
-        objects = {obj["kind"]: obj for obj in yaml.safe_load_all(textwrap.dedent(block))}
+        objects = {obj["kind"]: obj for obj in yaml.safe_load_all(MANIFEST.read_text())}
         self.pod = objects["StatefulSet"]["spec"]["template"]
         self.pod["metadata"] |= {"name": "broker-101", "namespace": "mq", "uid": "u"}
         self.pod["spec"] |= {"hostname": "broker-101", "subdomain": "broker-headless"}

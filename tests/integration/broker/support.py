@@ -1,0 +1,54 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Short forms of the steps that the broker's tests share."""
+
+from __future__ import annotations
+
+import os
+
+from tests.integration.support.cluster import kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.restore_runs import run_restore
+from tests.real.support.mqtt import Connection, Credentials, LoginRejected
+
+PUBLISHED = Credentials("admin", "robustmq")
+
+
+def run_status(members, **variables):
+    """Return the result of ``pc_health`` with its warning codes and the playbook's output."""
+    run = members.play_successfully("status", pc_min_free_percent=0, **variables)
+    health = run.last_result("pc_health")
+    return {**health, "codes": [warning["code"] for warning in health["concerns"]], "output": run.output}
+
+
+def can_log_in(broker, credentials):
+    try:
+        Connection(broker.address, credentials).close()
+    except LoginRejected:
+        return False
+    return True
+
+
+def create_key_file(folder):
+    (folder / "key").write_text(os.urandom(32).hex())
+    return {"pc_backup_signing_key_file": str(folder / "key")}
+
+
+def delete_namespace_and_volumes(members):
+    volumes = [pvc["spec"]["volumeName"] for pvc in members.get("pvc")["items"]]
+    kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
+    kubectl("delete", "namespace", members.namespace)
+    wait_until(lambda: not kubectl("get", "pv", *volumes, "--ignore-not-found"), seconds=90)
+
+
+def restore(members, backup_id, **variables):
+    run = run_restore(members, backup_id, **variables)
+    assert run.exit_code == 0, run.output
+    return run
+
+
+def wait_for_payloads(client, expected):
+    """Wait until a client has received these pairs of topic and payload."""
+    wait_until(
+        lambda: len(set(expected) - {each[:2] for each in client.received}), lambda count: not count, 90
+    )

@@ -1,0 +1,155 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the other playbooks do with a managed broker."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.membership.support import delete_member_volumes, stop_all_members
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import broker_records, faults, login
+from tests.integration.support.members.crashes import count_restarts
+from tests.integration.support.members.messages import Messages
+from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.restore_runs import (
+    list_drill_leftovers,
+    roll_back_restore,
+    start_restore,
+)
+from tests.real.support.broker import POD, ManagedBroker
+
+from .support import create_key_file, delete_namespace_and_volumes, restore, run_status, wait_for_payloads
+
+MESSAGES = [(f"saved/{number}", str(number)) for number in range(16)]
+
+
+def deploy_with_messages(members, **variables):
+    members.play_successfully("deploy", **variables)
+    broker = ManagedBroker.deploy(members)
+    with broker.connect() as client:
+        for message in MESSAGES:
+            client.publish_until_accepted(*message)
+    assert 101 in {shard.leader for shard in Messages(members).list_shards() if "saved" in shard.topic}
+    return broker
+
+
+def find_saved_shard(members, leader):
+    return next(
+        each for each in Messages(members).list_shards() if each.leader == leader and "saved" in each.topic
+    )
+
+
+def assert_messages_kept(broker):
+    with broker.connect() as client:
+        client.subscribe("saved/#")
+        wait_for_payloads(client, MESSAGES)
+
+
+@pytest.mark.core
+def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_password(members, tmp_path):
+    broker, key = deploy_with_messages(members), create_key_file(tmp_path)
+    superuser, host = broker.superuser, read_member_ip(members, 1)
+    broker_records.create_session(host, "offline")
+    broker_records.subscribe(host, "without-session", "alarms")
+    shard = find_saved_shard(members, 2)
+    group = broker_records.subscribe(host, "offline", shard.topic)
+    broker_records.commit_offset(host, group, 50, shard=shard.name)  # as if member 2 were copied earlier
+    backup = create_backup(members, **key)
+    assert (backup["level"], backup["shards"]["not_covered"]) == (2, [])
+
+    delete_namespace_and_volumes(members)
+    output = restore(members, backup["id"], **key).output
+    assert "moved 1 consumer offset(s)" in output and "has 1 subscription(s)" in output
+    assert broker.superuser == superuser
+    assert_messages_kept(broker)
+    assert members.play_successfully("broker").changed == 0
+
+
+@pytest.mark.long
+def test_a_restic_backup_is_tested_and_restored_and_a_killed_restore_is_undone(members):
+    broker = deploy_with_messages(members)
+    create_repository(members)
+    backup_id = create_backup(members, **RESTIC)["id"]
+    assert f"data-{POD}" in members.play_successfully("drill", **RESTIC).output
+    wait_until(lambda: not list_drill_leftovers(members), seconds=90)
+
+    volume = members.get("pvc", f"data-{POD}")["spec"]["volumeName"]
+    killed = start_restore(members, backup_id, **RESTIC)
+    killed.wait_for_output(f"creating PVC data-{POD}")
+    killed.kill()
+    undone = roll_back_restore(members, backup_id)
+    assert undone.exit_code == 0, undone.output
+    assert members.get("pvc", f"data-{POD}")["spec"]["volumeName"] == volume
+    assert_messages_kept(broker)
+
+    login.apply_secret(members, f"{NAME}-mqtt", username="admin", password="newer than the backup")
+    assert "disconnects all MQTT clients" in restore(members, backup_id, **RESTIC).output
+    assert members.get("pvc", f"data-{POD}")["spec"]["volumeName"] != volume
+    assert_messages_kept(broker)
+    assert restore(members, backup_id, **RESTIC).changed == 0
+
+
+@pytest.mark.long
+def test_hibernate_wake_upgrade_and_destroy_include_the_broker(members):
+    broker = deploy_with_messages(members)
+    assert (
+        "disconnects all MQTT clients" in members.play_successfully("hibernate", pc_backup_first=False).output
+    )
+    assert not members.get("pod")["items"]
+    assert members.play("broker").failure()["reason"] == "asleep"
+    members.play_successfully("wake")
+    assert_messages_kept(broker)
+
+    image = {"pc_image": members.server.next}
+    assert "placement_center.broker" in members.play_successfully("upgrade", **image).output
+    members.play_successfully("broker")
+    assert members.get("pod", POD)["spec"]["containers"][0]["image"] == members.server.next
+
+    members.play_successfully("destroy", pc_confirm=NAME)
+    assert not kubectl("get", "pod,service,networkpolicy", "-n", members.namespace, "-o", "name")
+    members.play_successfully("deploy", **image)
+    assert_messages_kept(ManagedBroker.deploy(members))
+    members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    wait_until(lambda: not members.get("pvc")["items"])
+
+
+@pytest.mark.long
+def test_recover_restarts_the_broker_and_scale_offers_its_update(members):
+    broker = deploy_with_messages(members)
+    uid = members.get("pod", POD)["metadata"]["uid"]
+    host = read_member_ip(members, 1)
+    shard = find_saved_shard(members, 3)
+    broker_records.commit_offset(
+        host, broker_records.subscribe(host, "offline", shard.topic), 50, shard=shard.name
+    )
+    stop_all_members(members)
+    delete_member_volumes(members, 3)
+    run = members.play_successfully("recover", pc_confirm=NAME)
+    assert "disconnects all MQTT clients" in run.output and members.get("pod", POD)["metadata"]["uid"] != uid
+    assert "moved 1 consumer offset(s)" in run.output
+    broker.assert_delivers()
+    assert "placement_center.broker" in members.play_successfully("scale", pc_replicas=5).output
+
+
+@pytest.mark.long
+def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(members):
+    broker = deploy_with_messages(members, pc_probes="quick")
+    assert run_status(members)["messages_flow"] is None
+    assert not [shard for shard in Messages(members).list_shards() if "probe" in shard.topic]
+    assert run_status(members, pc_status_probe=True)["messages_flow"]
+    with faults.reset_port_connections(members, f"{NAME}-2", 1779):
+        status = run_status(members, pc_status_probe=True)
+    assert (status["healthy"], status["messages_flow"]) == (False, False)
+    assert "-e pc_broker_action=restart" in status["output"]
+
+    broker.restart()
+    assert "broker_outdated" in run_status(members)["codes"]
+    members.play_successfully("broker", pc_broker_action="restart")
+    with faults.suspend_members(members, 3):
+        wait_until(lambda: count_restarts(members, 3), seconds=90)
+    members.wait_until_healthy()
+    status = run_status(members, pc_status_probe=True)
+    assert status["messages_flow"] and "broker_outdated" not in status["codes"]

@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The ``broker`` playbook."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import broker_records, login
+from tests.integration.support.members.messages import Messages, call_grpc, encode_field
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete
+from tests.real.support.broker import POD, Broker, ManagedBroker
+
+from .support import PUBLISHED, can_log_in, run_status
+
+pytestmark = pytest.mark.long
+
+
+def test_a_second_run_and_bad_input_change_nothing_and_any_password_works(members, operator):
+    account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    assert "placement_center.broker" in members.play_successfully("deploy").output
+    before = members.read_resource_versions()
+    planned = members.play_successfully("broker", "--check", "--diff", **account)
+    login.apply_secret(members, "malformed", **{"tls.crt": "text"})
+    for variables, code in [
+        ({"pc_broker_tls_secret": "missing"}, "tls_secret_invalid"),
+        ({"pc_broker_tls_secret": "malformed"}, "tls_secret_invalid"),
+        ({"pc_broker_config": {"roles": ["broker"]}}, "config_owned"),
+    ]:
+        assert members.play("broker", **variables).failure()["reason"] == code
+    kubectl("delete", "secret", "malformed", "-n", members.namespace)
+    assert members.read_resource_versions() == before
+
+    run, broker = members.play_successfully("broker", "--diff", "-vv", **account), ManagedBroker(members)
+    assert run.last_result("pc_broker")["plan"] == planned.last_result("pc_broker")["plan"]
+    assert broker.superuser.password not in run.output + planned.output and "PRIVATE KEY" not in run.output
+    assert not can_log_in(broker, PUBLISHED)
+    assert members.play_successfully("broker", **account).changed == 0
+
+    old, uid = broker.superuser, members.get("pod", POD)["metadata"]["uid"]
+    login.apply_secret(members, f"{NAME}-mqtt", username="admin", password="two\nlines")
+    assert members.play("broker").failure()["reason"] == "admin_secret_invalid"
+    login.apply_secret(members, f"{NAME}-mqtt", username="admin", password="""q'u"o\\te $(HOME) $$ {{ ü""")
+    members.play_successfully("broker", **account)
+    wait_until(lambda: can_log_in(broker, broker.superuser))
+    assert not can_log_in(broker, old) and members.get("pod", POD)["metadata"]["uid"] == uid
+
+    config = {"mqtt_runtime": {"protocol": {"receive_max": 100}}}
+    run = members.play_successfully(
+        "broker", pc_broker_config=config, pc_broker_service_type="NodePort", **account
+    )
+    assert "disconnects all MQTT clients" in run.output
+    assert run_status(members, pc_status_probe=True)["messages_flow"]
+    assert members.play_successfully("broker").changed == members.play_successfully("deploy").changed == 0
+
+    removal = {"pc_broker_action": "remove", "pc_discard_messages": POD, **account}
+    members.play_successfully("broker", **removal)
+    assert 101 not in Messages(members).read_registered_hosts() and not members.find("pod", POD)
+    assert members.play_successfully("broker", **removal).changed == 0
+
+
+def test_an_own_broker_is_made_safe_and_taken_over(members, tmp_path):
+    members.play_successfully("deploy")
+    kubectl("delete", "secret", f"{NAME}-mqtt", "-n", members.namespace)  # as in an earlier release
+    own, host = Broker.install(members, tmp_path), read_member_ip(members, 1)
+    named = encode_field(1, "default") + encode_field(2, "admin")
+    call_grpc(host, f"{broker_records.MQTT}/DeleteUser", named)
+    record = broker_records.encode_bincode("default", *PUBLISHED, b"\0\1", 0)
+    call_grpc(host, f"{broker_records.MQTT}/CreateUser", named + encode_field(3, record))
+    with own.connect() as client:
+        client.publish_until_accepted("before", "kept")
+
+    kubectl("scale", "statefulset/broker", "--replicas=2", "-n", members.namespace)
+    wait_until(lambda: 102 in Messages(members).read_registered_hosts(), seconds=120)
+    assert {"mqtt_published", "brokers_several"} <= set(run_status(members)["codes"])
+    assert members.play("broker", pc_adopt=True).failure()["reason"] == "brokers_several"
+    removal = {"pc_broker_action": "remove", "pc_discard_messages": "broker-102"}
+    assert "still running" in members.play("broker", **removal).failure()["msg"]
+    kubectl("scale", "statefulset/broker", "--replicas=1", "-n", members.namespace)
+    wait_until(lambda: not members.find("pod", "broker-102"), seconds=90)
+    members.play_successfully("broker", **removal)
+
+    assert members.play("broker").failure()["reason"] == "set_foreign"
+    run, broker = members.play_successfully("broker", pc_adopt=True), ManagedBroker(members)
+    assert "-e pc_broker_action=replace_password" in run.output and can_log_in(broker, PUBLISHED)
+    assert broker.superuser == own.superuser and members.play_successfully("broker").changed == 0
+    with broker.connect() as client:
+        client.subscribe("before")
+        wait_until(lambda: client.received)
+
+    members.play_successfully("broker", pc_broker_action="replace_password")
+    wait_until(lambda: not can_log_in(broker, PUBLISHED))
+    assert not {"mqtt_published", "brokers_several", "broker_outdated"} & set(run_status(members)["codes"])
+
+
+def test_a_run_that_is_killed_after_each_write_finishes(members):
+    members.play_successfully("deploy")
+    assert len(rerun_until_complete(members, "pc_broker")) >= 8
+    ManagedBroker(members).assert_delivers()
+    assert members.play_successfully("broker").changed == 0
+
+
+def test_a_profile_without_brokers_is_refused(cluster):
+    cluster.play_successfully("deploy", pc_replicas=1)
+    assert cluster.play("broker").failure()["reason"] == "other_profile"

@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the clients of a managed broker see after a total loss, a restart, a freeze and a partition."""
+
+from __future__ import annotations
+
+import socket
+import ssl
+import subprocess
+import time
+
+import pytest
+
+from tests.integration.broker.support import (
+    PUBLISHED,
+    can_log_in,
+    create_key_file,
+    delete_namespace_and_volumes,
+    restore,
+    run_status,
+    wait_for_payloads,
+)
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import faults, login
+from tests.integration.support.members.crashes import count_restarts
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.tutorial_runs import build_mosquitto_environment
+from tests.real.support.broker import ManagedBroker
+from tests.real.support.sensors import Sensors
+
+FAULT_SECONDS = 70
+
+
+@pytest.fixture
+def broker(fresh):
+    fresh.server.skip_unless_profile("v0_4", "its broker is another program")
+    fresh.play_successfully("deploy", pc_probes="quick")
+    plan = fresh.play_successfully("broker").last_result("pc_broker")["plan"]
+    assert not [line for line in plan if "MQTT user" in line], "the members must have created the superuser"
+    return ManagedBroker(fresh)
+
+
+def test_every_acknowledged_message_survives_a_total_loss(fresh, broker, row, tmp_path):
+    key, queued = create_key_file(tmp_path), [(f"queue/{number % 12}", str(number)) for number in range(60)]
+    with broker.connect("offline", keep_session=True) as client:
+        client.subscribe("queue/#")
+    with broker.connect() as client:
+        for message in queued:
+            client.publish_until_accepted(*message)
+    with Sensors(broker.address, broker.superuser) as sensors:
+        time.sleep(10)
+        readings = list(sensors.log.readings.items())
+        acknowledged = [(each.topic, payload.decode()) for payload, each in readings if each.acknowledged_at]
+        backup = create_backup(fresh, **key)
+        row("during the backup", sensors.measure())
+    assert backup["complete"] and not backup["shards"]["not_covered"]
+
+    delete_namespace_and_volumes(fresh)
+    restore(fresh, backup["id"], **key)
+    assert not can_log_in(broker, PUBLISHED)
+    with broker.connect("offline", resume=True) as client:
+        wait_for_payloads(client, queued)
+    prefix = acknowledged[0][0].partition("/")[0]
+    with broker.connect() as client:
+        client.subscribe(f"{prefix}/#")
+        wait_for_payloads(client, acknowledged)
+    with broker.connect(prefix, resume=True) as client:  # the sensors' subscriber, with its restored offsets
+        later = [(topic, "after the restore") for topic in sensors.log.topics]
+        for message in later:
+            client.publish_until_accepted(*message)
+        wait_for_payloads(client, later)
+    row(
+        "restored",
+        f"{len(acknowledged)} messages of {len(dict(acknowledged))} topics, and {len(queued)} queued",
+    )
+
+
+def test_sessions_outlive_a_restart_and_ended_subscriptions_stay_ended(fresh, broker):
+    context = ssl.create_default_context(cadata=login.read_secret(fresh, "broker-tls")["tls.crt"])
+    with socket.create_connection((broker.address, 1885), 10) as stream:
+        context.wrap_socket(stream, server_hostname=f"broker.{fresh.namespace}.svc").close()
+
+    def run_old_client(*words):
+        user, password = broker.superuser
+        command = [
+            "mosquitto_sub",
+            "-V",
+            "311",
+            "-h",
+            broker.address,
+            "-u",
+            user,
+            "-P",
+            password,
+            "-c",
+            "-i",
+            "old",
+        ]
+        return subprocess.check_output(
+            [*command, "-q", "1", *words], env=build_mosquitto_environment(), text=True
+        )
+
+    broker.assert_delivers()
+    run_old_client("-t", "news", "-E")
+    with broker.connect("reset", keep_session=True) as client:
+        client.subscribe("news")
+    time.sleep(40)  # longer than the server's default session expiry
+    with broker.connect("reset", keep_session=True) as client:
+        client.publish_until_accepted("news", "queued")
+    fresh.play_successfully("broker", pc_broker_action="restart")
+    with broker.connect("reset", resume=True) as client:
+        assert run_old_client("-t", "unused", "-C", "1", "-W", "30") == "queued\n"
+        time.sleep(3)
+        assert not client.received
+
+
+def test_a_freeze_misdelivers_nothing(fresh, broker, row):
+    with Sensors(broker.address, broker.superuser) as sensors:
+        assert run_status(fresh, pc_status_probe=True)["messages_flow"]
+        with faults.suspend_members(fresh, 3):
+            time.sleep(FAULT_SECONDS)
+        row("freeze", figures := sensors.measure())
+        assert (figures.missing, figures.wrong_topic) == (0, 0)
+        assert [count_restarts(fresh, ordinal) for ordinal in fresh.ordinals] == [0, 0, 1]
+
+
+def test_status_finds_the_effects_of_a_partition_and_a_restart_ends_them(fresh, broker, row):
+    with Sensors(broker.address, broker.superuser) as sensors:
+        assert run_status(fresh, pc_status_probe=True)["messages_flow"]
+        with faults.drop_port_packets(fresh, "placement-center-3", 1779):
+            time.sleep(FAULT_SECONDS)
+        wait_until(lambda: sensors.log.wrong_topic, seconds=120)
+        assert run_status(fresh, pc_status_probe=True)["messages_flow"] is False
+        row("deliveries on a wrong topic so far", sensors.log.wrong_topic)
+        fresh.play_successfully("broker", pc_broker_action="restart")
+    with Sensors(broker.address, broker.superuser, 20) as sensors:
+        assert run_status(fresh, pc_status_probe=True)["messages_flow"]
+        assert sensors.measure().wrong_topic == 0
