@@ -25,6 +25,11 @@ class BrokerVolumeCopy(VolumeCopy):
     settings: BrokerSettings
     pvc: Pvc
 
+    @property
+    def is_required_for_backup(self) -> bool:
+        """Return False for a broker that is down, whose volume must not block the members' backups."""
+        return super().is_required_for_backup and bool(self.member.pod and self.member.pod.ready)
+
     def _find_pvc(self) -> Pvc:
         return self.pvc
 
@@ -75,5 +80,11 @@ def plan_broker_copy(run: BackupRun, any_member: Member) -> BrokerVolumeCopy | N
     )
     source = "snapshot" if run.options.source == "snapshot" else "live"
     return BrokerVolumeCopy(
-        broker_run, node, source, None, is_main=False, settings=read_settings(run.kube, broker), pvc=pvc
+        broker_run,
+        node,
+        source,
+        None,
+        is_main=False,
+        settings=read_settings(run.kube, namespace, broker.name),
+        pvc=pvc,
     )

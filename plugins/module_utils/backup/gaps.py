@@ -25,7 +25,11 @@ def format_member_list(ordinals: t.Collection[int]) -> str:
 def list_message_loss_warnings(manifest: Object) -> list[Reason]:
     """Return a warning for each part of the message data that this backup cannot restore."""
     if manifests.has_all_volumes(manifest):
-        return [*_warn_about_inconsistent_copies(manifest), *warn_about_uncovered_shards(manifest["shards"])]
+        warnings = _warn_about_inconsistent_copies(manifest)
+        if "broker_omitted" in manifest:
+            text = f"The broker's volume could not be copied. {sanitize_line(manifest['broker_omitted'])}"
+            warnings.append(Reason("messages_not_covered", text))
+        return warnings + warn_about_uncovered_shards(manifest["shards"])
     if manifests.restores_every_member(manifest):
         return []
     text = (

@@ -34,6 +34,7 @@ from .layout import RestoreLayout
 # Schema 1 describes the copy of one volume. Schema 2 has the same keys for its main copy, and adds the other
 # members' volumes (``others``), the way to restore them (``layout``) and the message shards (``shards``).
 # Schema 3 adds the managed broker's settings (``broker``). Its volume is the last entry of ``others``.
+# If that volume could not be copied, the manifest has schema 2, and the cause in ``broker_omitted``.
 SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER = 1, 2, 3
 STATEFULSET_LABEL, BACKUP_LABEL, STATE_LABEL = (
     f"{KEY_PREFIX}set",
@@ -397,9 +398,9 @@ def find_volume_for_member(manifest: t.Mapping[str, t.Any], ordinal: int) -> Obj
 
 
 def restores_every_member(manifest: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a restore brings back the data of every member, including the messages it stores."""
+    """Return whether a restore brings back all data of every member, and of a managed broker."""
     if has_all_volumes(manifest):
-        return not read_restore_layout(manifest).members_without_own_copy
+        return not read_restore_layout(manifest).members_without_own_copy and "broker_omitted" not in manifest
     profile = PROFILES.get(manifest["cluster"]["profile"])
     return manifest["cluster"]["replicas"] == 1 or not (profile and has_message_storage(profile))
 

@@ -30,11 +30,12 @@ class BrokerSettings(t.NamedTuple):
     resources: t.Mapping[str, Object] = {}
     tls_secret: str = ""
     service_type: str = "ClusterIP"
+    policy: t.Mapping[str, list[Object]] = {}  # the NetworkPolicy's ``ingress``, which users may edit
 
 
 def are_valid_settings(fields: t.Any, cluster_name: str) -> bool:
     """Return whether untrusted data has the fields of ``BrokerSettings`` for this cluster."""
-    types = {**dict.fromkeys(BrokerSettings._fields, str), "resources": dict}
+    types = {**dict.fromkeys(BrokerSettings._fields, str), "resources": dict, "policy": dict}
     return (
         is_dict_with_value_types(fields, types)
         and fields.keys() == types.keys()

@@ -86,18 +86,18 @@ def find_managed_broker(kube: Kube, namespace: str, cluster_name: str) -> Broker
     return None
 
 
-def read_settings(kube: Kube, broker: Broker) -> BrokerSettings:
-    """Return the settings that a broker has now."""
-    namespace = broker.statefulset["metadata"]["namespace"]
-    files = (kube.get("ConfigMap", broker.name, namespace) or {}).get("data") or {}
-    service = kube.get("Service", broker.name, namespace)
-    volumes = {
-        each["name"]: each for each in broker.statefulset["spec"]["template"]["spec"].get("volumes", ())
-    }
+def read_settings(kube: Kube, namespace: str, name: str) -> BrokerSettings:
+    """Return the settings in those of a broker's objects that exist."""
+    config_map, service, policy, statefulset = (
+        kube.get(kind, name, namespace) for kind in ("ConfigMap", "Service", "NetworkPolicy", "StatefulSet")
+    )
+    pod_spec = statefulset["spec"]["template"]["spec"] if statefulset else {}
+    volumes = {each["name"]: each for each in pod_spec.get("volumes", ())}
     return BrokerSettings(
-        broker.name,
-        files.get(broker_names.CONFIG_FILE, ""),
-        broker.container.get("resources") or {},
+        name,
+        (config_map or {}).get("data", {}).get(broker_names.CONFIG_FILE, ""),
+        find_server_container(pod_spec, CONTAINER).get("resources", {}) if pod_spec else {},
         volumes.get("tls", {}).get("secret", {}).get("secretName", ""),
         service["spec"]["type"] if service else "ClusterIP",
+        {"ingress": policy["spec"].get("ingress", [])} if policy else {},
     )

@@ -7,14 +7,13 @@ from __future__ import annotations
 from ..aliases import Object
 from ..backup import manifests
 from ..cluster import broker_names
-from ..cluster.managed_broker import find_managed_broker, read_broker
+from ..cluster.managed_broker import Broker, find_managed_broker, read_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy import admin_credentials
 from ..deploy.broker import findings, lifecycle
 from ..deploy.broker.login import plan_login
 from ..deploy.broker.members import Members, read_members
-from ..deploy.broker.plan import get_default_tls_secret
 from ..deploy.broker.run import deploy_broker
 from ..errors import Forbidden, Refused
 from ..operation.run_context import RunContext
@@ -56,52 +55,63 @@ def format_plan_lines(journal: RestoreJournal, profile: Profile) -> list[str]:
     return [f"  {restart}", f"  if Secret {secret} exists, its MQTT password replaces the one in the backup"]
 
 
-def restore_mqtt_service(run: RunContext, manifest: Object) -> tuple[bool, list[Reason]]:
+def restore_mqtt_service(
+    run: RunContext, manifest: Object, is_repeated: bool
+) -> tuple[list[str], list[Reason]]:
     """Make the MQTT superuser's password log in, and start or recreate the managed broker.
 
     This follows the journal's end, so that the ``broker`` playbook can repair a broker that does not start.
-    Return whether anything changed, and the warnings.
+    Return the lines that describe the changes, and the warnings.
+
+    :param is_repeated: an earlier run restored the members, which may be stopped by now.
     """
-    members = read_members(run.ctx, must_be_healthy=False)
-    warnings = findings.check_published_password(members.mqtt)
     try:
-        changed = _restore_login(run, members)
+        members = read_members(run.ctx, must_be_healthy=False)
+    except Refused as error:
+        if not is_repeated:
+            raise
+        return [], [Reason(error.reason, str(error))]
+    lines, warnings = [], []
+    try:
+        lines += _restore_login(run, members)
     except Forbidden as error:
-        changed = False
         run.log(f"the MQTT superuser's password was not checked: {error}")
-    if warnings and not findings.check_published_password(members.mqtt):
-        text = "The backup had the published MQTT password. The user admin has its Secret's password again."
-        warnings = [Reason("mqtt_published", text)]
+    except Refused as error:  # the broker must start all the same
+        warnings.append(Reason(error.reason, f"The MQTT superuser's password was not set. {error}"))
+    warnings += findings.check_published_password(members.mqtt)
 
     ctx, settings = run.ctx, manifests.read_broker_settings(manifest)
-    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    if broker and (broker.is_restart_due or not broker.has_subscriptions):
-        run.take_lease()
+    if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+        lines += _start_broker(run, members, broker)
+    elif settings and ctx.kube.get(
+        "PersistentVolumeClaim", broker_names.get_pvc_name(settings.name), ctx.namespace
+    ):
+        if not ctx.kube.get("Secret", settings.tls_secret, ctx.namespace):
+            text = f"TLS Secret {settings.tls_secret} was lost, so the broker has a self-signed certificate."
+            warnings.append(Reason("tls_secret_invalid", text))
+            settings = settings._replace(tls_secret="")
+        lines += deploy_broker(run, members, settings, {})["plan"]
+    return lines, warnings
+
+
+def _start_broker(run: RunContext, members: Members, broker: Broker) -> list[str]:
+    if broker.has_subscriptions and not broker.is_restart_due:
+        return []
+    lines = [f"start pod {broker_names.get_pod_name(broker.name)}"]
+    if lifecycle.announce_plan(run, lines):
         if broker.is_restart_due:
             lifecycle.restart(run, members, broker)
         else:  # a killed run has recreated the broker
             lifecycle.start(run, members, broker.name)
-        return True, warnings
-    pvc_name = broker_names.get_pvc_name(settings.name) if settings else ""
-    if broker or not settings or not ctx.kube.get("PersistentVolumeClaim", pvc_name, ctx.namespace):
-        return changed, warnings
-
-    if not ctx.kube.get("Secret", settings.tls_secret, ctx.namespace):
-        text = f"TLS Secret {settings.tls_secret} was lost, so the broker has a new, self-signed certificate."
-        warnings.append(Reason("tls_secret_invalid", text))
-        settings = settings._replace(tls_secret=get_default_tls_secret(settings.name))
-    deploy_broker(run, members, settings, {})
-    return True, warnings
+    return lines
 
 
-def _restore_login(run: RunContext, members: Members) -> bool:
-    """Return whether anything changed. A cluster that never had the Secret does not get one."""
+def _restore_login(run: RunContext, members: Members) -> list[str]:
+    """Return the changes. A cluster that never had the Secret does not get one."""
     login = plan_login(members)
     template = members.statefulset["spec"]["template"]
     if login.new_secret and (login.users_to_set or not admin_credentials.has_mqtt_password(template)):
-        return False
-    if lines := login.describe():
-        run.take_lease()
-        run.log("; ".join(lines))
+        return []
+    if lifecycle.announce_plan(run, login.describe()):
         login.carry_out(members)
-    return bool(lines)
+    return login.describe()

@@ -53,25 +53,28 @@ def restore_cluster(ctx: ModuleContext) -> Object:
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
     keys = store.read_verification_keys(ctx.params["signing_key_file"])
     build_plan = build_rollback_plan if ctx.params["rollback"] else build_restore_plan
-    plan = build_plan(ctx, keys, ctx.progress)
     try:
+        plan = build_plan(ctx, keys, ctx.progress)
         result = run_procedure(_RestoreProcedure(ctx, plan))
     except PcError as error:
-        if error.partial_result.get("state") == ROLLED_BACK:
+        # A rollback may also have been killed between the journal's end and the broker's start.
+        is_repeated = error.reason == "nothing_to_roll_back" and ctx.params["confirm_name"]
+        if is_repeated or error.partial_result.get("state") == ROLLED_BACK:
             error.partial_result = _start_broker_after_rollback(ctx, error.partial_result)
         raise
     if result["state"] == ROLLED_BACK:
         return _start_broker_after_rollback(ctx, result)
-    if not plan.confirmed or not has_message_storage(find_server_profile(ctx, plan.manifest)):
+    is_due = plan.confirmed or (plan.is_already_restored and ctx.check_mode)
+    if not is_due or not has_message_storage(find_server_profile(ctx, plan.manifest)):
         return result
     try:
         with RunContext(ctx, "broker") as run:
-            changed, warnings = restore_mqtt_service(run, plan.manifest)
+            lines, warnings = restore_mqtt_service(run, plan.manifest, plan.is_already_restored)
     except PcError as error:
         text = f"The members are restored, but the MQTT service is not. {error}"
         raise Refused(error.reason, text, error.hint, result) from error
     concerns = [*result["concerns"], *_format_warnings(warnings)]
-    return {**result, "changed": result["changed"] or changed, "concerns": concerns}
+    return {**result, "changed": result["changed"] or bool(lines), "concerns": concerns}
 
 
 def _start_broker_after_rollback(ctx: ModuleContext, result: Object) -> Object:
@@ -80,7 +83,7 @@ def _start_broker_after_rollback(ctx: ModuleContext, result: Object) -> Object:
         return lifecycle.finish_restart(ctx, result)
     except PcError as error:
         warning = Reason("broker_outdated", f"The broker is still stopped. {error}")
-        return {**result, "concerns": [*result["concerns"], *_format_warnings([warning])]}
+        return {**result, "concerns": [*result.get("concerns", ()), *_format_warnings([warning])]}
 
 
 class _RestoreProcedure(Procedure[RestoreState]):
