@@ -221,7 +221,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "tls_secret_invalid": Rule(
         "Put a PEM certificate and its unencrypted key into the keys tls.crt and tls.key of a Secret. Set"
-        " ``pc_broker_tls_secret`` to its name, and run the ``broker`` playbook."
+        " ``pc_broker_tls_secret`` to its name. The broker loads it at the next run of its playbook."
     ),
     "restart_stalls_clients": Rule(
         "Run the ``deploy`` playbook with ``pc_member_services=true``, which restarts the members one at a"

@@ -37,7 +37,6 @@ NEXT_BY_STATE = {
 }
 NEXT_BY_OPERATION = {
     "backup": "To test that the backup can be restored, run the drill playbook.",
-    "broker": "To test that MQTT messages flow, run the status playbook with pc_status_probe=true.",
     "deploy": "Connect the brokers, then run the backup playbook.",
     "evidence": "Review the support bundle before you share it.",
     "hibernate": "To start the members again, run the wake playbook.",
@@ -301,6 +300,8 @@ def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: t.Sequ
     for code in URGENT_WARNINGS:
         if any(text.startswith(code) for text in warnings):
             return get_rule(code).hint.replace("``", "")
+    if result.get("connection"):
+        return "To test that MQTT messages flow, run the status playbook with pc_status_probe=true."
     # Only the profile whose members have a storage engine can have a managed broker.
     accesses = (each["broker"] for each in run.results if each and each.get("broker"))
     if run.operation == "deploy" and any(access.get("ports", {}).get("engine") for access in accesses):

@@ -297,6 +297,8 @@ def _describe_invalid_value(value: object, is_flag: bool) -> str:
 
 
 def _suggest_similar_variable(name: str, known: t.Iterable[str]) -> str:
+    if name == "pc_broker_replicas":
+        return " There is always one broker, because clients of two brokers receive each other's messages."
     settable = sorted(item for item in known if not item.startswith(INTERNAL_PREFIX))
     near = [each for each in settable if _fold_name(each) == _fold_name(name)]
     near = near or difflib.get_close_matches(name, settable, n=1, cutoff=0.7)

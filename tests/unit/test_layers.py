@@ -56,6 +56,7 @@ IO_FILES = {
     "deploy.broker.plan",
     "deploy.broker.removal",
     "deploy.broker.run",
+    "deploy.broker.volume",
     "backup.capture",
     "backup.cold",
     "backup.listing",

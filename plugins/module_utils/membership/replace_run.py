@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
+from ..deploy.broker import findings, lifecycle
 from ..errors import BadInput
 from ..replace import seed
 from ..replace.run import build_replace_options, replace_member, replace_member_on_dead_node
@@ -41,9 +43,14 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
         raise BadInput("fill", fill_mode, problem, "Set ``pc_fill=join``, or leave ``pc_fill`` unset.")
     options = build_replace_options(ctx, params["ordinal"], bool(params["discard"]), params["seed_from"])
     replace_function = replace_member_on_dead_node if params["node_off"] else replace_member
-    return run_after_moving_leaders_if_needed(
+    result = run_after_moving_leaders_if_needed(
         ctx, [options.ordinal], lambda: replace_function(ctx, options, fill_mode)
     )
+    has_discarded = params["discard_messages"] and result["changed"] and not ctx.check_mode
+    if has_discarded and (broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name)):
+        lifecycle.request_restart(ctx.kube, broker)  # it caches offsets of the discarded messages
+        return findings.add_warning_if_outdated(ctx, result)
+    return result
 
 
 def _choose_how_to_populate_volume(params: t.Mapping[str, t.Any]) -> str:

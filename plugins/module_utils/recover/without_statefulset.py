@@ -13,10 +13,13 @@ from ..cluster import members, names, shard_loss
 from ..context import ModuleContext
 from ..deploy import settings
 from ..deploy.storage import leftover_volumes
-from ..errors import Refused, raise_first, report_changed_on_error, retry_on_conflict
+from ..errors import Refused, raise_first, report_changed_on_error
 from ..k8s.storage.volume_commands import format_unbind_pv_command
-from ..k8s.storage.volume_specs import build_pv_reservation_patch
-from ..k8s.storage.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..k8s.storage.volumes import (
+    ClaimRef,
+    get_claim_ref,
+    reserve_volume_again,
+)
 from ..operation.steps import PV_KIND, PVC_KIND
 from ..server.shards import has_message_storage
 from ..volumes import data_annotations
@@ -91,17 +94,8 @@ def prepare_volumes_for_deployment(
         with report_changed_on_error(changed=bool(terminating_pvcs)):
             terminating.wait_for_deletions(ctx, terminating_pvcs)
     for pvc_name, volume_name in to_reserve.items():
-        _reserve_volume(ctx, volume_name, pvc_name)
+        reserve_volume_again(ctx.kube, volume_name, ClaimRef(ctx.namespace, pvc_name), ctx.check_mode)
     return plan, bool(to_reserve or terminating_pvcs)
-
-
-def _reserve_volume(ctx: ModuleContext, volume_name: str, pvc_name: str) -> None:
-    """Let the volume bind to a new PVC. Retry after a conflict, because Kubernetes is releasing it."""
-    patch = {"spec": build_pv_reservation_patch("", ctx.namespace, pvc_name)["spec"]}
-    is_own_pvc = make_claim_ref_matcher(ClaimRef(ctx.namespace, pvc_name))
-    retry_on_conflict(
-        lambda: patch_pv_after_owner_check(ctx.kube, volume_name, patch, is_own_pvc, ctx.check_mode)
-    )
 
 
 def _raise_if_members_still_run(ctx: ModuleContext) -> None:

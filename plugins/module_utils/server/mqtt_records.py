@@ -115,3 +115,18 @@ def decode_subscription(record: bytes) -> Subscription:
     reader = ByteReader(record)
     tenant, client_id, topic_filter = (reader.read_string() for _field in range(3))
     return Subscription(tenant, client_id, topic_filter, int.from_bytes(record[-8:], "little"), record)
+
+
+class Topic(t.NamedTuple):
+    """A stored topic. Its shards are named ``ID-PARTITION``."""
+
+    id: str
+    tenant: str
+    name: str
+    is_being_deleted: bool
+
+
+def decode_topic(record: bytes) -> Topic:
+    """Decode a topic."""
+    reader = ByteReader(record)
+    return Topic(reader.read_string(), reader.read_string(), reader.read_string(), bool(record[-9]))

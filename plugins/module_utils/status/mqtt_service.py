@@ -8,7 +8,8 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..cluster.managed_broker import find_managed_broker
+from ..cluster import broker_names, views
+from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
@@ -51,6 +52,8 @@ def check_mqtt_service(
     """Return the findings. This sends messages only with the option ``probe``, and never in check mode."""
     mqtt, warnings = build_mqtt_client(observer, observation), []
     if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+        if not broker.is_ready and statefulset["spec"]["replicas"]:
+            return MqttStatus([], [_explain_outage(broker)], False)
         warnings += findings.check_managed_broker(broker, statefulset, observer.profile)
     if not mqtt.pods:  # the health checks say why
         return MqttStatus(warnings, [])
@@ -76,6 +79,15 @@ def check_mqtt_service(
     if reason and reason.code == "clients_not_measured":
         return MqttStatus([*warnings, reason], [])
     return MqttStatus(warnings, [reason] if reason else [], reason is None)
+
+
+def _explain_outage(broker: Broker) -> Reason:
+    cause = (
+        views.parse_pod(broker.pod, broker_names.CONTAINER).message if broker.pod else "It does not exist."
+    )
+    text = f"MQTT clients cannot connect, because pod {broker_names.get_pod_name(broker.name)} is not ready."
+    hint = "Run the ``broker`` playbook, which starts the broker or says why it cannot start."
+    return Reason("clients_stalled", f"{text} {cause}".strip(), hint=hint)
 
 
 def _watch_probe(probe: ClientProbe) -> Reason | None:

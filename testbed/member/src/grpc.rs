@@ -99,6 +99,7 @@ fn broker_routes(app: &Arc<App>) -> Router {
         (MQTT_SERVICE, "CreateTopic", named(Kind::TOPIC)),
         (MQTT_SERVICE, "ListTopic", streamed(Kind::TOPIC)),
         (MQTT_SERVICE, "CreateUser", named(Kind::USER)),
+        (MQTT_SERVICE, "DeleteTopic", deleted(Kind::TOPIC)),
         (MQTT_SERVICE, "DeleteUser", deleted(Kind::USER)),
         (MQTT_SERVICE, "DeleteSubscribe", deleted(Kind::SUBSCRIPTION)),
         (MQTT_SERVICE, "ListUser", unary(Kind::USER)),

@@ -11,6 +11,7 @@ from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records, faults, login
 from tests.integration.support.members.crashes import count_restarts
+from tests.integration.support.members.member_processes import find_volume_mount
 from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
 from tests.integration.support.playbooks.health_cases import read_member_ip
@@ -145,7 +146,9 @@ def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(member
     assert (status["healthy"], status["messages_flow"]) == (False, False)
     assert "-e pc_broker_action=restart" in status["output"]
 
-    broker.restart()
+    broker.stop()
+    assert run_status(members)["messages_flow"] is False
+    broker.start()
     assert "broker_outdated" in run_status(members)["codes"]
     members.play_successfully("broker", pc_broker_action="restart")
     with faults.suspend_members(members, 3):
@@ -153,3 +156,35 @@ def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(member
     members.wait_until_healthy()
     status = run_status(members, pc_status_probe=True)
     assert status["messages_flow"] and "broker_outdated" not in status["codes"]
+
+
+@pytest.mark.long
+def test_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members):
+    broker = deploy_with_messages(members)
+    doomed = ("statefulset/broker", f"pvc/data-{POD}", "-n", members.namespace)
+    volume = members.get("pvc", f"data-{POD}")["spec"]["volumeName"]
+    kubectl("patch", "service/broker", "-n", members.namespace, "-p", '{"spec": {"type": "NodePort"}}')
+    kubectl("delete", *doomed)
+    assert_messages_kept(ManagedBroker.deploy(members))
+    assert members.get("service", "broker")["spec"]["type"] == "NodePort"
+
+    kubectl("patch", "pv", volume, "-p", '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}')
+    kubectl("delete", *doomed)
+    assert members.play("broker").failure()["reason"] == "messages_at_risk"
+    members.play_successfully("broker", pc_discard_messages=POD)
+    broker.assert_delivers(find_saved_shard(members, 101).topic)
+
+    discard = {"pc_ordinal": 3, "pc_discard": f"{NAME}-3", "pc_discard_messages": f"{NAME}-3"}
+    assert "placement_center.broker" in members.play_successfully("replace_member", **discard).output
+    assert "disconnects all MQTT clients" in members.play_successfully("broker").output
+    broker.assert_delivers(find_saved_shard(members, 3).topic)
+
+
+@pytest.mark.long
+def test_a_broker_with_a_damaged_volume_makes_a_backup_incomplete(members):
+    broker = deploy_with_messages(members)
+    faults.corrupt_files(find_volume_mount(members, POD))
+    broker.stop()
+    backup = create_backup(members)
+    assert not backup["complete"] and backup["members"] == [1, 2, 3]
+    assert any("could not be copied" in warning["message"] for warning in backup["concerns"])

@@ -52,14 +52,21 @@ def test_a_second_run_and_bad_input_change_nothing_and_any_password_works(member
     run = members.play_successfully(
         "broker", pc_broker_config=config, pc_broker_service_type="NodePort", **account
     )
-    assert "disconnects all MQTT clients" in run.output
+    assert "disconnects all MQTT clients" in run.output and "to any node, on port" in run.output
     assert run_status(members, pc_status_probe=True)["messages_flow"]
     assert members.play_successfully("broker").changed == members.play_successfully("deploy").changed == 0
 
+    topics = [f"old/{number}" for number in range(12)]
+    for topic in topics:
+        broker.assert_delivers(topic)
+    assert 101 in {shard.leader for shard in Messages(members).list_shards() if shard.topic in topics}
     removal = {"pc_broker_action": "remove", "pc_discard_messages": POD, **account}
     members.play_successfully("broker", **removal)
     assert 101 not in Messages(members).read_registered_hosts() and not members.find("pod", POD)
     assert members.play_successfully("broker", **removal).changed == 0
+    members.play_successfully("broker", **account)
+    for topic in topics:
+        broker.assert_delivers(topic)
 
 
 def test_an_own_broker_is_made_safe_and_taken_over(members, tmp_path):

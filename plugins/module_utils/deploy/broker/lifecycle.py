@@ -36,6 +36,15 @@ def describe_restart(name: str, verb: str = "restart") -> str:
     return f"{verb} pod {broker_names.get_pod_name(name)}, which disconnects all MQTT clients"
 
 
+def announce_plan(run: RunContext, lines: list[str]) -> bool:
+    """Show the plan. If it is to be carried out, take the Lease and return True."""
+    run.ctx.progress.log_changes([f"plan: {line}" for line in lines])
+    if not lines or run.ctx.check_mode:
+        return False
+    run.take_lease()
+    return True
+
+
 def request_restart(kube: Kube, broker: Broker, **spec: int) -> None:
     """Record that the broker's current pod must be replaced, and set these fields of its StatefulSet."""
     _patch(kube, broker, {RESTART_ANNOTATION: broker.pod["metadata"]["uid"] if broker.pod else ""}, spec)
@@ -86,7 +95,7 @@ def finish_restart(ctx: ModuleContext, result: Object) -> Object:
         with report_changed_on_error(changed=True), run_with_lease(ctx, "broker") as run:
             run.log(line)
             restart(run, read_members(ctx, must_be_healthy=False), broker)
-    return {**result, "changed": True, "plan": [*result["plan"], line]}
+    return {**result, "changed": True, "plan": [*result.get("plan", ()), line]}
 
 
 def _wait_until_ready(run: RunContext, name: str) -> Broker:
@@ -107,7 +116,9 @@ def _wait_until_ready(run: RunContext, name: str) -> Broker:
     raise Refused(
         "clients_stalled",
         end_sentence(f"The broker in pod {pod_name} did not start: {cause}"),
-        f"Read ``kubectl logs {pod_name} -n {namespace}``, fix the cause, and run the ``broker`` playbook.",
+        "Raise the memory limit in ``pc_broker_resources``."
+        if "OOMKilled" in cause
+        else f"Find the cause with ``kubectl logs {pod_name} -n {namespace}``, and correct it.",
     )
 
 
@@ -140,7 +151,8 @@ def _announce_subscriptions(run: RunContext, members: Members, broker: Broker) -
         run.waiter.check()
         if subscription.created_at <= started_at.timestamp():
             count += members.mqtt.announce(subscription)
-    run.log(f"the broker is ready, and has {count} subscription(s) of persistent sessions again")
+    if count:
+        run.log(f"the broker has {count} subscription(s) of persistent sessions again")
 
 
 def _label_pvc(run: RunContext, name: str) -> None:

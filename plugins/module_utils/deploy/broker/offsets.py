@@ -11,6 +11,7 @@ from __future__ import annotations
 import functools
 from concurrent.futures import ThreadPoolExecutor
 
+from ...cluster.broker_names import BROKER_ID
 from ...errors import Refused, Unreachable
 from ...k8s.http.connections import MAX_POOL_CONNECTIONS
 from ...operation.run_context import RunContext
@@ -24,8 +25,11 @@ from .members import Members
 UNKNOWN_END = 2**64
 
 
-def rewind_offsets(run: RunContext, members: Members) -> None:
-    """Move each such offset to the end of its shard. The broker must be stopped, as it caches offsets."""
+def rewind_offsets(run: RunContext, members: Members, is_broker_empty: bool = False) -> None:
+    """Move each such offset to the end of its shard. The broker must be stopped, as it caches offsets.
+
+    :param is_broker_empty: the broker will start on a new volume, so its own shards end at 0.
+    """
     cluster, mqtt = members.spec, members.mqtt
     subscriptions = mqtt.list_subscriptions()
     listed = read_shards(run.kube, cluster.namespace, mqtt.pods[0], cluster.profile) if subscriptions else []
@@ -33,11 +37,16 @@ def rewind_offsets(run: RunContext, members: Members) -> None:
         raise Refused("unknown_fact", "Cannot check the consumer offsets: the members list no shards.")
     pods = {cluster.profile.member_id(ordinal): f"{cluster.name}-{ordinal}" for ordinal in cluster.ordinals}
     last_segments = {shard.name: shard for shard in listed}
-    shards = {name: shard for name, shard in last_segments.items() if pods.get(shard.leader) in mqtt.pods}
+    nodes = {node for node, pod in pods.items() if pod in mqtt.pods} | (
+        {BROKER_ID} if is_broker_empty else set()
+    )
+    shards = {name: shard for name, shard in last_segments.items() if shard.leader in nodes}
 
     @functools.cache
     def read_end(name: str) -> int:
         shard = shards[name]
+        if shard.leader == BROKER_ID:
+            return 0
         try:
             stored = read_shard_offsets(
                 run.kube, cluster.namespace, pods[shard.leader], cluster.profile, shard

@@ -148,6 +148,4 @@ def _dry_run(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> Obj
         )
     if kind == "StatefulSet":  # this field is immutable, and the members' volumes may have grown since
         desired["spec"]["volumeClaimTemplates"] = current["spec"].get("volumeClaimTemplates")
-    if kind == "NetworkPolicy":  # keep the user's limits on who may connect, and to which ports
-        desired["spec"]["ingress"] = current["spec"].get("ingress") or desired["spec"]["ingress"]
     return ObjectChange(desired, current, kube.apply(desired, dry_run=True, force=True))

@@ -14,8 +14,8 @@ from ...context import ModuleContext
 from ...errors import Forbidden, Refused
 from ...operation.clients import broker_pod
 from ...operation.run_context import RunContext
-from ...server import shards
-from ...server.shard_calls import read_shards
+from ...server import mqtt_records, shards
+from ...server.shard_calls import read_all_shards, read_shards
 from ...server.shards import RegisteredBroker
 from ...wait import Waiter
 from . import lifecycle
@@ -65,8 +65,9 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
     objects = [*find_objects(ctx), *find_pvcs(ctx)]
     is_valid = named and all(name.removeprefix("broker-").isdecimal() and "-" in name for name in named)
     if not is_valid and (registered or objects):
-        losses = " ".join(f"{_describe_loss(members, broker)}." for broker in registered)
-        hint = f"Set ``pc_discard_messages`` to the brokers to remove, in the form broker-{BROKER_ID}."
+        losses = " ".join(f"{describe_topics(members, broker)}." for broker in registered)
+        hint = f"Set ``pc_discard_messages`` to the brokers to remove, such as broker-{BROKER_ID}."
+        hint += " Use the names in this message, not pod names. Stop a broker of your own first."
         raise Refused("messages_at_risk", f"Removing a broker discards its messages. {losses}", hint)
 
     leaving = [broker for broker in registered if f"broker-{broker.id}" in named]
@@ -78,18 +79,36 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
     plan = [
         *([lifecycle.describe_restart(managed.name, "delete")] if managed and objects else []),
         *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in objects),
-        *(f"unregister and discard: {_describe_loss(members, broker)}" for broker in leaving),
+        *(
+            f"unregister a broker and delete its topics: {describe_topics(members, broker)}"
+            for broker in leaving
+        ),
     ]
-    ctx.progress.log_changes([f"plan: {line}" for line in plan])
-    if plan and not ctx.check_mode:
-        run.take_lease()
+    if lifecycle.announce_plan(run, plan):
         delete_objects(ctx, objects, run.waiter)
+        _delete_topics(members, {broker.id for broker in leaving})
         for broker in leaving:
             members.mqtt.write(shards.build_unregister_node_request(broker.id))
     return plan
 
 
-def _describe_loss(members: Members, broker: RegisteredBroker) -> str:
+def _delete_topics(members: Members, node_ids: set[int]) -> None:
+    """Delete the topics that only these nodes store. They would otherwise refuse messages forever."""
+    mqtt = members.mqtt
+    listed = read_all_shards(mqtt.kube, mqtt.namespace, mqtt.pods[0], mqtt.profile)
+    if listed is None:
+        raise Refused("unknown_fact", "Cannot unregister a broker: the members list no shards.")
+    nodes_by_topic_id: dict[str, set[int]] = {}
+    for shard in listed:
+        nodes_by_topic_id.setdefault(shard.name.rpartition("-")[0], set()).update(shard.replicas)
+    for topic in mqtt.read_list(mqtt_records.build_request("ListTopic"), mqtt_records.decode_topic):
+        nodes = nodes_by_topic_id.get(topic.id)
+        if nodes and nodes <= node_ids and not topic.is_being_deleted:
+            mqtt.write(mqtt_records.build_request("DeleteTopic", topic.tenant, topic.name))
+
+
+def describe_topics(members: Members, broker: RegisteredBroker) -> str:
+    """Return a clause that names a broker and the topics on its volume."""
     mqtt = members.mqtt
     listed = read_shards(mqtt.kube, mqtt.namespace, mqtt.pods[0], mqtt.profile)
     topics = (

@@ -76,6 +76,7 @@ class BrokerObjects:
                 network.build_ingress_rule(peers, self.cluster.profile.grpc_port, ENGINE_PORT),
             ],
         }
+        spec["ingress"] = self.settings.policy.get("ingress", spec["ingress"])
         if is_egress_restricted:
             spec |= network.build_egress_fields(peers)
         return self._build("networking.k8s.io/v1", "NetworkPolicy", self.settings.name, spec=spec)

@@ -14,6 +14,7 @@ from ...cluster.model import Reason
 from ...context import ModuleContext
 from ...errors import Refused, report_changed_on_error
 from ...k8s.option_validation import validate_resources
+from ...k8s.storage.volumes import ClaimRef, reserve_volume_again
 from ...operation.run_context import RunContext
 from ...server.mqtt_records import PUBLISHED_LOGIN
 from .. import active_config, apply, node_address
@@ -24,6 +25,7 @@ from .config import MQTT_PORTS
 from .login import plan_login
 from .members import Members, read_members
 from .offsets import rewind_offsets
+from .volume import find_earlier_volume
 
 
 def run_action(ctx: ModuleContext) -> Object:
@@ -53,27 +55,47 @@ def deploy_broker(
             raise reason.to_error()
     changes = plan.plan_objects(members, settings, login.login, overrides, adopt)
     differing = [change for change in changes if change.action != "unchanged"]
+    pvc = ClaimRef(ctx.namespace, broker_names.get_pvc_name(name))
+    has_pvc = ctx.kube.get("PersistentVolumeClaim", pvc.name, ctx.namespace) is not None
+    volume = "" if has_pvc else find_earlier_volume(ctx, members, name)
     lines = [
         *login.describe(),
+        *([f"give PVC {pvc.name} its PersistentVolume {volume} back"] if volume else []),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
         *_describe_pod_change(current, changes[-1]),
     ]
-    if _announce(run, lines):
+    if lifecycle.announce_plan(run, lines):
         with report_changed_on_error(changed=True):
             login.carry_out(members)
-            if current is None or not current.statefulset["spec"]["replicas"]:
-                rewind_offsets(run, members)
+            if volume:
+                reserve_volume_again(ctx.kube, volume, pvc, dry_run=False)
+            if current is None or current.pod is None:
+                rewind_offsets(run, members, is_broker_empty=not (has_pvc or volume))
             apply.apply_changes(ctx.kube, differing, force=True)
-            lifecycle.start(run, members, name)
+            if current and current.pod and current.is_restart_due:
+                lifecycle.restart(run, members, current)
+            else:
+                lifecycle.start(run, members, name)
+    connection, summary = _describe_connection(ctx, settings, login.login.username)
+    return {
+        "plan": lines,
+        "diff": [build_diff(change.current, change.dry_run_result) for change in differing],
+        "connection": connection,
+        "summary": [f"plan: {line}" for line in lines] if ctx.check_mode else summary,
+    }
 
+
+def _describe_connection(
+    ctx: ModuleContext, settings: BrokerSettings, username: str
+) -> tuple[Object, list[str]]:
+    name = settings.name
     host = f"{name}.{ctx.namespace}.svc"
-    volumes = changes[-1].desired["spec"]["template"]["spec"]["volumes"]
-    tls_secret = next(volume["secret"]["secretName"] for volume in volumes if "secret" in volume)
+    tls_secret = settings.tls_secret or plan.get_default_tls_secret(name)
     connection = {
         "host": host,
         "port": MQTT_PORTS["mqtt"],
         "tls_port": MQTT_PORTS["mqtts"],
-        "username": login.login.username,
+        "username": username,
         "secret_name": broker_names.get_login_secret_name(ctx.name),
     }
     summary = [
@@ -81,16 +103,12 @@ def deploy_broker(
             f"MQTT clients connect to {host}:{MQTT_PORTS['mqtt']}, or with TLS to port {MQTT_PORTS['mqtts']}"
             f" (the certificate is in Secret {tls_secret})."
         ),
-        *_describe_login(ctx, login.login.username),
+        *_describe_outside_access(ctx.kube.get("Service", name, ctx.namespace)),
+        *_describe_login(ctx, username),
         "To connect from this machine, run:",
         f"``kubectl port-forward service/{name} {MQTT_PORTS['mqtt']} -n {ctx.namespace}``",
     ]
-    return {
-        "plan": lines,
-        "summary": summary,
-        "connection": connection,
-        "diff": [build_diff(change.current, change.dry_run_result) for change in differing],
-    }
+    return connection, summary
 
 
 def _deploy(run: RunContext, members: Members) -> Object:
@@ -102,7 +120,7 @@ def _deploy(run: RunContext, members: Members) -> Object:
     if broker and broker.statefulset["spec"]["replicas"] > 1:
         raise Refused("brokers_several", f"StatefulSet {name} has several replicas, but only one is safe.")
 
-    settings = read_settings(ctx.kube, broker) if broker else BrokerSettings(name)
+    settings = read_settings(ctx.kube, ctx.namespace, name)
     settings = settings._replace(
         **{key: params[key] for key in ("tls_secret", "service_type") if params[key]}
     )
@@ -139,30 +157,33 @@ def _restart(run: RunContext, members: Members) -> Object:
         hint = "To restart a broker of your own, delete its pod."
         raise Refused("set_missing", f"Cluster {ctx.name} has no managed broker.", hint)
     lines = [lifecycle.describe_restart(broker.name)]
-    if _announce(run, lines):
+    if lifecycle.announce_plan(run, lines):
         lifecycle.restart(run, members, broker)
     return {"plan": lines, "summary": lines}
 
 
 def _replace_password(run: RunContext, members: Members) -> Object:
     login = plan_login(members, replace_published=True)
-    if _announce(run, login.describe()):
+    if lifecycle.announce_plan(run, login.describe()):
         login.carry_out(members)
     return {"plan": login.describe(), "summary": _describe_login(run.ctx, login.login.username)}
 
 
 def _remove(run: RunContext, members: Members) -> Object:
     lines = removal.remove_brokers(run, members)
-    return {"plan": lines, "summary": lines or ["No such broker exists."]}
+    return {"plan": lines, "summary": [f"plan: {line}" for line in lines] or ["No such broker exists."]}
 
 
-def _announce(run: RunContext, lines: list[str]) -> bool:
-    """Show the plan. If it is to be carried out, take the Lease and return True."""
-    run.ctx.progress.log_changes([f"plan: {line}" for line in lines])
-    if not lines or run.ctx.check_mode:
-        return False
-    run.take_lease()
-    return True
+def _describe_outside_access(service: Object | None) -> list[str]:
+    if service is None or service["spec"]["type"] == "ClusterIP":
+        return []
+    if service["spec"]["type"] == "NodePort":
+        ports = ", ".join(f"{port['nodePort']} ({port['name']})" for port in service["spec"]["ports"])
+        return [f"From outside Kubernetes, they connect to any node, on port {ports}."]
+    addresses = [
+        each.get("hostname") or each["ip"] for each in service["status"]["loadBalancer"].get("ingress", ())
+    ]
+    return [f"The load balancer's address is {', '.join(addresses) or 'not assigned yet'}."]
 
 
 def _describe_login(ctx: ModuleContext, username: str) -> list[str]:

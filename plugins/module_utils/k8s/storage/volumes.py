@@ -13,7 +13,7 @@ import typing as t
 from ...aliases import Object
 from ...errors import Conflict, Refused, retry_on_conflict
 from ..client import Kube
-from .volume_specs import build_reclaim_policy_patch
+from .volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch
 
 
 class ClaimRef(t.NamedTuple):
@@ -101,3 +101,11 @@ def set_pv_reclaim_policy_to_delete(kube: Kube, pvc: Object) -> None:
             _merge_patch_pv(kube, volume, build_reclaim_policy_patch("Delete"))
 
     retry_on_conflict(read_and_patch_pv)
+
+
+def reserve_volume_again(kube: Kube, volume_name: str, pvc: ClaimRef, dry_run: bool) -> None:
+    """Let a deleted PVC's volume bind to its successor. Retry while Kubernetes is releasing the volume."""
+    patch = {"spec": build_pv_reservation_patch("", pvc.namespace, pvc.name)["spec"]}
+    retry_on_conflict(
+        lambda: patch_pv_after_owner_check(kube, volume_name, patch, make_claim_ref_matcher(pvc), dry_run)
+    )

@@ -1,0 +1,43 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps a broker whose PVC is gone from starting on an empty volume unnoticed."""
+
+from __future__ import annotations
+
+import contextlib
+from dataclasses import replace
+
+from ...cluster.broker_names import BROKER_ID, get_pvc_name
+from ...cluster.names import RESTORE_LABEL
+from ...context import ModuleContext
+from ...errors import Forbidden, Refused
+from ..storage import leftover_volumes
+from .members import Members
+from .removal import describe_topics
+
+
+def find_earlier_volume(ctx: ModuleContext, members: Members, name: str) -> str:
+    """Return the PersistentVolume that the broker's missing PVC must get; empty for a new volume.
+
+    :raises Refused: the messages of a registered broker are gone, and the user has not accepted that.
+    """
+    registered = next((each for each in members.mqtt.list_brokers() if each.id == BROKER_ID), None)
+    if registered is None:
+        return ""
+    spec = replace(
+        members.spec, name=name, replicas=1, profile=replace(members.spec.profile, first_ordinal=BROKER_ID)
+    )
+    with contextlib.suppress(Forbidden):
+        # The volumes that a restore has replaced do not match the members' data.
+        volumes = ctx.kube.list_objects("PersistentVolume", label_selector=f"!{RESTORE_LABEL}").items
+        for leftover in leftover_volumes.find_leftover_volumes(spec, (), volumes).values():
+            return leftover.pv_name
+    if f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ()):
+        return ""
+    raise Refused(
+        "messages_at_risk",
+        f"PVC {get_pvc_name(name)} is gone, and this account sees no volume of it, but"
+        f" {describe_topics(members, registered)}.",
+        f"Restore a backup. To start the broker without those messages, set ``pc_discard_messages`` to"
+        f" broker-{BROKER_ID}.",
+    )
