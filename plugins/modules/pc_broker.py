@@ -17,7 +17,6 @@ description:
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
-  - robustmq.placement_center.waits
   - robustmq.placement_center.progress
   - robustmq.placement_center.labels
   - robustmq.placement_center.attributes
@@ -53,6 +52,10 @@ options:
       Server settings that are merged over the broker's current configuration.
     type: dict
     default: {}
+  step_timeout:
+    description: Seconds to wait for the broker's pod.
+    type: int
+    default: 900
   adopt:
     description: >-
       Take over an existing broker that has the same object names. This restarts it.

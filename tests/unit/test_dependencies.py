@@ -67,7 +67,7 @@ def test_each_row_has_a_version_a_reason_and_what_is_lost_without_it() -> None:
 def test_an_execution_environment_gets_what_ansible_does_not_bring() -> None:
     named = set(re.findall(r"^([\w-]+)>=", (ROOT / "meta/ee-requirements.txt").read_text(), re.MULTILINE))
     packages = {called.split("``")[1] for called in CALLED.values() if called.startswith("the package")}
-    assert named == packages - {"Jinja2", "MarkupSafe"}  # which ansible-core brings along
+    assert named == packages - {"Jinja2", "MarkupSafe", "cryptography"}  # which ansible-core brings along
 
 
 def test_what_is_tried_lies_within_the_bounds() -> None:

@@ -157,6 +157,11 @@ def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(member
     status = run_status(members, pc_status_probe=True)
     assert status["messages_flow"] and "broker_outdated" not in status["codes"]
 
+    with broker.connect() as client:  # to the probe, this looks like a misdelivery
+        for topic in {shard.topic for shard in Messages(members).list_shards() if "probe" in shard.topic}:
+            client.publish(topic, "a sensor's reading")
+    assert "under the wrong topic" in run_status(members, pc_status_probe=True)["output"]
+
 
 @pytest.mark.long
 def test_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members):

@@ -10,11 +10,12 @@ from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records, login
 from tests.integration.support.members.messages import Messages, call_grpc, encode_field
+from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.real.support.broker import POD, Broker, ManagedBroker
 
-from .support import PUBLISHED, can_log_in, run_status
+from .support import PUBLISHED, can_log_in, restore, run_status
 
 pytestmark = pytest.mark.long
 
@@ -98,9 +99,13 @@ def test_an_own_broker_is_made_safe_and_taken_over(members, tmp_path):
         client.subscribe("before")
         wait_until(lambda: client.received)
 
+    create_repository(members)
+    backup = create_backup(members, pc_backup_source="cold", **RESTIC)
     members.play_successfully("broker", pc_broker_action="replace_password")
     wait_until(lambda: not can_log_in(broker, PUBLISHED))
     assert not {"mqtt_published", "brokers_several", "broker_outdated"} & set(run_status(members)["codes"])
+    output = restore(members, backup["id"], **RESTIC).output
+    assert "mqtt_published" in output and f"PVC data-{POD} gets a new volume" in output
 
 
 def test_a_run_that_is_killed_after_each_write_finishes(members):

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 import uuid
 from datetime import UTC, datetime
 
@@ -158,3 +159,17 @@ def test_status_says_why_a_job_failed(cluster, stateful_set):
     kubectl("delete", "rolebinding", f"{NAME}-schedule-backup", "-n", cluster.namespace)
     start_job(cluster, "backup")
     wait_for_warning(cluster, "reason code forbidden")
+
+
+@pytest.mark.long
+def test_the_jobs_test_mqtt_and_include_the_broker(cluster, scratch):
+    cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
+    deploy_cluster(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
+    cluster.play_successfully("broker")
+    variables = {"pc_status_probe": True, "pc_drill_namespace": scratch}
+    schedule(cluster, load_schedule_images(), "backup", "drill", "status", **variables)
+    assert "and the broker" in wait_for_success(cluster, start_job(cluster, "backup"))
+    assert "passed the restore test" in wait_for_success(cluster, start_job(cluster, "drill"))
+    wait_for_success(cluster, start_job(cluster, "status"))
+    path = f"/api/v1/namespaces/{cluster.namespace}/services/{NAME}-metrics:metrics/proxy/metrics"
+    assert re.search(r"(?m)^placement_center_messages_flow\S* 1$", kubectl("get", "--raw", path))
