@@ -34,6 +34,7 @@ TOPICS = {
     "Members and nodes": "ordinal node cordon gather fence backup_first",
     "Backup": (
         "backup_method snapshot_class backup_verify allow_small keep_last keep_daily keep_weekly"
+        " list_kept delete_kept"
         " backup_signing_key_file backup_max_age proof_max_age"
     ),
     "restic repositories and data mover Jobs": (
@@ -42,9 +43,11 @@ TOPICS = {
     ),
     "Restore and restore test": (
         "backup_id confirm_backup restore_rollback restore_again restore_clone accept_unsigned backup_after"
+        " restore_storage_class"
         " drill_namespace"
     ),
-    "Replacing a member and recovery": "discard discard_messages node_off fill seed_from lost survivor",
+    "Replacing a member and recovery": "discard discard_messages node_off fill seed_from lost survivor"
+    " volumes",
     "Status, monitoring and schedules": (
         "status_probe"
         " status_format must_pass what_if metrics_dest monitoring monitoring_dest runbook_url schedules"

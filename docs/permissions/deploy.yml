@@ -24,6 +24,7 @@ items:
       - {apiGroups: [""], resources: [resourcequotas], verbs: [list]}
       - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [patch, delete]}
       - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [list]} # destroy lists leftovers of replace_member
+      - {apiGroups: [batch], resources: [cronjobs], verbs: [list, patch]} # optional: destroy suspends the schedules
       - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}
   - apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole

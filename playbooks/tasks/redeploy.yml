@@ -13,3 +13,4 @@
   vars:
     statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
     statefulset_config: "{{ config_options }}"
+    statefulset_storage_size: "{{ pc_storage_size | default('') | robustmq.placement_center.given(recover_result.size or omit) }}"

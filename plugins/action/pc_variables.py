@@ -148,7 +148,7 @@ class ActionModule(ActionBase):
     def _warn_about_variables_without_effect(
         self, variables: t.Mapping[str, t.Any], own: t.Collection[str]
     ) -> list[str]:
-        """Return warnings about the variables that the playbook on the command line does not use."""
+        """Return warnings about variables that the playbook does not use, and about stored confirmations."""
         playbook = unused_variables.find_playbook_name(
             [str(path) for path in context.CLIARGS.get("args") or ()]
         )
@@ -164,6 +164,11 @@ class ActionModule(ActionBase):
         }
         warnings = unused_variables.warn_about_unused_variables(
             playbook, names & typed_names, self._mapped_variables
+        )
+        # AWX passes the answers of a survey in a file.
+        answers = load_extra_vars(self._loader).keys() if "awx_job_id" in variables else set()
+        warnings += unused_variables.warn_about_stored_confirmations(
+            playbook, names - typed_names - answers, self._mapped_variables
         )
         if playbook == "deploy":
             warnings += unused_variables.warn_about_switched_off_variables(

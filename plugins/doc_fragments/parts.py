@@ -218,6 +218,13 @@ options:
             and overlay addresses, and on OpenShift the host network.
         type: list
         elements: raw
+      discard_messages:
+        description: Pods that have started on an empty volume, and whose earlier messages may be
+          discarded.
+        type: list
+        elements: str
+        default: []
+        version_added: "0.3.0"
       guard_claims:
         description:
           - Whether to put a permanent finalizer on the members' PVCs, so that deleting a PVC never makes a

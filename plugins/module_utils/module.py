@@ -75,7 +75,7 @@ def redact_options(options: t.Any) -> t.Any:
     for name, value in options.items():
         if name in FREE_FORM_OPTIONS:
             redacted[name] = redactor.redact_object(value, has_user_keys=True)
-        elif name in ("proxy", "metrics_dest") and isinstance(value, str):
+        elif name in ("proxy", "metrics_dest", "repository") and isinstance(value, str):
             redacted[name] = redactor.redact_text(value)
         else:
             redacted[name] = redact_options(value)

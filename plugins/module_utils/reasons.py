@@ -509,7 +509,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "voter_unexpected": Rule(
         "A member was removed from the StatefulSet but not from raft, so raft still counts it towards a"
-        ' majority. Follow "If a removed member is still a voter" in the manual (docs/docsite/rst/scale.rst).'
+        " majority. Run ``robustmq.placement_center.scale`` with ``pc_replicas`` set to the number of"
+        " members that you want."
     ),
     "join_blocked": Rule(
         "Set ``pc_gather=true`` to move all raft leaders to one member first. This is not needed if the"
@@ -606,9 +607,9 @@ RULES: t.Mapping[str, Rule] = {
         silent_in_operations=("restore",),
     ),
     "claim_terminating": Rule(
-        "If the deletion was a mistake, leave the member's pod and the finalizers in place, and follow"
-        ' "A PVC was deleted by mistake" in the disaster runbook (docs/docsite/rst/disaster.rst). If a'
-        " playbook is waiting for the deletion, find the pod or finalizer that blocks it.",
+        "If the deletion was a mistake, leave the member's pod in place, and run the ``recover`` playbook"
+        ' ("A PVC was deleted by mistake" in the disaster runbook). If a playbook is waiting for the'
+        " deletion, find the pod or finalizer that blocks it.",
         silent_in_operations=("restore",),
     ),
     "claim_resizing": Rule(
@@ -712,7 +713,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_step_timeout``."
     ),
     "snapshot_gone": Rule(
-        "Find out what deletes the snapshots. Then take a new backup, or restore a different one."
+        "Find out what deletes the snapshots. Then take a new backup, or restore a different one. To"
+        " remove the record of a lost backup, name it in ``pc_delete_kept``."
     ),
     "source_empty": Rule(
         "Check that the member's data directory is on its PVC. An empty copy is never accepted as a backup."
@@ -769,7 +771,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "repository_locked": Rule(
         "Wait until the other program has released the repository's lock, then run the playbook again. A"
-        " stale lock expires 30 minutes after it was last renewed.",
+        " backup removes a lock that was not renewed for 30 minutes.",
         retry_in_new_pod=True,
     ),
     "repository_forbidden": Rule(
@@ -823,12 +825,22 @@ RULES: t.Mapping[str, Rule] = {
         " already did, the manifest was forged or altered: do not restore this backup."
     ),
     "manifest_too_large": Rule(
-        "Find out why the member's volume has so many files. A backup manifest can list about 4,000 files"
-        " for a snapshot backup, and about 6,000 for a repository backup."
+        "Find out why the members' ConfigMaps or file names are so large. The manifest contains them."
+    ),
+    "repository_unused": Rule(
+        "Set ``pc_backup_method=restic`` for your backups and schedules, or unset ``pc_backup_repository``."
+    ),
+    "schedule_stopped": Rule(
+        "Check the CronJob's Events and that kube-controller-manager runs."
+        " ``robustmq.placement_center.schedule`` shows the next run times."
+    ),
+    "format_newer": Rule(
+        "Use the release of this collection that started the operation, or a newer release. Do not edit"
+        " the record."
     ),
     "earlier_backups_kept": Rule(
         "If the cluster is missing data, restore an earlier backup. When you no longer need the earlier"
-        " backups, delete them as docs/docsite/rst/backup.rst describes."
+        " backups, name them in ``pc_delete_kept``."
     ),
     "retention_failed": Rule(
         "Fix the error that the message reports. The next backup tries again to remove the old backups. If"
@@ -870,8 +882,9 @@ RULES: t.Mapping[str, Rule] = {
         "Run the ``restore`` playbook again with ``pc_restore_rollback=true`` to finish rolling back."
     ),
     "restore_opened": Rule(
-        "The volumes from before the restore still exist. If you must return to them and lose the newer"
-        " writes, back up the current data first. Then ask this collection's maintainers for help."
+        "The volumes from before the restore still exist. To return to them and lose the newer writes,"
+        " name them in ``pc_volumes`` for ``robustmq.placement_center.recover``. To list them, run the"
+        " ``backup`` playbook with ``pc_list_kept=true``."
     ),
     "drill_failed": Rule(
         "Rely on a different backup until you know why this restore test failed. Take a new backup and test"

@@ -98,6 +98,23 @@ options:
       verified backup are counted. V(0) turns this rule off.
     type: int
     default: 0
+  list_kept:
+    description: List the cluster's backups and kept volumes, instead of creating a backup.
+    type: bool
+    default: false
+    version_added: "0.3.0"
+  delete_kept:
+    description: IDs of backups and names of kept volumes to delete with their data, instead of creating
+      a backup. Without a confirmation, only the plan is shown.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.3.0"
+  confirm:
+    description: The cluster's name, as confirmation for deleting backups and kept volumes.
+    type: str
+    default: ""
+    version_added: "0.3.0"
 """
 
 EXAMPLES = r"""
@@ -115,6 +132,18 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+listed:
+  description: One line for each backup and each kept volume.
+  type: list
+  elements: str
+  returned: with O(list_kept)
+  version_added: "0.3.0"
+plan:
+  description: One line for each backup or volume to delete.
+  type: list
+  elements: str
+  returned: with O(delete_kept)
+  version_added: "0.3.0"
 state:
   description: V(done), or V(planned) in check mode.
   type: str
@@ -224,6 +253,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
+    "confirm": {"type": "str", "default": ""},
+    "delete_kept": {"type": "list", "elements": "str", "default": []},
+    "list_kept": {"type": "bool", "default": False},
     "method": {"type": "str", "choices": list(METHODS), "default": "snapshot"},
     "source": {"type": "str", "choices": list(plan.SOURCE_CHOICES), "default": "auto"},
     "grade_c": {"type": "bool", "default": False},

@@ -33,6 +33,7 @@ description:
     RV(kept_copies).
   - Keeps a Service, PodDisruptionBudget or NetworkPolicy that has the cluster's name but selects other pods,
     such as a Service that now points to another cluster.
+  - Suspends the cluster's CronJobs, if the account may list and patch them.
   - Keeps the StorageClass and the namespace, because other workloads may use them.
 extends_documentation_fragment:
   - robustmq.placement_center.auth

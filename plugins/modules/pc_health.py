@@ -123,6 +123,11 @@ options:
       first entry in RV(reasons).
     type: bool
     default: false
+  repository:
+    description: The restic repository that backups should use. If it is set and all backups are
+      VolumeSnapshots, the result has a warning. The repository is not contacted.
+    type: str
+    version_added: "0.3.0"
 """
 
 EXAMPLES = r"""

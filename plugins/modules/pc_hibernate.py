@@ -33,6 +33,12 @@ options:
     type: str
     choices: [asleep, awake]
     default: asleep
+  confirm:
+    description: The cluster's name, as confirmation for waking the members on volumes that another tool
+      has restored.
+    type: str
+    default: ""
+    version_added: "0.3.0"
 """
 
 EXAMPLES = r"""
@@ -89,6 +95,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.module i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import WAIT_SPEC
 
 SPEC: dict[str, t.Any] = {
+    "confirm": {"type": "str", "default": ""},
     "state": {"type": "str", "choices": ["asleep", "awake"], "default": "asleep"},
     **WAIT_SPEC,
     **LABELS_SPEC,

@@ -58,6 +58,13 @@ options:
   size:
     description: Size to which the PVCs should be expanded if they are full, as a Kubernetes quantity.
     type: str
+  volumes:
+    description: Names of the PersistentVolumes that the members and the broker should use, such as
+      those from before a restore. The current volumes are kept.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.3.0"
 """
 
 EXAMPLES = r"""
@@ -67,6 +74,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+size:
+  description: The largest size with which the new PVCs bind to the remaining volumes. Empty unless a
+    deployment must recreate all PVCs.
+  type: str
+  returned: success
+  version_added: "0.3.0"
 state:
   description: Outcome of the operation. V(done) if it finished, V(planned) in check mode, or V(held) if it
     stopped before the end.
@@ -127,6 +140,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.module i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.run import recover_cluster
 
 SPEC: dict[str, t.Any] = {
+    "volumes": {"type": "list", "elements": "str", "default": []},
     "lost": {"type": "list", "elements": "int", "default": []},
     "survivor": {"type": "int"},
     "replicas": {"type": "int"},

@@ -113,6 +113,12 @@ options:
   stable_seconds:
     description: Seconds for which the restored members must pass all checks without interruption before
       clients are admitted.
+  storage_class:
+    description: StorageClass of the restored volumes, if the StatefulSet no longer exists. If empty,
+      the restore uses the class of the existing StatefulSet, or else that of the backup.
+    type: str
+    default: ""
+    version_added: "0.3.0"
 """
 
 EXAMPLES = r"""
@@ -212,6 +218,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SECONDS_SPEC
 
 SPEC: dict[str, t.Any] = {
+    "storage_class": {"type": "str", "default": ""},
     "backup_id": {"type": "str", "default": ""},
     "confirm_name": {"type": "str", "default": ""},
     "confirm_id": {"type": "str", "default": ""},

@@ -68,7 +68,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 schedules:
-  description: The schedules after this run, each with C(playbook), C(cronjob), C(schedule) and C(time_zone).
+  description: The schedules after this run, each with C(playbook), C(cronjob), C(schedule), C(time_zone),
+    C(suspended) and the next three run times in C(next_runs).
   type: list
   elements: dict
   returned: success

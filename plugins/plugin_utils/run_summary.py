@@ -36,7 +36,6 @@ NEXT_BY_STATE = {
     "paused": "Run the pause playbook with pc_paused=false to allow updates again.",
 }
 NEXT_BY_OPERATION = {
-    "backup": "To test that the backup can be restored, run the drill playbook.",
     "deploy": "Connect the brokers, then run the backup playbook.",
     "evidence": "Review the support bundle before you share it.",
     "hibernate": "To start the members again, run the wake playbook.",
@@ -282,8 +281,8 @@ def _suggest_next_step_after_success(
         advice = next(filter(None, steps), "Run the evidence playbook to collect a support bundle.")
     elif state in NEXT_BY_STATE and run.operation != "history":
         advice = NEXT_BY_STATE[state]
-    elif run.operation == "backup" and result.get("level") == 0:
-        advice = "Run the backup playbook with pc_backup_verify=true to create a usable backup."
+    elif run.operation == "backup":
+        advice = _suggest_step_after_backup(result)
     elif broker_advice := _suggest_step_for_brokers(run, result, warnings):
         advice = broker_advice
     elif run.operation in NEEDS_NO_CHECK:
@@ -291,6 +290,16 @@ def _suggest_next_step_after_success(
     else:
         advice = NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the status playbook.")
     return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)
+
+
+def _suggest_step_after_backup(result: Result) -> str:
+    if "listed" in result:
+        return "To delete some of these, set pc_delete_kept to their names, separated by commas."
+    if "plan" in result:  # a deletion
+        return "No action is needed."
+    if result.get("level") == 0:
+        return "Run the backup playbook with pc_backup_verify=true to create a usable backup."
+    return "To test that the backup can be restored, run the drill playbook."
 
 
 def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: t.Sequence[str]) -> str:

@@ -22,6 +22,9 @@ WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a module or a ke
 COMMENT = re.compile(r"(?:^|\s)# .*")
 INCLUDED_ROLE = re.compile(rf"name:\s{re.escape(COLLECTION)}\.(\w+)(?:,?\s+tasks_from:\s(\w+))?")
 PLAY_ROLE = re.compile(r"- role: (.*)")
+CONFIRMATIONS = frozenset(
+    {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off"}
+)
 # A switch in names.yml -> the variable that sets it, and the variables that have no effect if it is false.
 DEPLOY_SWITCHES = {
     "pc_shared_managed": (
@@ -99,6 +102,21 @@ def warn_about_unused_variables(
         " of the documentation names the playbooks that use each variable."
     )
     return [warning]
+
+
+def warn_about_stored_confirmations(
+    playbook: str, names: t.Iterable[str], mapped: t.Mapping[str, t.Any]
+) -> list[str]:
+    """Return a warning for each confirmation that the playbook uses, and that was not given for this one run.
+
+    :param names: the ``pc_`` variables that come from a variables file or an inventory.
+    """
+    return [
+        f"{name} comes from a variables file or an inventory, so it confirms every run, also one that was"
+        f" meant to show only a plan. Remove {name} there, and pass it with -e when you need it."
+        for name in sorted(CONFIRMATIONS.intersection(names))
+        if name in list_used_variables(playbook, mapped)
+    ]
 
 
 def warn_about_switched_off_variables(names: t.Container[str], is_on: t.Callable[[str], bool]) -> list[str]:

@@ -11,6 +11,8 @@ renamed_files:
 
 # The code works without these rights.
 optional:
+  - rights: ["deploy: namespace list cronjobs.batch", "deploy: namespace patch cronjobs.batch"]
+    without: destroy leaves the schedules running, as before (deploy/schedules.py).
   - rights: ["observe: namespace get configmaps"]
     without: >-
       Health checks do not report a missing ConfigMap (cluster/observe.py), and settings count as unknown (deploy/active_config.py).

@@ -39,6 +39,7 @@ KUBECTL = {
     ("annotate", "statefulset"): True,
     ("config", "view"): False,
     ("cordon", "{}"): False,
+    ("patch", "cronjob"): True,
     ("create", "secret"): True,
     ("delete", "secret"): True,
     ("delete", "storageclass"): False,

@@ -127,4 +127,5 @@ def test_a_backup_after_a_restore_is_one_of_the_cluster_that_was_restored() -> N
     ]
     assert [task["vars"] for task in called] == [
         {f"backup_{part}": f"{{{{ restore_{part} }}}}" for part in ("namespace", "name", "profile")}
+        | {"backup_list_kept": False, "backup_delete_kept": []}
     ]

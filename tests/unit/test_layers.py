@@ -60,6 +60,12 @@ IO_FILES = {
     "backup.capture",
     "backup.cold",
     "backup.listing",
+    "backup.kept_run",
+    "backup.retention_run",
+    "deploy.schedules",
+    "recover.volume_switch",
+    "schedule.backup_checks",
+    "volumes.kept_reader",
     "backup.methods",
     "backup.protected_objects",
     "backup.restic",
@@ -221,6 +227,7 @@ IO_FILES = {
 }
 # The standard library modules that a pure file may import.
 PURE_IMPORTS = {
+    "zoneinfo",
     "__future__",
     "array",
     "base64",

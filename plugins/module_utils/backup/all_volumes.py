@@ -144,7 +144,8 @@ def _find_last_log_index_bounds(
         raft_state = volume.raft_state[group]
         # A server started on a leader's copy resumes its term and appends entries that were not stored.
         at_least = raft_state["applied" if captured.leaders[group] == ordinal else "last_log"] or 0
-        ends[group] = LastLogIndexBounds(at_least, min(end.at_most, raft_state["last_log"]))
+        at_most = min(end.at_most, raft_state["last_log"])
+        ends[group] = LastLogIndexBounds(min(at_least, at_most), at_most)  # a sole voter also applies them
     return ends
 
 

@@ -12,9 +12,8 @@ from ..cluster.broker_names import BROKER_ID, CONTAINER, BrokerSettings
 from ..cluster.managed_broker import find_managed_broker, read_settings
 from ..cluster.model import Member, Pvc, Reason
 from ..copies import commit_index
-from ..copies.verification import VolumeCopyVerifier
 from ..errors import end_sentence
-from .steps import QUOTA_WAIT_SECONDS, BackupRun, CopyContext
+from .steps import BackupRun, CopyContext
 from .volume import VolumeCopy
 
 
@@ -37,10 +36,7 @@ class BrokerVolumeCopy(VolumeCopy):
         """Open the copy's database with an isolated member. A broker would not start without the members."""
         run, groups = self.run, commit_index.describe_raft_groups(*main_copy.state_before)
         observer = run.raft_monitor.observer
-        verifier = VolumeCopyVerifier(
-            observer, run.ref.labels, run.waiter, quota_wait_seconds=QUOTA_WAIT_SECONDS
-        )
-        outcome = verifier.run_server_on_copy(
+        outcome = run.verifier.inspect_copy(
             statefulset, observer.profile.first_ordinal, pvc, run.ref.object_name("open"), groups
         )
         if isinstance(outcome, str):

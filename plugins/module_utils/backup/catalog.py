@@ -27,6 +27,12 @@ class RetentionCandidate(t.NamedTuple):
     created_at: str  # RFC 3339
     is_verified: bool
     restores_every_member: bool = True  # a restore brings back the data of every member
+    sequence: int = 0  # see ``lineage.get_sequence``
+
+    @property
+    def position(self) -> tuple[int, str]:
+        """The key that sorts backups in the order of their creation, even after the clock was set back."""
+        return self.sequence, self.created_at
 
 
 @dataclass(frozen=True)
@@ -53,7 +59,7 @@ def select_expired_backup_ids(backups: t.Sequence[RetentionCandidate], policy: R
     if not policy.is_enabled or not verified:
         return []
 
-    newest_first = sorted(verified, key=lambda backup: backup.created_at, reverse=True)
+    newest_first = sorted(verified, key=lambda backup: backup.position, reverse=True)
     keep_count = max(policy.keep_last, 1)  # the newest verified backup is always kept
     kept_ids = {backup.id for backup in newest_first[:keep_count]}
     kept_ids.update([backup.id for backup in newest_first if backup.restores_every_member][:1])
@@ -64,11 +70,12 @@ def select_expired_backup_ids(backups: t.Sequence[RetentionCandidate], policy: R
         newest_first, policy.keep_weekly, lambda created: created.strftime("%G-%V")
     )
 
-    newest_created_at = newest_first[0].created_at
     expired = [
-        backup for backup in backups if backup.id not in kept_ids and backup.created_at < newest_created_at
+        backup
+        for backup in backups
+        if backup.id not in kept_ids and backup.position < newest_first[0].position
     ]
-    expired.sort(key=lambda backup: backup.created_at)
+    expired.sort(key=lambda backup: backup.position)
     return [backup.id for backup in expired]
 
 
@@ -89,18 +96,6 @@ def format_backup_ids(backup_ids: t.Sequence[str]) -> str:
     text = f"backup{'s' if len(backup_ids) > 1 else ''} {', '.join(backup_ids[:MAX_NAMED_BACKUPS])}"
     unnamed_count = len(backup_ids) - MAX_NAMED_BACKUPS
     return f"{text} and {unnamed_count} more" if unnamed_count > 0 else text
-
-
-def warn_about_other_lineages(backup_ids: t.Sequence[str]) -> list[Reason]:
-    """Return the warning that retention leaves these backups alone; an empty list if there are none."""
-    if not backup_ids:
-        return []
-    text = (
-        f"The retention rules were not applied to {format_backup_ids(backup_ids)}. The cluster has other PVCs"
-        " or a shorter raft log now, so it was probably recreated or restored. The new backup may not"
-        " contain the earlier data."
-    )
-    return [Reason("earlier_backups_kept", text)]
 
 
 def parse_timestamp(text: str) -> datetime:
@@ -284,3 +279,12 @@ def merge_backup_lists(
         ):
             by_id[backup.id] = backup
     return [by_id[backup_id] for backup_id in sorted(by_id, reverse=True)]
+
+
+def warn_about_unused_repository(is_unused: bool) -> list[Reason]:
+    """Return the warning that a repository is configured, but that backups do not go there."""
+    text = (
+        "pc_backup_repository is set, but the backups are only VolumeSnapshots. To store them in the"
+        " repository, set pc_backup_method=restic."
+    )
+    return [Reason("repository_unused", text)] if is_unused else []

@@ -13,20 +13,26 @@ import itertools
 import re
 import typing as t
 
+from ..cluster.model import Reason
 from ..untrusted import INVISIBLE_CHARACTERS, decode_text_file
 
 MIN_KEY_BYTES = 16
+MAX_FILE_BYTES = 64 << 10
+MAX_LEGACY_FILE_BYTES = 16 << 20  # a file up to this size still verifies what it has signed
 MAX_ROTATIONS = 100  # the number of lines that may have been added above a key of several lines
 VAULT_HEADER, PEM_HEADER = "$ANSIBLE_VAULT", "-----BEGIN"
 
 _COMMENT = re.compile(r"#|(?://|;).*\s")  # base64 can start with //, but has no spaces
 _KEY_WITH_COMMENT = re.compile(rf"(\S{{{MIN_KEY_BYTES},}})\s+#.*")
+_TEXT_LINE = re.compile(r".*\s.*|\[.*]|[\w-]+:|[-=*_]+")  # words, [section], label: or an underline
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 _LINE_START = re.compile(r"(?:\A|[\r\n])[ \t]*(?=\S)")
 _PADDING = f" \t{INVISIBLE_CHARACTERS}"
 
 # Each text completes the sentence "The backup is signed with ...".
 COMMENT_FLAW = "a comment line of the key file, which others could guess"
+TITLE_FLAW = "a title line of the key file, which others could guess"
+LARGE_FLAW = f"a key file of more than {MAX_FILE_BYTES >> 10} KiB"
 SHORT_FLAW = f"a key of fewer than {MIN_KEY_BYTES} bytes, which others could guess"
 VAULT_FLAW = "the encrypted text of an ansible-vault file, which is not secret"
 FORMAT_FLAW = "the key together with the key file's comments, text encoding or line endings"
@@ -55,11 +61,17 @@ class KeyFile(t.NamedTuple):
 def parse_key_file(content: bytes) -> KeyFile:
     """Return the keys in the content of a key file or a Secret entry.
 
-    - Each line that is not a comment is one key.
+    - Each line that is not a comment is one key. Lines of text above a generated key are titles, not keys.
     - If one of those lines is too short to be a key, or if the file is a PEM file, they are one key together.
     - Binary data is one key.
     """
     entire = content.strip()
+    if len(content) > MAX_FILE_BYTES:
+        parts = (entire, *map(bytes.strip, entire.split(b"\n", MAX_ROTATIONS)[:MAX_ROTATIONS]))
+        return KeyFile(
+            tuple(LegacyKey.create(part, LARGE_FLAW) for part in parts if len(part) >= MIN_KEY_BYTES),
+            f"it is larger than {MAX_FILE_BYTES >> 10} KiB.",
+        )
     text = _decode_if_text(content)
     lines = _split_lines(text or "")
     comments, key_lines = _separate_comments(lines)
@@ -71,7 +83,7 @@ def parse_key_file(content: bytes) -> KeyFile:
             " ``ansible-vault view`` prints.",
         )
 
-    keys = [entire] if text is None else _list_keys(key_lines)
+    keys = [entire] if text is None else _list_keys_below_titles(key_lines)
     problem, flaw = "", FORMAT_FLAW
     if comments and not key_lines:
         problem, flaw = "it contains only comments, and no key.", COMMENT_FLAW
@@ -114,6 +126,33 @@ def _separate_comments(lines: t.Sequence[str]) -> tuple[set[str], list[str]]:
     comments = {line for line in lines if _COMMENT.match(line)}
     others = [line for line in lines if line not in comments]
     return comments, [match[1] if (match := _KEY_WITH_COMMENT.fullmatch(line)) else line for line in others]
+
+
+def warn_about_text_lines(keys: t.Sequence[bytes]) -> list[Reason]:
+    """Return a warning if the key file has a title line, or if the key that signs looks like a sentence."""
+    if any(isinstance(key, LegacyKey) and key.flaw == TITLE_FLAW for key in keys):
+        text = (
+            "The signing key file starts with a line of text. New backups are signed with the key below that"
+            " line, but the line still verifies backups. Remove the line once the older backups have expired."
+        )
+    elif keys and keys[0].isascii() and b" " in keys[0] and PEM_HEADER.encode() not in keys[0]:
+        text = (
+            "The signing key looks like ordinary text, which others could guess. Put the output of"
+            " 'openssl rand -hex 32' on a new first line of the key file."
+        )
+    else:
+        return []
+    return [Reason("signing_key_legacy", text)]
+
+
+def _list_keys_below_titles(key_lines: t.Sequence[str]) -> list[bytes]:
+    """Return the result of ``_list_keys``, in which the keys that contain a title only verify."""
+    keys = _list_keys(key_lines)
+    rest = list(itertools.dropwhile(_TEXT_LINE.fullmatch, key_lines))
+    if not rest or len(rest[0]) < MIN_KEY_BYTES or any(PEM_HEADER in line for line in key_lines):
+        return keys
+    own = _list_keys(rest)
+    return [*own, *(LegacyKey.create(key, TITLE_FLAW) for key in keys if key not in own)]
 
 
 def _list_keys(key_lines: t.Sequence[str]) -> list[bytes]:

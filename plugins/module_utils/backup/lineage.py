@@ -9,18 +9,33 @@ that showed the break.
 
 from __future__ import annotations
 
+import typing as t
+
 from ..aliases import Object
 from . import manifests
 
 
-def build_lineage(manifest: Object, previous: Object | None) -> Object:
+def get_sequence(manifest: Object) -> int:
+    """Return a number that grows with every backup, whatever the clock shows; 0 if the manifest has none."""
+    return int(manifest.get("lineage", {}).get("sequence", 0))
+
+
+def find_previous(signed: t.Iterable[Object]) -> Object | None:
+    """Return the manifest that was written last, of any backup method; None if there is none."""
+    return max(signed, key=lambda manifest: (get_sequence(manifest), manifest["id"]), default=None)
+
+
+def build_lineage(manifest: Object, previous: Object | None, has_previous_marker: bool = True) -> Object:
     """Return the value of a new manifest's key ``lineage``.
 
-    :param previous: the newest signed manifest, of any backup method; None if there is none.
+    :param has_previous_marker: the cluster's data still has the ID that the previous backup wrote into it.
+        Nothing else shows that the data was replaced on the same PVCs, and has then outgrown the old data.
     """
-    if previous is None or not _is_continuation(manifest, previous):
-        return {"id": manifest["id"], "includes_unmarked": False}
-    return previous.get("lineage") or {"id": previous["id"], "includes_unmarked": True}
+    if previous and has_previous_marker and _is_continuation(manifest, previous):
+        lineage = previous.get("lineage") or {"id": previous["id"], "includes_unmarked": True}
+    else:
+        lineage = {"id": manifest["id"], "includes_unmarked": False}
+    return {**lineage, "sequence": get_sequence(previous or {}) + 1}
 
 
 def is_same_lineage(latest: Object, earlier: Object) -> bool:

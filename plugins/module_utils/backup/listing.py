@@ -19,7 +19,7 @@ def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
     """Return the module result that lists all backups, each checked against its hash and signature."""
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
     signing_keys = store.read_verification_keys(ctx.params["signing_key_file"])
-    backups = store.list_backups(signing_keys, _build_job_runner(ctx) if ctx.params["repository"] else None)
+    backups = store.list_backups(signing_keys, build_job_runner(ctx) if ctx.params["repository"] else None)
     store.reject_unusable_keys(ctx.params["signing_key_file"], signing_keys, backups)
     rows = [catalog.build_backup_row(backup, signing_keys, ctx.kube.now()) for backup in backups]
     newest = next((row for row in rows if row["counts"]), {})
@@ -43,7 +43,8 @@ def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
     }
 
 
-def _build_job_runner(ctx: ModuleContext) -> JobRunner:
+def build_job_runner(ctx: ModuleContext) -> JobRunner:
+    """Return a runner for Jobs that belong to no backup. The cluster need not exist."""
     pod_spec = (
         (ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) or {})
         .get("spec", {})

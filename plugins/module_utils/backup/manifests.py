@@ -35,7 +35,8 @@ from .layout import RestoreLayout
 # members' volumes (``others``), the way to restore them (``layout``) and the message shards (``shards``).
 # Schema 3 adds the managed broker's settings (``broker``). Its volume is the last entry of ``others``.
 # If that volume could not be copied, the manifest has schema 2, and the cause in ``broker_omitted``.
-SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER = 1, 2, 3
+# Schema 4 has the keys of any of these, but one hash (``unlisted``) stands for most of each volume's files.
+SCHEMAS = SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER, SCHEMA_MANY_FILES = 1, 2, 3, 4
 STATEFULSET_LABEL, BACKUP_LABEL, STATE_LABEL = (
     f"{KEY_PREFIX}set",
     f"{KEY_PREFIX}backup",
@@ -47,6 +48,7 @@ BACKUP_ID_PATTERN = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}")
 SURVIVOR_KEY = "survivor"  # in a manifest written by ``recover``: the surviving member's ordinal
 UNFINISHED_MANIFEST_SUFFIX = "papers"  # name suffix of the ConfigMap from which Jobs read the manifest
 RESTORE_TEST_FILE = "proof.json"
+DATA_LOST_FILE = "lost"  # in a backup's ConfigMap: the repository did not have the data at the last check
 GZIP_WBITS = 31  # the zlib ``wbits`` value for data with a gzip header
 MAX_MANIFEST_BYTES = 900_000  # a Kubernetes object is limited to about 1 MB
 MAX_DECOMPRESSED_BYTES = 4 * MAX_MANIFEST_BYTES  # the annotation nests JSON in JSON, which adds escaping
@@ -152,7 +154,7 @@ def find_signature_problem(
     payload = to_canonical_json(manifest).encode()
     if hashlib.sha256(payload).hexdigest() != signature.sha256:
         return "manifest_damaged"
-    if manifest.get("schema") not in (SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER):
+    if manifest.get("schema") not in SCHEMAS:
         return "manifest_unknown_schema"
     if not signing_keys:
         return "signature_unknown"
@@ -247,7 +249,13 @@ def parse_stored_backup(
             backup_id, found_in, manifest, signature, finished, problem_code="manifest_damaged"
         )
     return StoredBackup(
-        manifest["id"], found_in, manifest, signature, finished, files.get(RESTORE_TEST_FILE, "")
+        manifest["id"],
+        found_in,
+        manifest,
+        signature,
+        finished,
+        files.get(RESTORE_TEST_FILE, ""),
+        is_data_lost=DATA_LOST_FILE in files,
     )
 
 
@@ -300,7 +308,7 @@ def is_well_formed(manifest: Object) -> bool:
         None not in node_ids
         and all(is_dict_with_value_types(obj, _OBJECT_SCHEMA) for obj in manifest["objects"])
         and (not has_all_volumes(manifest) or _is_valid_restore_layout(manifest))
-        and (manifest.get("schema") != SCHEMA_WITH_BROKER or _is_valid_broker(manifest))
+        and (not _has_broker(manifest) or _is_valid_broker(manifest))
     )
 
 
@@ -314,6 +322,7 @@ def _is_valid_volume(volume: Object) -> bool:
         is_dict_with_value_types(volume, _MANIFEST_SCHEMA)
         and is_dict_with_value_types(volume["source"], _SOURCE_SCHEMA)
         and all(is_dict_with_value_types(file, _FILE_SCHEMA) for file in volume["files"])
+        and ("unlisted" not in volume or is_dict_with_value_types(volume["unlisted"], {"count": int}))
         and all(is_dict_with_value_types(location, {}) for location in volume["data"].values())
     )
 
@@ -353,18 +362,25 @@ def _is_utc_timestamp(text: str) -> bool:
 
 def has_all_volumes(manifest: t.Mapping[str, t.Any]) -> bool:
     """Return whether the manifest describes every member's volume, rather than one."""
+    if manifest.get("schema") == SCHEMA_MANY_FILES:
+        return "others" in manifest
     return manifest.get("schema") in (SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER)
+
+
+def _has_broker(manifest: t.Mapping[str, t.Any]) -> bool:
+    schema = manifest.get("schema")
+    return bool(schema == SCHEMA_WITH_BROKER or (schema == SCHEMA_MANY_FILES and "broker" in manifest))
 
 
 def read_broker_settings(manifest: t.Mapping[str, t.Any]) -> BrokerSettings | None:
     """Return the settings of the broker whose volume is in the backup; None if there is no such broker."""
-    return BrokerSettings(**manifest["broker"]) if manifest.get("schema") == SCHEMA_WITH_BROKER else None
+    return BrokerSettings(**manifest["broker"]) if _has_broker(manifest) else None
 
 
 def list_member_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
     """Return the result of ``list_volumes`` without the broker's volume."""
     volumes = list_volumes(manifest)
-    return volumes[:-1] if manifest.get("schema") == SCHEMA_WITH_BROKER else volumes
+    return volumes[:-1] if _has_broker(manifest) else volumes
 
 
 def list_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
@@ -407,7 +423,9 @@ def restores_every_member(manifest: t.Mapping[str, t.Any]) -> bool:
 
 def count_files(manifest: t.Mapping[str, t.Any]) -> int:
     """Return the number of files of all volumes."""
-    return sum(len(volume["files"]) for volume in list_volumes(manifest))
+    return sum(
+        len(volume["files"]) + volume.get("unlisted", {}).get("count", 0) for volume in list_volumes(manifest)
+    )
 
 
 def compute_total_bytes(manifest: t.Mapping[str, t.Any]) -> int:
@@ -429,6 +447,18 @@ def read_storage_location(manifest: t.Mapping[str, t.Any]) -> tuple[str, Object]
     for method, location in locations.items() if isinstance(locations, dict) else ():
         return method, location if isinstance(location, dict) else {}
     return "", {}
+
+
+def read_method_and_repository(manifest: Object) -> tuple[str, str]:
+    """Return a backup's method and repository. The repository is empty if the method uses none."""
+    name, location = read_storage_location(manifest)
+    return name, str(location.get("repository", ""))
+
+
+def describe_destination(manifest: Object) -> str:
+    """Return where a backup is stored, for a message."""
+    method, repository = read_method_and_repository(manifest)
+    return f"the {method} repository {repository}" if repository else "VolumeSnapshots"
 
 
 def compress_for_annotation(files: t.Mapping[str, str]) -> str:
@@ -490,7 +520,22 @@ def list_file_differences(manifest: t.Mapping[str, t.Any], files: t.Sequence[Has
         elif actual[path] != expected[path]:
             changed.append(f"{path} has different content")
     unexpected = [f"{path} is not in the manifest" for path in sorted(actual) if path not in expected]
+    if "unlisted" in manifest:
+        is_same = manifest["unlisted"] == summarize_files(
+            [file for file in files if file.path not in expected]
+        )
+        count = manifest["unlisted"]["count"]
+        unexpected = (
+            []
+            if is_same
+            else [f"{len(unexpected)} files do not have the hash of the {count} files that were stored"]
+        )
     return missing + changed + unexpected
+
+
+def summarize_files(files: t.Sequence[HashedFile]) -> Object:
+    """Return the value of a manifest's key ``unlisted``."""
+    return {"count": len(files), "tree": compute_tree_hash(files)}
 
 
 def build_backup_labels(cluster_name: str, backup_id: str) -> dict[str, str]:

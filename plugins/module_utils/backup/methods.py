@@ -45,8 +45,8 @@ class BackupMethod(t.Protocol):
         :raises Refused: the Jobs cannot use the storage.
         """
 
-    def prepare_storage(self, runner: JobRunner, ref: BackupRef) -> None:
-        """Prepare the backup storage before any data is copied.
+    def prepare_storage(self, runner: JobRunner, ref: BackupRef) -> bool:
+        """Prepare the backup storage before any data is copied. Return whether it had to be created.
 
         :raises Refused: the storage is not usable.
         """
@@ -78,12 +78,13 @@ class BackupMethod(t.Protocol):
     def is_part_of_copy(self, location: Object, obj: Object) -> bool:
         """Return whether an object with a backup label belongs to the stored copy and must be kept."""
 
-    def find_lost_copies(self, kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
-        """Return the keys in ``locations`` whose stored copy no longer exists.
-
-        This check runs no Job, so it finds only the losses that the Kubernetes API shows.
+    def find_copies(
+        self, kube: Kube, ref: BackupRef, locations: t.Mapping[str, Object], runner: JobRunner | None
+    ) -> dict[str, bool]:
+        """Return whether each stored copy still exists. Leave out the copies that cannot be checked.
 
         :param locations: the location of each copy, under a key that the caller chooses.
+        :param runner: None means that no Job may run.
         """
 
     # Reading, for a restore, a restore test or the verification of a backup
@@ -126,7 +127,7 @@ class BackupMethod(t.Protocol):
     ) -> t.Iterator[Object]:
         """Delete the stored data of expired backups, and yield each manifest once its data is deleted.
 
-        :param ref: identifies the newest backup.
+        :param ref: names the Jobs.
         :param now: when the newest backup was created, in RFC 3339 format.
         :raises PcError: some data was not deleted.
         """

@@ -10,7 +10,13 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
-from ..cluster.names import DECLARED_FIELDS_ANNOTATION, KEY_PREFIX, PROFILE_ANNOTATION, WHEN_SCALED_IN
+from ..cluster.names import (
+    DECLARED_FIELDS_ANNOTATION,
+    GUARD_ANNOTATION,
+    KEY_PREFIX,
+    PROFILE_ANNOTATION,
+    WHEN_SCALED_IN,
+)
 from ..cluster.pvc_findings import check_pvc_resize_finished
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
@@ -21,8 +27,9 @@ from ..server.profiles import Profile
 from ..volumes import model
 from ..volumes.model import StorageObservation
 
-# Set on a StatefulSet that is scaled down for a cold copy. The value is the replica count to restore.
+# The record in the cluster's data to which each backup writes its ID.
 BACKUP_MARKER_KEY = "placement-center-backup"
+PREVIOUS_MARKER_KEY = f"{BACKUP_MARKER_KEY}-previous"  # keeps the last marker, in case this backup fails
 SOURCE_CHOICES = ("auto", "snapshot", "cold", "live")
 GRADE_BY_SOURCE = {"cold": "A", "snapshot": "B", "live": "C"}
 MIN_SIZE_PERCENT = 50  # a volume below this share of its size in the newest verified backup is rejected
@@ -200,6 +207,7 @@ _EXPORTED_METADATA_KEYS = ("name", "namespace", "labels", "annotations")
 _DROPPED_ANNOTATION_PREFIXES = (KEY_PREFIX, "kubectl.kubernetes.io/")
 # This collection's annotations that ``deploy`` writes. Its other annotations contain operation state.
 _EXPORTED_ANNOTATIONS = (
+    GUARD_ANNOTATION,
     PROFILE_ANNOTATION,
     API_SERVERS_ANNOTATION,
     CONFIGURED_SOURCES_ANNOTATION,

@@ -50,8 +50,8 @@ def check_storage_access(runner: JobRunner) -> None:
     check_repository_access(runner.kube, runner.mover)
 
 
-def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
-    """Check that the repository opens. Remove stale locks, and initialize the repository if it is missing.
+def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
+    """Check that the repository opens, and remove stale locks. Return whether it had to be initialized.
 
     :raises Refused: the repository cannot be opened or initialized.
     """
@@ -65,6 +65,7 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
         runner.log("initialized a new restic repository, because none existed at the configured location")
     elif code:
         raise runner.build_job_failure_error(code, f"Cannot open the restic repository: {message}")
+    return code == "repository_missing"
 
 
 def _probe_repository(runner: JobRunner, job_name: str) -> mover_output.MoverFailure:
@@ -163,9 +164,20 @@ def is_part_of_copy(location: Object, obj: Object) -> bool:
     return False
 
 
-def find_lost_copies(kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
-    """Return an empty tuple. Finding a lost restic snapshot needs a Job, and this check must run none."""
-    return ()
+def find_copies(
+    kube: Kube, ref: BackupRef, locations: t.Mapping[str, Object], runner: JobRunner | None
+) -> dict[str, bool]:
+    """Return whether each copy that was stored in the runner's repository is still there."""
+    snapshot_ids = {
+        key: str(location.get("snapshot"))
+        for key, location in locations.items()
+        if runner and location.get("repository") == runner.mover.repository
+    }
+    if runner is None or not snapshot_ids:
+        return {}
+    snapshots = restic_retention.list_snapshots(runner, ref, f"{_generate_read_only_job_prefix(ref)}-find")
+    listed_ids = {snapshot["id"] for snapshot in snapshots}
+    return {key: snapshot_id in listed_ids for key, snapshot_id in snapshot_ids.items()}
 
 
 def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool) -> str:

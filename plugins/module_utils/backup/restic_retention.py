@@ -43,7 +43,7 @@ def delete_backups(
     """
     if not expired:
         return
-    snapshots = _list_snapshots(runner, ref, "list", takes_lock=True)
+    snapshots = list_snapshots(runner, ref, ref.object_name("list"), takes_lock=True)
     unwanted_ids = set(select_snapshots_to_forget(snapshots, [manifest["id"] for manifest in expired], now))
     cause = ""
     if unwanted_ids:
@@ -60,14 +60,16 @@ def delete_backups(
         raise Refused("retention_failed", " ".join([*map(end_sentence, problems), APPEND_ONLY_ADVICE]))
 
 
-def _list_snapshots(runner: JobRunner, ref: BackupRef, job_suffix: str, takes_lock: bool) -> list[Object]:
+def list_snapshots(
+    runner: JobRunner, ref: BackupRef, job_name: str, takes_lock: bool = False
+) -> list[Object]:
     """Return the cluster's restic snapshots.
 
     :param takes_lock: also test whether the storage lets restic delete its lock file.
     :raises Refused: the list is incomplete, or the lock file was not deleted.
     """
     args = ("snapshots", *(() if takes_lock else ("--no-lock",)), "--tag", build_cluster_tag(ref))
-    task = jobs.build_restic_task(ref.object_name(job_suffix), *args)
+    task = jobs.build_restic_task(job_name, *args)
     log = runner.run_or_raise(task).log
     if LOCK_NOT_DELETED_TEXT in log:  # the lock files that stay would block every forget
         raise Refused(
@@ -77,11 +79,9 @@ def _list_snapshots(runner: JobRunner, ref: BackupRef, job_suffix: str, takes_lo
         )
 
     snapshots = mover_output.parse_snapshot_list(log)
-    # A lost or truncated log must not make the expired backups look removed.
-    if not any(find_backup_id(snapshot) == ref.id for snapshot in snapshots):
-        raise Refused(
-            "listing_incomplete", f"The snapshot list of Job {task.name} does not contain backup {ref.id}."
-        )
+    # A lost or truncated log must not make backups look removed.
+    if not snapshots and "[]" not in log.split():
+        raise Refused("listing_incomplete", f"The log of Job {task.name} contains no list of snapshots.")
     return snapshots
 
 
@@ -105,7 +105,7 @@ def _forget_snapshots(
         if failure.code == "repository_locked" and step == 1:
             raise Refused(failure.code, failure.message)
         first_error = first_error or failure.message
-        snapshots = _list_snapshots(runner, ref, f"list{step}", takes_lock=False)
+        snapshots = list_snapshots(runner, ref, ref.object_name(f"list{step}"))
     return snapshots, first_error
 
 

@@ -23,15 +23,17 @@ from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..operation.last_runs import run_and_record_result
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient
+from ..server.protocol import MalformedReply
 from ..server.shard_calls import read_shards
 from ..server.shards import has_message_storage
-from . import catalog, coverage, gaps, lineage, manifests, plan
+from . import catalog, coverage, file_lists, gaps, key_files, lineage, manifests, plan, retention_run
 from .all_volumes import build_all_volumes_manifest
 from .broker_volume import plan_broker_copy
 from .capture import capture_volumes, verify_volumes
 from .catalog import RetentionPolicy
 from .cold import ColdBackupScaler
 from .gaps import format_member_list
+from .kept_run import list_or_delete_kept_storage
 from .manifests import SigningKeys, StoredBackup
 from .methods import METHODS
 from .plan import BackupOptions
@@ -93,11 +95,15 @@ def create_backup(
     method = backup_run.method
     statefulset = require_statefulset(backup_run.kube, store.namespace, store.name)
     pods = [f"{store.name}-{ordinal}" for ordinal in get_desired_ordinals(statefulset)]
+    previous = lineage.find_previous(backup.manifest for backup in signed)
     # Write the marker before the commit indexes are read, so that every caught-up copy contains it.
-    backup_run.kv_client.put(pods, plan.BACKUP_MARKER_KEY, backup_run.id)
+    has_previous_marker = write_marker(
+        backup_run.kv_client, pods, backup_run.id, previous["id"] if previous else ""
+    )
     if backup_run.should_verify:
         backup_run.record_checker.read_records_before_copy()
-    method.prepare_storage(backup_run.runner, backup_run.ref)
+    if method.prepare_storage(backup_run.runner, backup_run.ref):
+        retention_run.find_and_record_losses(backup_run)  # now, because this backup may still fail
 
     previous_bytes = (
         _read_volume_sizes_by_ordinal(previous_manifest, get_desired_ordinals(statefulset))
@@ -118,7 +124,12 @@ def create_backup(
     )
     if has_message_storage(backup_run.raft_monitor.observer.profile):
         manifest = build_all_volumes_manifest(captured, manifest)
-    manifest["lineage"] = lineage.build_lineage(manifest, signed[0].manifest if signed else None)
+    manifest["lineage"] = lineage.build_lineage(manifest, previous, has_previous_marker)
+    if backup_run.is_repository_unused:
+        manifest["repository_unused"] = True
+    manifest = file_lists.shorten_file_lists(
+        manifest, backup_run.raft_monitor.observer.profile.identity_files
+    )
     backup_run.name_suffix = ""
     signature = manifests.sign_manifest(manifest, signing_keys[0])
     backup_run.waiter.check()
@@ -127,6 +138,22 @@ def create_backup(
     method.store_manifest(backup_run.runner, backup_run.ref, manifest, signature)
     backup_run.waiter.retry(lambda: store.write_manifest(manifest, signature, finished=True))
     return manifest
+
+
+def write_marker(client: KeyValueClient, pods: list[str], backup_id: str, previous_id: str) -> bool:
+    """Write the backup's ID into the cluster's data. Return whether the previous backup's ID was there."""
+
+    def has_previous_id(key: str, pod: str) -> bool:
+        try:
+            return client.get(pod, key) == previous_id
+        except (PcError, MalformedReply):  # one member may be down
+            return False
+
+    keys = (plan.BACKUP_MARKER_KEY, plan.PREVIOUS_MARKER_KEY) if previous_id else ()
+    if is_found := any(has_previous_id(key, pod) for key in keys for pod in pods):
+        client.put(pods, plan.PREVIOUS_MARKER_KEY, previous_id)
+    client.put(pods, plan.BACKUP_MARKER_KEY, backup_id)
+    return is_found
 
 
 def _read_volume_sizes_by_ordinal(previous_manifest: Object, ordinals: range) -> dict[int, int]:
@@ -201,6 +228,13 @@ def _warn_about_clock_skew(offset_seconds: float) -> list[Reason]:
     return [Reason("clock_off", text)]
 
 
+def _warn_about_settings(backup_run: BackupRun) -> list[Reason]:
+    return [
+        *catalog.warn_about_unused_repository(backup_run.is_repository_unused),
+        *key_files.warn_about_text_lines(backup_run.signing_keys or ()),
+    ]
+
+
 def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
     """Return what check mode reports: the members that would be copied, and the shards on their volumes."""
     observer = backup_run.raft_monitor.observer
@@ -229,7 +263,8 @@ def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
         "members": ordinals,
         "shards": shards,
         "concerns": [
-            warning.to_dict("code", "message") for warning in gaps.warn_about_uncovered_shards(shards)
+            warning.to_dict("code", "message")
+            for warning in (*_warn_about_settings(backup_run), *gaps.warn_about_uncovered_shards(shards))
         ],
     }
 
@@ -259,10 +294,8 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     for warning in warnings:
         backup_run.log(f"warning: {warning.code}: {warning.message}")
     policy = RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"])
-    removed, concerns = backup_run.store.apply_retention(
-        backup_run.runner, policy, signing_keys, manifest, backup_run.log
-    )
-    concerns = [*dict.fromkeys(backup_run.warnings), *warnings, *concerns]
+    removed, concerns = retention_run.apply_retention(backup_run, policy, manifest)
+    concerns = [*_warn_about_settings(backup_run), *dict.fromkeys(backup_run.warnings), *warnings, *concerns]
     copied_ordinals = [volume["source"]["ordinal"] for volume in manifests.list_member_volumes(manifest)]
     sources = format_member_list([volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)])
     return {
@@ -272,6 +305,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
         "summary": (
             f"Created backup {manifest['id']} of {sources} with verification"
             f" level {manifest['level']} ({manifests.VERIFICATION_LEVELS[manifest['level']]})."
+            f" The backup is stored in {manifests.describe_destination(manifest)}."
             + (f" Deleted the expired {catalog.format_backup_ids(removed)}." if removed else "")
         ),
         **{key: manifest[key] for key in ("id", "level", "fence")},
@@ -288,6 +322,8 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
 
 def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     """Run the ``pc_backup`` module, and record how the backup ended for ``status``."""
+    if ctx.params["list_kept"] or ctx.params["delete_kept"]:
+        return list_or_delete_kept_storage(ctx)
     options = parse_options(ctx.params)
     with RunContext(ctx, "backup", stops_members=options.source == "cold") as run:
         return run_and_record_result(run, lambda: _clean_up_and_back_up(run, options))

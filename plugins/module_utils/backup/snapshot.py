@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object, Options
+from ..cluster.names import is_terminating
 from ..copies.job_runner import JobRunner
 from ..errors import Refused
 from ..k8s.client import Kube
@@ -36,8 +37,9 @@ def check_storage_access(runner: JobRunner) -> None:
     """Do nothing, because no Job needs credentials for a VolumeSnapshot."""
 
 
-def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
-    """Do nothing, because VolumeSnapshots need no prepared storage."""
+def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
+    """Return False, because VolumeSnapshots need no prepared storage."""
+    return False
 
 
 def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
@@ -126,12 +128,14 @@ def is_part_of_copy(location: Object, obj: Object) -> bool:
     )
 
 
-def find_lost_copies(kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
-    """Return the keys in ``locations`` whose storage snapshot no longer has a VolumeSnapshotContent."""
+def find_copies(
+    kube: Kube, ref: BackupRef, locations: t.Mapping[str, Object], runner: JobRunner | None
+) -> dict[str, bool]:
+    """Return whether each storage snapshot has a VolumeSnapshotContent that is not being deleted."""
     contents = kube.list_objects("VolumeSnapshotContent").items if locations else []
-    handles = {str(get_snapshot_handle(content)) for content in contents}
+    handles = {str(get_snapshot_handle(content)) for content in contents if not is_terminating(content)}
     # The manifest is untrusted, so its handle can have any type.
-    return [key for key, location in locations.items() if str(location.get("handle")) not in handles]
+    return {key: str(location.get("handle")) in handles for key, location in locations.items()}
 
 
 def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool) -> str:

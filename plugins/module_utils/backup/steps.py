@@ -26,12 +26,14 @@ from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.quantities import parse_quantity
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_specs import ReadySnapshot, build_pvc
-from ..server.calls import KeyValueClient, read_member_records
+from ..operation.steps import PVC_KIND
+from ..server.calls import KeyValueClient
 from ..server.content import RecordLists, count_records
 from ..server.metrics import RaftGroupView
 from ..server.profiles import find_server_container
 from ..version import COLLECTION_VERSION
 from ..volumes import model
+from ..volumes.member_pvcs import is_guard_requested
 from ..volumes.observe import StorageObserver
 from ..wait import Waiter
 from . import manifests, plan
@@ -43,8 +45,6 @@ from .source_member import MissingRecordChecker, ObservationWithHealth, RaftMoni
 from .store import BackupStore
 
 T = t.TypeVar("T")
-
-QUOTA_WAIT_SECONDS = 20.0  # a ResourceQuota counts a deleted PVC or a finished pod a little longer
 
 
 @dataclass
@@ -133,6 +133,16 @@ class BackupRun:
         """Return the backup method that stores the copies."""
         return METHODS[self.options.method]
 
+    @property
+    def is_repository_unused(self) -> bool:
+        """Return whether the user named a repository that this backup's method does not use."""
+        return bool(self.runner.mover.repository) and not self.method.STORES_SEPARATE_COPY
+
+    @property
+    def verifier(self) -> VolumeCopyVerifier:
+        """Return the helper that starts test servers on this backup's copies."""
+        return VolumeCopyVerifier(self.raft_monitor.observer, self.ref.labels, self.waiter)
+
     @cached_property
     def stopped_member_lag_monitor(self) -> StoppedMemberLagMonitor:
         """Return the monitor that checks that a stopped member can still catch up from the raft log.
@@ -211,7 +221,9 @@ class BackupRun:
         name = self.ref.object_name(part)
         settings = {**source_pvc, "size": max(source_pvc["size"], str(min_bytes), key=parse_quantity)}
         pvc = build_pvc(self.ref.namespace, name, self.ref.labels, settings, snapshot)
-        verification.create_object_when_quota_allows(self.kube, pvc, QUOTA_WAIT_SECONDS, self.waiter)
+        verification.create_object_when_quota_allows(
+            self.kube, pvc, verification.QUOTA_WAIT_SECONDS, self.waiter
+        )
         return name
 
     def delete_temporary_pvc(self, name: str) -> None:
@@ -228,29 +240,22 @@ class BackupRun:
         :raises Refused: the copy is missing committed data, or the server cannot open it.
         """
         observer = self.raft_monitor.observer
-        verifier = VolumeCopyVerifier(
-            observer, self.ref.labels, self.waiter, quota_wait_seconds=QUOTA_WAIT_SECONDS
-        )
-        record_lists: list[RecordLists | str] = []
-
-        def read_records(pod: str) -> None:
-            if self.record_checker.expected_records is not None:
-                record_lists.append(read_member_records(self.kube, observer.namespace, pod, observer.profile))
-
         groups = commit_index.describe_raft_groups(*copy_context.state_before)
-        raft_views = verifier.run_server_on_copy(
-            statefulset, copy_context.member.ordinal, pvc, self.ref.object_name("open"), groups, read_records
+        reads_records = self.record_checker.expected_records is not None
+        contents = self.verifier.inspect_copy(
+            statefulset, copy_context.member.ordinal, pvc, self.ref.object_name("open"), groups, reads_records
         )
-        if isinstance(raft_views, str):
+        if isinstance(contents, str):
             self.warnings.append(
                 Reason(
                     "not_opened",
                     f"Could not start a test server to verify the copy of member"
-                    f" {copy_context.member.ordinal}: {end_sentence(raft_views)}",
+                    f" {copy_context.member.ordinal}: {end_sentence(contents)}",
                 )
             )
             return None
 
+        raft_views = contents.raft
         required_indexes = (
             copy_context.start_commit_indexes
             if copy_context.is_caught_up
@@ -264,7 +269,7 @@ class BackupRun:
 
         log_ends = ", ".join(f"{name} at {view.last_log}" for name, view in sorted(raft_views.items()))
         self.log(f"a test server opened the copy; last log index: {log_ends}")
-        copy_records = record_lists[0] if record_lists else self.record_checker.skip_reason
+        copy_records = contents.records if reads_records else self.record_checker.skip_reason
         self._check_copy_has_all_records(copy_context, raft_views, copy_records)
         return commit_index.summarize_raft_state_of_copy(raft_views)
 
@@ -381,6 +386,7 @@ def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: 
         "profile": backup_run.raft_monitor.observer.profile.name,
         "set_uid": statefulset["metadata"]["uid"],
         "pvc_uids": [member.pvc.uid for member in observation.members if member.pvc],
+        "guarded": is_guard_requested(statefulset, kube.list_objects(PVC_KIND, namespace).items),
         "revision": sts.update_revision if sts else "",
         "image": sts.image if sts else "",
         "image_id": get_container_status(pod or {}, container_name).get("imageID", ""),

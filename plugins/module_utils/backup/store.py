@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads and writes one cluster's backup manifests and signing keys, and deletes expired backups."""
+"""Reads and writes one cluster's backup manifests and signing keys."""
 
 from __future__ import annotations
 
@@ -11,13 +11,12 @@ import secrets
 import typing as t
 from dataclasses import dataclass, replace
 
-from ..aliases import Log, Object
-from ..cluster.model import Reason
+from ..aliases import Object
+from ..cluster import names
 from ..copies.job_runner import JobRunner
-from ..errors import BadInput, Conflict, PcError, Refused, end_sentence
+from ..errors import BadInput, Conflict, PcError, Refused
 from ..k8s.client import Kube
-from . import catalog, key_files, lineage, manifests, methods
-from .catalog import RetentionCandidate, RetentionPolicy
+from . import catalog, key_files, manifests
 from .manifests import (
     BACKUP_LABEL,
     RESTORE_TEST_FILE,
@@ -153,14 +152,13 @@ class BackupStore:
         from_storage: list[StoredBackup] = []
         for method in METHODS.values():
             from_storage += method.list_stored_backups(self.kube, ref, runner)
-        return self._mark_lost_backups(
-            catalog.merge_backup_lists(self.list_backups_from_configmaps(), from_storage, signing_keys)
-        )
+        backups = catalog.merge_backup_lists(self.list_backups_from_configmaps(), from_storage, signing_keys)
+        return self.mark_lost_backups(backups, runner)
 
-    def _mark_lost_backups(self, backups: list[StoredBackup]) -> list[StoredBackup]:
+    def mark_lost_backups(self, backups: list[StoredBackup], runner: JobRunner | None) -> list[StoredBackup]:
         """Return the backups, with ``is_data_lost`` set on each backup whose stored data no longer exists.
 
-        A deleted snapshot is an example of such a loss.
+        :param runner: reads a repository. A backup in any other repository keeps its recorded state.
         """
         locations_by_method: dict[str, dict[str, Object]] = {name: {} for name in METHODS}
         for backup in backups:
@@ -169,12 +167,25 @@ class BackupStore:
                 if method in locations_by_method:
                     locations_by_method[method][f"{backup.id}/{index}"] = location
 
-        lost_ids: set[str] = set()
+        is_lost: dict[str, bool] = {}
+        ref = BackupRef(self.namespace, self.name, "")
         for name, locations in locations_by_method.items():
-            lost_ids.update(
-                key.rpartition("/")[0] for key in METHODS[name].find_lost_copies(self.kube, locations)
-            )
-        return [replace(backup, is_data_lost=backup.id in lost_ids) for backup in backups]
+            for key, exists in METHODS[name].find_copies(self.kube, ref, locations, runner).items():
+                backup_id = key.rpartition("/")[0]
+                is_lost[backup_id] = is_lost.get(backup_id) or not exists
+        return [replace(each, is_data_lost=is_lost.get(each.id, each.is_data_lost)) for each in backups]
+
+    def record_data_loss(self, backup: StoredBackup) -> None:
+        """Store in the backup's ConfigMap whether the backup's data is lost."""
+        self._patch_files(backup.id, {manifests.DATA_LOST_FILE: "true" if backup.is_data_lost else None})
+
+    def _patch_files(self, backup_id: str, files: Object) -> bool:
+        """Change entries of the backup's ConfigMap. Return False if there is no such ConfigMap."""
+        name = manifests.build_object_name(self.name, backup_id)
+        if configmap := self.kube.get("ConfigMap", name, self.namespace):
+            patch = {"metadata": {"uid": configmap["metadata"]["uid"]}, "data": files}
+            self.kube.merge_patch("ConfigMap", self.namespace, name, patch)
+        return bool(configmap)
 
     def list_backups_from_configmaps(self) -> list[StoredBackup]:
         """Return the backups whose manifests are stored in ConfigMaps, with unfinished backups first.
@@ -228,11 +239,32 @@ class BackupStore:
         )
         return name
 
+    # Restore tests
+
     def save_restore_test_record(self, backup: StoredBackup, record: str) -> None:
-        """Add a signed restore test record to the backup's ConfigMap, if that ConfigMap exists."""
-        name = manifests.build_object_name(self.name, backup.id)
-        if self.kube.get("ConfigMap", name, self.namespace) is not None:
-            self.kube.merge_patch("ConfigMap", self.namespace, name, {"data": {RESTORE_TEST_FILE: record}})
+        """Store a signed restore test record in the backup's ConfigMap, or apart if the backup has none."""
+        if not self._patch_files(backup.id, {RESTORE_TEST_FILE: record}):
+            self._keep_restore_test(backup.id, record)
+
+    def list_deleted_tested_backups(self) -> list[StoredBackup]:
+        """Return at most one entry, which has only the last restore test record of a deleted backup."""
+        configmap = self.kube.get("ConfigMap", f"{self.name}-restore-test", self.namespace) or {}
+        files = configmap.get("data") or {}
+        backup = StoredBackup(
+            files.get("backup", ""), "", {}, Signature("", ""), problem_code="backup_missing"
+        )
+        return [replace(backup, restore_test_record=files.get(RESTORE_TEST_FILE, ""))] if files else []
+
+    def _keep_restore_test(self, backup_id: str, record: str) -> None:
+        metadata = {
+            "name": f"{self.name}-restore-test",
+            "namespace": self.namespace,
+            "labels": {STATEFULSET_LABEL: self.name},
+        }
+        files = {"backup": backup_id, RESTORE_TEST_FILE: record}
+        self.kube.apply(
+            {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": files}, force=True
+        )
 
     # Leftover objects
 
@@ -268,75 +300,36 @@ class BackupStore:
                 objects.append(obj)
         return objects
 
-    # Retention
+    # Deleting
 
-    def apply_retention(
-        self,
-        runner: JobRunner,
-        policy: RetentionPolicy,
-        signing_keys: SigningKeys,
-        latest_manifest: Object,
-        log: Log,
-    ) -> tuple[list[str], list[Reason]]:
-        """Delete expired backups, and return the deleted IDs and any warnings.
+    def list_ids_in_use(self) -> set[str]:
+        """Return the IDs of the backups that a restore or a restore test is reading."""
+        selector = f"{STATEFULSET_LABEL}={self.name},!{BACKUP_LABEL}"
+        pvcs = self.kube.list_objects("PersistentVolumeClaim", self.namespace, selector).items
+        journal = self.kube.get(
+            "ConfigMap", names.get_restore_journal_config_map_name(self.name), self.namespace
+        )
+        texts = [
+            names.get_backup_id_of_unfinished_restore(journal),
+            *(pvc["metadata"]["name"] for pvc in pvcs),
+        ]
+        return set(manifests.BACKUP_ID_PATTERN.findall(" ".join(texts)))
 
-        Call this only after a successful backup. Only backups with the same method, repository and lineage
-        as ``latest_manifest`` are considered. A backup without a valid signature is ignored: it is not
-        deleted, and it does not count towards the backups to keep. A failed deletion is returned as a
-        warning, and the next backup run tries again.
-        """
-        if not policy.is_enabled:
-            return [], []
-        ref = BackupRef(self.namespace, self.name, latest_manifest["id"])
-        deleted_ids = []
-        warnings: list[Reason] = []
-
-        try:
-            expired, warnings = self._plan_retention(policy, signing_keys, latest_manifest)
-            method, _location = methods.find_storage_method_and_location(latest_manifest)
-            for manifest in method.delete_backups(runner, ref, latest_manifest["created"], expired):
-                self._delete_manifest(manifest["id"])
-                deleted_ids.append(manifest["id"])
-                log(f"deleted backup {manifest['id']}, which expired under the retention policy")
-        except PcError as exc:
-            text = f"Could not delete all expired backups: {end_sentence(str(exc))}"
-            warnings.append(Reason("retention_failed", text))
-        return deleted_ids, warnings
-
-    def _plan_retention(
-        self, policy: RetentionPolicy, signing_keys: SigningKeys, latest_manifest: Object
-    ) -> tuple[list[Object], list[Reason]]:
-        """Return the manifests of the expired backups, and any warning about backups of other lineages."""
-        location = _read_method_and_repository(latest_manifest)
-        manifest_by_id = {}
-        candidates = []
-        other_lineage_ids = []
-        for backup in self.list_backups(signing_keys):
-            if not catalog.is_finished_and_signed(backup, signing_keys):
-                continue
-            if _read_method_and_repository(backup.manifest) != location:
-                continue
-            if not lineage.is_same_lineage(latest_manifest, backup.manifest):
-                other_lineage_ids.append(backup.id)
-                continue
-            manifest_by_id[backup.id] = backup.manifest
-            is_verified = not catalog.find_problem_code(backup, signing_keys) and not backup.is_data_lost
-            is_complete = manifests.restores_every_member(backup.manifest)
-            candidates.append(
-                RetentionCandidate(backup.id, backup.manifest["created"], is_verified, is_complete)
-            )
-
-        expired_ids = catalog.select_expired_backup_ids(candidates, policy)
-        expired = [manifest_by_id[backup_id] for backup_id in expired_ids]
-        return expired, catalog.warn_about_other_lineages(other_lineage_ids)
-
-    def _delete_manifest(self, backup_id: str) -> None:
-        """Delete the backup's manifest ConfigMap, if it exists."""
+    def delete_manifest(self, backup_id: str, keys: SigningKeys | None) -> None:
+        """Delete the backup's ConfigMap, if it exists. The record of a passed restore test is kept."""
         configmap = self.kube.get(
             "ConfigMap", manifests.build_object_name(self.name, backup_id), self.namespace
         )
-        if configmap is not None:
-            self.kube.delete({**configmap, "kind": "ConfigMap"})
+        if configmap is None:
+            return
+        record = (configmap.get("data") or {}).get(RESTORE_TEST_FILE, "")
+        tested_at = manifests.read_restore_test_time(record, backup_id, keys)
+        if tested_at and all(
+            manifests.read_restore_test_time(kept.restore_test_record, kept.id, keys) < tested_at
+            for kept in self.list_deleted_tested_backups()
+        ):
+            self._keep_restore_test(backup_id, record)
+        self.kube.delete({**configmap, "kind": "ConfigMap"})
 
 
 def _read_key_file(path: str) -> key_files.KeyFile:
@@ -346,7 +339,7 @@ def _read_key_file(path: str) -> key_files.KeyFile:
     """
     try:
         with open(os.path.expanduser(path), "rb") as file:
-            return key_files.parse_key_file(file.read())
+            return key_files.parse_key_file(file.read(key_files.MAX_LEGACY_FILE_BYTES))
     except OSError as exc:
         problem = f"the file cannot be read: {exc.strerror}."
         raise BadInput(
@@ -355,12 +348,6 @@ def _read_key_file(path: str) -> key_files.KeyFile:
             problem,
             "Set ``pc_backup_signing_key_file`` to a readable file with a key of at least 16 bytes.",
         ) from exc
-
-
-def _read_method_and_repository(manifest: Object) -> tuple[str, str]:
-    """Return a backup's method and repository. The repository is empty if the method uses none."""
-    name, location = manifests.read_storage_location(manifest)
-    return name, str(location.get("repository", ""))
 
 
 def _is_owned_by_job(obj: Object) -> bool:

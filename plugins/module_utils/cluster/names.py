@@ -18,6 +18,7 @@ from ..errors import Refused, raise_first
 from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile, find_server_container
 from ..untrusted import is_dict_with_value_types, parse_json_object, parse_non_negative_int
+from . import formats
 
 KEY_PREFIX = "placement-center.robustmq.io/"
 (
@@ -167,6 +168,14 @@ def get_backup_id_of_unfinished_restore(config_map: Object | None) -> str:
     return "" if journal["ended"] else str(journal["backup"])
 
 
+def has_restore_stopped_members(config_map: Object) -> bool:
+    """Return False if the restore in this journal has only filled new volumes so far."""
+    try:
+        return parse_json_object((config_map.get("data") or {}).get(JOURNAL_KEY)).get("stopped") is not False
+    except ValueError:
+        return True
+
+
 DEFAULT_PVC_TEMPLATE = "data"
 MEMBER_CONTAINER = PROFILES["contract"].container_name  # the same in every profile
 
@@ -290,10 +299,13 @@ def is_per_revision_secret_or_config_map(obj: Object, cluster: str) -> bool:
 # on an empty volume while its peers are down bootstraps a separate cluster.
 
 GUARD_FINALIZER = f"{KEY_PREFIX}guard"
+GUARD_ANNOTATION = f"{KEY_PREFIX}guard-claims"  # on the StatefulSet: new PVCs get the guard finalizer
 REPLACING_FINALIZER = f"{KEY_PREFIX}replacing"  # set while the member's volume is being replaced
 # On a PersistentVolume: the UID of its PVC, which was deleted on purpose.
 RETIRED_VOLUME_ANNOTATION = f"{KEY_PREFIX}given-up"
 
+# On a PersistentVolume that a restore or a recovery has replaced: since when, and which PVC used the volume.
+RETAINED_ANNOTATION = f"{KEY_PREFIX}kept"
 # On a PersistentVolume: its member has left raft, so no member may vote with this data again.
 LEFT_RAFT_ANNOTATION = f"{KEY_PREFIX}left"
 # On a pod in which the server opens a copy of a volume. The value is the cluster's name.
@@ -471,7 +483,7 @@ def build_replacement_annotation_patch(
 
     If ``record`` is None, the patch removes the annotation.
     """
-    text = None if record is None else json.dumps({**record._asdict(), "volumes": list(record.volumes)})
+    text = None if record is None else json.dumps(formats.add_version(record._asdict()))
     return {"metadata": {"resourceVersion": resource_version, "annotations": {REPLACING_ANNOTATION: text}}}
 
 
@@ -492,11 +504,14 @@ def choose_profile(statefulset: Object | None, requested: str) -> Profile:
     """Return the profile (the settings for one server version) to use for a cluster.
 
     :param requested: the value of the ``profile`` option.
-    :raises Refused: the StatefulSet has a different profile, or an unknown one.
+    :raises Refused: the StatefulSet has another or an unknown profile, or an annotation of a newer format.
     """
     if not statefulset:
         return PROFILES[DEFAULT_PROFILE if requested == AUTO_PROFILE else requested]
     raise_first(list(check_server_profile_matches(statefulset, requested)))
+    for key, text in (statefulset["metadata"].get("annotations") or {}).items():
+        if key.startswith(KEY_PREFIX):
+            formats.raise_if_newer(text, f"annotation {key} of StatefulSet {statefulset['metadata']['name']}")
     name = next(iter(detect_statefulset_profiles(statefulset).values()), requested)
     if name == AUTO_PROFILE:
         image = find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get(

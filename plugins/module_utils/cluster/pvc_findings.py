@@ -138,10 +138,10 @@ def format_hint_to_accept_volumes(statefulset_name: str, namespace: str) -> str:
     """Return the hint for a cluster in which half of the members or more use unrecorded volumes."""
     return (
         "Comparing the members cannot show whether the new volumes have all the data, so check that yourself."
-        f" If they do, run ``kubectl annotate statefulset {statefulset_name} -n {namespace}"
-        f" {PVC_RECORD_ANNOTATION}-`` to forget the earlier volumes. Then run the ``deploy`` playbook, which"
-        ' records the new volumes. If the new volumes started empty instead, see "All members are lost" in'
-        " the disaster runbook."
+        " Then run the ``recover`` playbook, which offers to accept the new volumes or to return"
+        " to the earlier"
+        " ones. An account that may only deploy can accept them with 'kubectl annotate statefulset"
+        f" {statefulset_name} -n {namespace} {PVC_RECORD_ANNOTATION}-' before the next deployment."
     )
 
 

@@ -194,6 +194,7 @@ class JobRunner:
                 existing is not None
                 and jobs.is_equivalent_job(existing, desired)
                 and "deletionTimestamp" not in existing["metadata"]
+                and not existing.get("status", {}).get("failed")  # the cause may have been corrected since
             ):
                 return existing
             self.delete_job_and_wait(task.name)

@@ -194,7 +194,7 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
 
 
 def is_equivalent_job(existing: Object, desired: Object) -> bool:
-    """Return whether an existing Job has the desired Job's image, arguments, PVCs and identity."""
+    """Return whether an existing Job has the desired Job's image, arguments, storage and identity."""
     existing_spec, desired_spec = (job["spec"]["template"]["spec"] for job in (existing, desired))
     existing_account = existing_spec.get("serviceAccountName")  # it may be inherited from the members
     if desired_spec.get("serviceAccountName", existing_account) != existing_account:
@@ -205,10 +205,10 @@ def is_equivalent_job(existing: Object, desired: Object) -> bool:
     if existing_user != desired_user:
         return False
     program = desired_spec["containers"][0]["name"]
-    return _read_image_args_and_pvcs(existing, program) == _read_image_args_and_pvcs(desired, program)
+    return _read_task_settings(existing, program) == _read_task_settings(desired, program)
 
 
-def _read_image_args_and_pvcs(job: Object, program: str) -> tuple[object, ...]:
+def _read_task_settings(job: Object, program: str) -> tuple[object, ...]:
     pod_spec = job["spec"]["template"]["spec"]
     volumes = [
         volume["persistentVolumeClaim"]
@@ -219,7 +219,8 @@ def _read_image_args_and_pvcs(job: Object, program: str) -> tuple[object, ...]:
 
     matches = [candidate for candidate in pod_spec["containers"] if candidate["name"] == program]
     container: Object = matches[0] if matches else {}
-    return container.get("image"), container.get("args"), pvc_names
+    repository = [each for each in container.get("env") or () if each["name"] == "RESTIC_REPOSITORY"]
+    return container.get("image"), container.get("args"), pvc_names, repository, container.get("envFrom")
 
 
 def _needs_custom_ca(mover: DataMoverConfig, task: DataMoverTask) -> bool:
@@ -406,8 +407,16 @@ def build_backup_task(
 def build_restore_task(name: str, snapshot_id: str, pvc_name: str) -> DataMoverTask:
     """Return a task that restores one specific restic snapshot to an empty PVC.
 
-    restic does not verify the files, because the caller hashes every file afterwards.
+    restic does not verify the files, because the caller hashes every file afterwards. For the same
+    reason the task needs no lock, so the lock of a dead pod cannot block a restore.
     """
     return build_restic_task(
-        name, "restore", f"{snapshot_id}:{DATA_MOUNT}", "--target", DATA_MOUNT, pvc=pvc_name, is_writable=True
+        name,
+        "restore",
+        "--no-lock",
+        f"{snapshot_id}:{DATA_MOUNT}",
+        "--target",
+        DATA_MOUNT,
+        pvc=pvc_name,
+        is_writable=True,
     )

@@ -23,6 +23,7 @@ from .jobs import DataMoverConfig, extract_ca_certificates, validate_repository
 # CRI-O rejects an image name without a registry if the node has several search registries.
 DEFAULT_RESTIC_IMAGE = "docker.io/restic/restic:0.18.1"
 DEFAULT_RCLONE_IMAGE = "docker.io/rclone/rclone:1.76.0"
+MAX_CA_FILE_LENGTH = 16 << 20
 _SERVICE_ACCOUNT_PATTERN = re.compile(
     r"(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*"
 )
@@ -112,7 +113,7 @@ def _load_ca_certificates(pem_or_path: str) -> str:
     path = os.path.expanduser(pem_or_path)
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
-            return extract_ca_certificates(file.read(), path)
+            return extract_ca_certificates(file.read(MAX_CA_FILE_LENGTH), path)
     except OSError as exc:
         hint = "Set ``pc_backup_ca`` to a file on the host where the task runs, or to the PEM text itself."
         raise BadInput("ca", path, f"the file cannot be read: {exc.strerror}.", hint) from exc

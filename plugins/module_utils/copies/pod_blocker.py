@@ -17,6 +17,7 @@ from ..k8s.client import Kube, require_statefulset
 from ..operation import helper_pods, pod_specs
 from ..operation.member_pods import MemberPods
 from ..operation.pending_pods import is_idle
+from ..volumes import member_pvcs
 from ..wait import poll_until_timeout
 
 POLL_SECONDS = 0.1
@@ -121,7 +122,8 @@ class PodSchedulingBlocker:
         statefulset = self._read_statefulset()
         (template,) = statefulset["spec"]["volumeClaimTemplates"]
         name = names.format_pvc_name(self.observer.name, self.replaced_ordinal, template["metadata"]["name"])
-        self.kube.create(pod_specs.build_member_pvc(statefulset, template, {"name": name}))
+        pvcs = self.kube.list_objects("PersistentVolumeClaim", self.observer.namespace).items
+        self.kube.create(member_pvcs.build_from_statefulset(statefulset, name, pvcs))
 
     def _wait_until_node_accepts_pod(self, blocker_pod: Object, timeout_seconds: float) -> None:
         """Wait until the kubelet has accepted the blocker pod and has its image.

@@ -23,11 +23,19 @@ _MISSING_SERVICE_ACCOUNT_PATTERN = re.compile(r"serviceaccount \S+ not found")
 
 
 def check_repository_access(kube: Kube, mover: DataMoverConfig) -> None:
-    """Check the repository's type and the Jobs' ServiceAccount.
+    """Check the repository's type, its PVC and the Jobs' ServiceAccount.
 
     :raises Refused: restic's Jobs cannot work with these settings.
     """
     check_repository_type(mover.repository, mover.images["restic"])
+    pvc_name, _folder = mover.parse_pvc_repository() or ("", "")
+    if pvc_name and not kube.exists("PersistentVolumeClaim", pvc_name, mover.namespace):
+        raise Refused(
+            "named_missing",
+            f"Cannot use the restic repository: PVC {pvc_name} does not exist in namespace"
+            f" {mover.namespace}.",
+            "Create that PVC, or correct ``pc_backup_repository``.",
+        )
     if mover.service_account:
         _check_service_account_exists(kube, mover)
 

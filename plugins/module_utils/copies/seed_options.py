@@ -26,13 +26,14 @@ SEED_SPEC: dict[str, t.Any] = {
 }
 
 
-def parse_discard_messages_option(ctx: ModuleContext) -> frozenset[int]:
+def parse_discard_messages_option(ctx: ModuleContext, pods: t.Sequence[str] | None = None) -> frozenset[int]:
     """Return the ordinals of the members whose stored messages the user has agreed to discard.
 
+    :param pods: the value, if it is not the module's option ``discard_messages``.
     :raises BadInput: an entry is not the name of a pod of this StatefulSet.
     """
     ordinals = set()
-    for pod in filter(None, map(str.strip, ctx.params["discard_messages"])):
+    for pod in filter(None, map(str.strip, ctx.params["discard_messages"] if pods is None else pods)):
         ordinal = parse_non_negative_int(pod.rpartition("-")[2])
         if ordinal is None or pod != f"{ctx.name}-{ordinal}":
             hint = f"Set ``pc_discard_messages`` to pod names such as {ctx.name}-1, separated by commas."

@@ -290,16 +290,14 @@ class VolumeCopier:
 
         :raises Refused: the server cannot be run on the copy.
         """
-        raft_status = self._verifier.run_server_on_copy(
-            statefulset, source.ordinal, pvc_name, pod_name, groups
-        )
+        contents = self._verifier.inspect_copy(statefulset, source.ordinal, pvc_name, pod_name, groups)
 
-        if isinstance(raft_status, str):
+        if isinstance(contents, str):
             raise Refused(
                 "not_opened",
-                end_sentence(f"Could not verify the copy of member {source.ordinal}: {raft_status}"),
+                end_sentence(f"Could not verify the copy of member {source.ordinal}: {contents}"),
             )
-        return raft_status
+        return contents.raft
 
     def dry_run(self, state: EvaluatedState, member: Member) -> list[Refused]:
         """Check with a server-side dry run that every object needed for a volume clone can be created.

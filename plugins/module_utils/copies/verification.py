@@ -27,6 +27,8 @@ from ..nodes import spread
 from ..operation.pending_pods import choose_pending_timeout, explain_pending_pod
 from ..operation.pod_specs import disable_mesh_injection
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
+from ..server.calls import read_member_records
+from ..server.content import RecordLists
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter, describe_wait, wait_scope
 from . import isolation, jobs, mover_output
@@ -160,6 +162,14 @@ def build_verification_pod(
 POLL_SECONDS = 0.5
 # How long to wait for capacity for the extra pod. A copy that cannot be verified is only a warning.
 MAX_PENDING_SECONDS = 120.0
+QUOTA_WAIT_SECONDS = 20.0  # a ResourceQuota counts a deleted PVC or a finished pod a little longer
+
+
+class CopyContents(t.NamedTuple):
+    """What a test server found in the copy of a volume."""
+
+    raft: dict[str, RaftGroupView]
+    records: RecordLists | str  # or why the records are unknown; empty if they were not read
 
 
 @wait_scope()
@@ -200,23 +210,21 @@ class VolumeCopyVerifier:
     labels: t.Mapping[str, str]
     waiter: Waiter
     waits_for_pod_deletion: bool = True  # needed if another pod mounts the PVC next
-    quota_wait_seconds: float = 0.0  # how long to wait for a ResourceQuota to allow the pod
 
-    def run_server_on_copy(
+    def inspect_copy(
         self,
         statefulset: Object,
         ordinal: int,
         pvc_name: str,
         pod_name: str,
         groups: t.Mapping[str, t.Any],
-        while_open: t.Callable[[str], None] = lambda _pod_name: None,
-    ) -> dict[str, RaftGroupView] | str:
-        """Start an isolated test server on a volume copy, and return the server's status for each raft group.
+        reads_records: bool = False,
+    ) -> CopyContents | str:
+        """Start an isolated test server on a volume copy, and return what the server finds there.
 
         If the server's pod cannot run, return a message that says why.
 
         :param groups: the cluster's raft groups, in the format of the backup manifest.
-        :param while_open: called with the pod's name once the server responds, to run further queries.
         :raises Refused: the server exited or did not respond.
         """
         kube = self.observer.kube
@@ -233,12 +241,14 @@ class VolumeCopyVerifier:
             self.apply_network_policy()
         except (Forbidden, InvalidObject) as exc:  # RBAC or an admission policy
             return f"Cannot apply the NetworkPolicy that isolates the verification pod: {exc}"
-        pod = create_object_when_quota_allows(kube, pod_manifest, self.quota_wait_seconds, self.waiter)
+        pod = create_object_when_quota_allows(kube, pod_manifest, QUOTA_WAIT_SECONDS, self.waiter)
         try:
             raft_status = self._wait_for_raft_status(pod_name)
-            if not isinstance(raft_status, str):
-                while_open(pod_name)
-            return raft_status
+            if isinstance(raft_status, str):
+                return raft_status
+            namespace, profile = self.observer.namespace, self.observer.profile
+            records = read_member_records(kube, namespace, pod_name, profile) if reads_records else ""
+            return CopyContents(raft_status, records)
         finally:
             kube.delete({**pod, "kind": "Pod"})
             if self.waits_for_pod_deletion:

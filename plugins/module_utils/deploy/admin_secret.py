@@ -82,10 +82,10 @@ def add_missing_secrets_to_backup_manifest(
 ) -> Object:
     """Return the backup manifest with the administrator Secrets that a restore must create.
 
-    The members read their credentials from an immutable copy of the administrator Secret. If that copy
-    exists, the manifest is returned unchanged. Otherwise the copy is added to the manifest's objects:
+    The members read their credentials from an immutable copy of the administrator Secret. That copy is added
+    to the manifest's objects:
 
-    - If the StatefulSet is missing too, the copy gets the current credentials, or newly generated ones.
+    - If the StatefulSet is missing, the copy gets the current credentials, or newly generated ones.
     - If the StatefulSet exists, the copy must have its original values, because its name contains their hash.
 
     :param configured_name: the ``admin_secret`` option; empty for the default name.
@@ -100,12 +100,16 @@ def add_missing_secrets_to_backup_manifest(
         if effective_sts
         else ""
     )
-    if not referenced_name or kube.exists("Secret", referenced_name, cluster.namespace, strict=True):
+    has_copy = bool(referenced_name) and kube.exists(
+        "Secret", referenced_name, cluster.namespace, strict=True
+    )
+    if not referenced_name or (has_copy and statefulset):
         return manifest
 
-    admin_secret = read_or_generate_secret(kube, cluster, configured_name)
-    if admin_secret is None:
-        return manifest
+    read_secret = read_secret_if_allowed if has_copy else read_or_generate_secret
+    admin_secret = read_secret(kube, cluster, configured_name)
+    if admin_secret is None or (has_copy and (admin_secret.needs_creation or admin_secret.read_error)):
+        return manifest  # the backup's copy has the only credentials that are known
     secret_copy = admin_credentials.build_immutable_secret_copy(
         cluster, admin_credentials.parse_credentials(admin_secret.secret)
     )

@@ -16,7 +16,8 @@ from ..aliases import Object
 from ..errors import Conflict, Forbidden, InvalidObject, PcError, end_sentence
 from ..k8s.client import Kube
 from ..k8s.http import rest
-from ..operation.pod_specs import build_member_pvc, build_owner_reference
+from ..operation.pod_specs import build_owner_reference
+from ..volumes import member_pvcs
 from ..wait import poll_until_timeout
 from . import plan
 from .plan import ObjectChange
@@ -168,8 +169,8 @@ def build_dry_run_pod(statefulset: Object) -> Object:
 def build_dry_run_pvcs(statefulset: Object) -> t.Iterator[Object]:
     """Yield PVCs as the StatefulSet controller would create them, but with generated names."""
     for pvc_template in statefulset["spec"].get("volumeClaimTemplates") or []:
-        yield build_member_pvc(
-            statefulset, pvc_template, {"generateName": f"{pvc_template['metadata']['name']}-rehearsal-"}
+        yield member_pvcs.fill_in_template(
+            statefulset, pvc_template, generateName=f"{pvc_template['metadata']['name']}-rehearsal-"
         )
 
 

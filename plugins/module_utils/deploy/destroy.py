@@ -128,6 +128,7 @@ def _read_objects_by_name(kube: Kube, namespace: str, name: str) -> list[Object]
     """Return the cluster's objects that have a fixed name, if they exist."""
     kinds_and_names = [
         ("StatefulSet", name),
+        ("NetworkPolicy", f"{name}-{names.MONITORING_POLICY_SUFFIX}"),
         ("NetworkPolicy", name),
         ("NetworkPolicy", names.get_network_policy_name_for_copies(name)),
         ("PodDisruptionBudget", name),

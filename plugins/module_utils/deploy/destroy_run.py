@@ -11,7 +11,7 @@ from ..context import ModuleContext
 from ..errors import BadInput, Forbidden
 from ..operation.run_context import RunContext
 from ..wait import Waiter
-from . import destroy
+from . import destroy, schedules
 from .broker import removal
 
 NO_LEASE_WARNING = (
@@ -46,8 +46,28 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
                 warnings.append(NO_LEASE_WARNING)
             # Read again, because the previous owner of the Lease may have changed the cluster.
             resources = destroy.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
-        result = destroy.delete_cluster_resources(ctx, resources)
-        return {**_delete_broker(ctx, result), "warnings": warnings}
+        result = _delete_broker(ctx, destroy.delete_cluster_resources(ctx, resources))
+        return _suspend_schedules(ctx, {**result, "warnings": warnings})
+
+
+def _suspend_schedules(ctx: ModuleContext, result: Object) -> Object:
+    """Suspend the cluster's CronJobs, and add that to the result."""
+    active = [each for each in schedules.list_cronjobs(ctx) if not each["spec"].get("suspend")]
+    if not active:
+        return result
+    try:
+        for cronjob in active:
+            schedules.set_suspended(ctx, cronjob, is_suspended=True)
+    except Forbidden as error:
+        return {**result, "warnings": [*result["warnings"], f"The schedules were not suspended. {error}"]}
+    return {
+        **result,
+        "changed": True,
+        "actions": [*result["actions"], *destroy.build_action_entries("suspend", active)],
+        "summary": (
+            f"{result['summary']} The schedules stay suspended until the schedule playbook runs again."
+        ),
+    }
 
 
 def _delete_broker(ctx: ModuleContext, result: Object) -> Object:

@@ -109,7 +109,12 @@ def _check_pvc_template_unchanged(
         )
         hint = "The StorageClass of a PVC is immutable."
         if current_class:
-            hint += f" Set ``pc_storage_class={current_class}``."
+            hint += f" To keep the class, set ``pc_storage_class={current_class}``."
+        hint += (
+            " To move the data, take a backup, destroy the cluster, and restore the backup with"
+            ' ``pc_restore_storage_class``: see "Move to another StorageClass" in'
+            " docs/docsite/rst/restore.rst."
+        )
         yield Refused("claim_template_changed", text, hint)
 
     current_size = current_spec["resources"]["requests"]["storage"]

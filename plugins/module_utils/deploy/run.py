@@ -9,10 +9,12 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster import names, object_defaults
+from ..cluster import names, object_defaults, shard_loss
+from ..cluster.managed_broker import find_managed_broker
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
+from ..copies.seed_options import parse_discard_messages_option
 from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
@@ -21,6 +23,7 @@ from ..nodes.observe import check_network_policy_enforcement
 from ..operation.run_context import run_with_lease
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
 from ..volumes.pvc_record import PvcRecordUpdateResult
+from ..volumes.pvc_writes import record_guard_choice
 from . import (
     active_config,
     admin_credentials,
@@ -38,8 +41,10 @@ from . import (
     prune,
     redacted_diff,
     render,
+    schedules,
     settings,
 )
+from .broker import lifecycle
 from .startup import bootstrap, bootstrap_run, member_startup
 from .storage import storage_class
 
@@ -83,6 +88,13 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     ):
         started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
+    if options := ctx.params["statefulset"]:
+        result["changed"] |= record_guard_choice(
+            ctx.kube, ctx.namespace, ctx.name, options["guard_claims"], ctx.check_mode
+        )
+        result["warnings"] += [
+            f"{each.code}: {each.message}" for each in schedules.warn_about_suspended_schedules(ctx)
+        ]
     return {**result, "changed": result["changed"] or started}
 
 
@@ -401,9 +413,18 @@ def _record_pvcs_in_annotations(
         content=COMPARE_IF_LOG_PURGED,
         profile_of=ctx.choose_server_profile,
     )
-    return pvc_record_act.record_pvcs_on_statefulset(
-        observer, ctx.check_mode
-    ), *data_annotations_act.annotate_member_pvcs(observer, ctx.check_mode)
+    options = ctx.params["statefulset"] or {}
+    discarded = parse_discard_messages_option(ctx, options.get("discard_messages", []))
+    recorded = pvc_record_act.record_pvcs_on_statefulset(observer, ctx.check_mode, discarded)
+    raise_first([each.to_error() for each in recorded.blockers if each.code == "messages_at_risk"])
+    if recorded.message_loss:
+        deploy_plan.warnings += shard_loss.format_message_loss_lines(recorded.message_loss, ctx.name)
+        if not ctx.check_mode and (broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name)):
+            lifecycle.request_restart(ctx.kube, broker)
+            deploy_plan.warnings.append(
+                "broker_outdated: The broker caches offsets of the lost messages, so it must restart."
+            )
+    return recorded, *data_annotations_act.annotate_member_pvcs(observer, ctx.check_mode)
 
 
 def _is_bootstrapping(ctx: ModuleContext) -> bool:

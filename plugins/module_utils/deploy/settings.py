@@ -68,6 +68,7 @@ STATEFULSET_SPEC: dict[str, t.Any] = {
     "http_clients": {"type": "list", "elements": "dict", "default": []},
     "admin_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
     "api_server_cidrs": {"type": "list", "elements": "raw"},
+    "discard_messages": {"type": "list", "elements": "str", "default": []},
     "guard_claims": {"type": "bool", "default": False},
     "env": {"type": "dict", "default": {}},
     "annotations": {"type": "dict", "default": {}},

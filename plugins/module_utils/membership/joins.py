@@ -20,7 +20,7 @@ from ..cluster.model import Member, Reason
 from ..cluster.raft import get_leader_status_by_group
 from ..copies.commit_index import choose_voter_to_copy
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
-from ..operation import pod_specs, raft_membership, state_annotations, steps
+from ..operation import raft_membership, state_annotations, steps
 from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold
@@ -28,6 +28,7 @@ from ..operation.raft_membership import JOIN_OUTSIDE_CLUSTER, JOIN_STALLED, Raft
 from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
 from ..operation.steps import Action, ChangeVoters, Create, Patch, StepState, WriteAction
 from ..server import protocol
+from ..volumes import member_pvcs
 from ..volumes.model import parse_persistent_volume
 from . import shard_moves
 from .shard_moves import ShardState
@@ -259,26 +260,14 @@ def _bind_cloned_volume_to_pvc(state: StepState, record: ScalingRecord) -> Actio
         )
     if volume.pvc_uid:
         return _cancel_join(state, record, "the member's PVC was deleted")
-    return _create_member_pvc(state, record.joining, volumeName=record.seed)
+    return _create_member_pvc(state, record.joining, pv)
 
 
-def _create_member_pvc(state: StepState, ordinal: int, **spec_overrides: str) -> Create:
-    """Return the action that creates a member's PVC as the StatefulSet controller would.
-
-    If the first member's PVC has the finalizer that guards against deletion, the new PVC gets that finalizer
-    too.
-    """
-    (template,) = state.statefulset["spec"]["volumeClaimTemplates"]
-    first_pvc = state.find_pvc(state.sts.first_ordinal)
-    metadata = {
-        "name": state.sts.pvc_name(ordinal),
-        "finalizers": [names.GUARD_FINALIZER] if first_pvc and names.has_guard_finalizer(first_pvc) else [],
-    }
-    pvc = pod_specs.build_member_pvc(state.statefulset, template, metadata)
-    return Create(
-        f"{state.get_pod_name(ordinal)}  creating the member's PVC",
-        {**pvc, "spec": {**pvc["spec"], **spec_overrides}},
+def _create_member_pvc(state: StepState, ordinal: int, volume: Object | None = None) -> Create:
+    pvc = member_pvcs.build_from_statefulset(
+        state.statefulset, state.sts.pvc_name(ordinal), state.pvcs, volume
     )
+    return Create(f"{state.get_pod_name(ordinal)}  creating the member's PVC", pvc)
 
 
 def _start_new_member(state: StepState, record: ScalingRecord, pvc: Object) -> Action:

@@ -33,9 +33,30 @@ def list_ordinals_to_add(state: StepState, options: ScaleOptions) -> range:
     return range(sts.first_ordinal + sts.replicas, sts.first_ordinal + options.replicas)
 
 
+def list_absent_voters(state: StepState, options: ScaleOptions) -> list[int]:
+    """Return the ordinals of unwanted voters that the StatefulSet no longer includes, highest first."""
+    if options.replicas > state.sts.replicas:
+        return []
+    ordinals = {
+        state.profile.first_ordinal + voter - 1 for group in state.health.groups for voter in group.voters
+    }
+    end = state.sts.first_ordinal + state.sts.replicas
+    return sorted(
+        (each for each in ordinals if end <= each <= state_annotations.MAX_PLAUSIBLE_MEMBERS), reverse=True
+    )
+
+
 def list_ordinals_to_remove(state: StepState, options: ScaleOptions) -> list[int]:
-    """Return the ordinals that must still be removed from the StatefulSet, highest first."""
-    return [member.ordinal for member in reversed(state.observation.members[options.replicas :])]
+    """Return the ordinals that must still be removed from raft or from the StatefulSet.
+
+    Voters without a pod come first, because each of them weakens the quorum. The others go highest first.
+    """
+    present = [member.ordinal for member in reversed(state.observation.members[options.replicas :])]
+    return list_absent_voters(state, options) + present
+
+
+def _has_desired_members(state: StepState, options: ScaleOptions) -> bool:
+    return state.sts.replicas == options.replicas and not list_absent_voters(state, options)
 
 
 def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[Reason]:
@@ -47,7 +68,7 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
     record = read_scaling_progress(state)
     if record is None:
         yield from steps.list_health_problems(state, list_ordinals_to_remove(state, options))
-        if state.sts.replicas == options.replicas:
+        if _has_desired_members(state, options):
             return
         yield from filter(None, [content.find_unexplained_extra_records(state.observation)])
         yield from _check_statefulset_scalable(state, options)
@@ -75,7 +96,7 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
             estimate_seed_age_seconds(options.copy_timings),
         )
         yield from filter(None, [add_timings_to_reason(rate_problem, options.copy_timings)])
-    if state.sts.replicas != options.replicas:
+    if not _has_desired_members(state, options):
         yield from joins.check_one_staying_member_leads_all_groups(
             state, list_ordinals_to_remove(state, options)
         )
@@ -104,13 +125,13 @@ def _check_statefulset_scalable(state: StepState, options: ScaleOptions) -> t.It
 def build_plan(state: StepState, options: ScaleOptions) -> list[str]:
     """Return lines that describe which members join and leave; empty if nothing is left to do."""
     sts, record = state.sts, read_scaling_progress(state)
-    if record is None and sts.replicas == options.replicas:
+    if record is None and _has_desired_members(state, options):
         return []
 
     lines = [
         (
-            f"{sts.name} is scaled from {sts.replicas} to {options.replicas} members; no member restarts, and"
-            " writes are not interrupted"
+            f"{sts.name} is scaled from {sts.replicas + len(list_absent_voters(state, options))} to"
+            f" {options.replicas} members; no member restarts, and writes are not interrupted"
         )
     ]
     if record:
@@ -145,7 +166,7 @@ def decide_next_scaling_action(
         return _start_scaling(state, options)
 
     next_ordinal = sts.first_ordinal + sts.replicas
-    if joins.is_voter(state, next_ordinal) and state.find_pvc(next_ordinal):
+    if next_ordinal != record.absent and joins.is_voter(state, next_ordinal) and state.find_pvc(next_ordinal):
         description = (
             f"{state.get_pod_name(next_ordinal)}  restarting the member: it is still a voter, but another"
             " user or controller scaled the StatefulSet down"
@@ -153,7 +174,8 @@ def decide_next_scaling_action(
         return steps.build_statefulset_patch(state, description, {}, replicas=sts.replicas + 1)
 
     changing_ordinal = max(record.joining, record.leaving)
-    if changing_ordinal != NO_ORDINAL and next_ordinal - changing_ordinal not in (0, 1):
+    was_absent = NO_ORDINAL < record.absent <= record.leaving
+    if changing_ordinal != NO_ORDINAL and not was_absent and next_ordinal - changing_ordinal not in (0, 1):
         message = (
             f"Another user or controller scaled StatefulSet {sts.name} to {sts.replicas} replicas during this"
             " operation."
@@ -186,7 +208,7 @@ def decide_next_scaling_action(
 
 def _start_scaling(state: StepState, options: ScaleOptions) -> Action:
     sts = state.sts
-    if sts.replicas == options.replicas:
+    if _has_desired_members(state, options):
         return Done(f"{sts.name} has {sts.replicas} members.")
     if gate_action := steps.check_health_before_next_step(state, list_ordinals_to_remove(state, options)):
         return gate_action
@@ -195,7 +217,11 @@ def _start_scaling(state: StepState, options: ScaleOptions) -> Action:
 
     annotations = {
         names.SCALING_ANNOTATION: state_annotations.serialize_record_for_annotation(
-            ScalingRecord(sts.partition, peers.hash_template_ignoring_config(state))
+            ScalingRecord(
+                sts.partition,
+                peers.hash_template_ignoring_config(state),
+                absent=min(list_absent_voters(state, options), default=NO_ORDINAL),
+            )
         )
     }
     partition_spec = peers.build_partition_spec(state, max(options.replicas, sts.replicas))

@@ -38,6 +38,7 @@ from ..server import log_hold
 from ..server.calls import KeyValueClient
 from ..server.profiles import SNAPSHOT_EMPTY
 from ..upgrade.stage import apply_config_maps
+from ..volumes.member_count import ManualScaling
 from . import joins, peers, scale
 from .gather_run import run_after_moving_leaders_if_needed
 from .joins import CloneVolumeForNewMember, ReserveVolumeForNewMember, ScaleOptions
@@ -57,7 +58,7 @@ class ScaleOperation(StepwiseOperation):
     """The operation that scales a cluster to a given number of members."""
 
     operation_name = "scale"
-    ignored_reason_codes = ("scale_unfinished",)
+    ignored_reason_codes: tuple[str, ...] = ("scale_unfinished",)
     required_permissions = (
         *((verb, PVC_KIND) for verb in ("create", "patch", "delete")),
         *(("patch", kind) for kind in ("StatefulSet", "Pod", "ConfigMap", PV_KIND)),
@@ -74,6 +75,9 @@ class ScaleOperation(StepwiseOperation):
     def execute(self) -> Object:
         """Run the operation and return the result of ``pc_scale``, which lists the retained volumes."""
         state = self.observe_initial_state()
+        if self.ctx.params["replicas"] and scale.list_absent_voters(state, self.scale_options):
+            self.ignored_reason_codes += ("voter_unexpected",)
+            state = self.observe_initial_state()
         self.scale_options = self.scale_options._replace(use_seed=self._should_clone_volume(state))
         if speed := self._build_storage_speed(state):
             timings = speed.read_stored_timings(state.sts.annotations)
@@ -340,6 +344,15 @@ class ScaleOperation(StepwiseOperation):
         self._apply_patch(statefulset, {"metadata": {"annotations": annotations}, "spec": {}})
 
 
+def _can_finish_manual_scaling(scaling: ManualScaling, requested: int | None) -> bool:
+    """Return whether the requested count needs only removals, which the remaining pods can decide on."""
+    return bool(
+        requested
+        and requested <= min(scaling.replicas, scaling.member_count)
+        and 2 * scaling.replicas > scaling.member_count
+    )
+
+
 def scale_cluster(ctx: ModuleContext) -> Object:
     """Scale the cluster and return the result of ``pc_scale``.
 
@@ -351,7 +364,7 @@ def scale_cluster(ctx: ModuleContext) -> Object:
 
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     scaling = detect_manual_scaling(ctx, statefulset)
-    if scaling and not (requested_replicas and requested_replicas <= scaling.member_count < scaling.replicas):
+    if scaling and not _can_finish_manual_scaling(scaling, requested_replicas):
         raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
         raise scaling.reason.to_error()
 

@@ -23,6 +23,7 @@ from ..operation import client_access, state_annotations, steps
 from ..operation.model import Hold
 from ..operation.state_annotations import HibernationRecord
 from ..operation.steps import Action, Done, Patch, StepState
+from ..volumes.data_annotations import was_created_with_data
 from .gather import list_raft_groups_led_by_member
 
 
@@ -166,11 +167,25 @@ def restore_client_access(state: StepState) -> Patch | None:
     )
 
 
-def check_wake_preconditions(state: StepState) -> t.Iterator[Reason]:
+def list_members_on_restored_volumes(state: StepState) -> list[int]:
+    """Return the ordinals of the hibernated members whose PVCs another tool has restored to new volumes."""
+    record = read_hibernation_record(state)
+    return [
+        ordinal
+        for ordinal, volume_name in (zip(record.ordinals, record.volumes, strict=True) if record else ())
+        if (pvc := state.find_pvc(ordinal))
+        and was_created_with_data(pvc)
+        and pvc["spec"].get("volumeName") != volume_name
+    ]
+
+
+def check_wake_preconditions(state: StepState, is_confirmed: bool = False) -> t.Iterator[Reason]:
     """Yield the reasons why the hibernating cluster cannot be started again.
 
     The pod template and the members' volumes must be the same as before hibernation, and the ConfigMaps must
     exist. If the cluster is not hibernating, yield its health problems instead.
+
+    :param is_confirmed: the user accepts volumes that another tool has restored.
     """
     record = read_hibernation_record(state)
     if record is None:
@@ -191,7 +206,18 @@ def check_wake_preconditions(state: StepState) -> t.Iterator[Reason]:
         for name in state.observation.missing_config_maps
     )
 
+    restored = list_members_on_restored_volumes(state)
+    if restored and not is_confirmed:
+        hint = (
+            "To start the members on these volumes, run the ``wake`` playbook with"
+            f" ``pc_confirm={state.sts.name}``."
+        )
+        yield Reason(
+            "volume_changed", f"The cluster was not woken: {_describe_restored(restored)}.", hint=hint
+        )
     for ordinal, volume_name in zip(record.ordinals, record.volumes, strict=True):
+        if ordinal in restored:
+            continue
         pvc = state.find_pvc(ordinal)
         is_bound = pvc and pvc.get("status", {}).get("phase") == "Bound" and not names.is_terminating(pvc)
         if not (pvc and is_bound and pvc["spec"].get("volumeName") == volume_name):
@@ -200,6 +226,13 @@ def check_wake_preconditions(state: StepState) -> t.Iterator[Reason]:
                 f" member {ordinal} used before hibernation."
             )
             yield Reason("volume_changed", message, ordinal)
+
+
+def _describe_restored(ordinals: list[int]) -> str:
+    return (
+        f"another tool has restored the volumes of members {ordinals}; the volumes are accepted only if the"
+        " members have every raft entry from before the hibernation"
+    )
 
 
 def build_wake_plan(state: StepState) -> list[str]:
@@ -218,10 +251,13 @@ def build_wake_plan(state: StepState) -> list[str]:
     return [
         f"{state.sts.name} wakes: {len(record.volumes)} members start in ordinal order",
         client_access_line,
+        *map(_describe_restored, filter(None, [list_members_on_restored_volumes(state)])),
     ]
 
 
-def choose_action_to_wake_cluster(state: StepState, api_server_cidrs: t.Sequence[ApiServerSource]) -> Action:
+def choose_action_to_wake_cluster(
+    state: StepState, api_server_cidrs: t.Sequence[ApiServerSource], is_confirmed: bool = False
+) -> Action:
     """Return the next action to wake the cluster: block clients, start and verify members, allow clients.
 
     :param api_server_cidrs: the addresses of the Kubernetes API server, which must not be blocked.
@@ -229,7 +265,7 @@ def choose_action_to_wake_cluster(state: StepState, api_server_cidrs: t.Sequence
     sts, record = state.sts, read_hibernation_record(state)
     if record is None:
         return Done(f"{sts.name} is awake: all {sts.replicas} members have the data that they had before.")
-    if blockers := tuple(check_wake_preconditions(state)):
+    if blockers := tuple(check_wake_preconditions(state, is_confirmed)):
         return Hold(blockers)
 
     if [member.ordinal for member in state.observation.members] != list(record.ordinals):
@@ -250,10 +286,14 @@ def choose_action_to_wake_cluster(state: StepState, api_server_cidrs: t.Sequence
         return pending_action
     if data_loss_reasons := list(_check_no_raft_entries_lost(state, record)):
         return steps.decide_wait_or_stop(state, *data_loss_reasons)
+    bindings = pvc_findings.collect_pvc_bindings(each.pvc for each in state.observation.members if each.pvc)
     return restore_client_access(state) or steps.build_statefulset_patch(
         state,
         "removing the hibernation annotation from the StatefulSet",
-        {names.HIBERNATION_ANNOTATION: None},
+        {
+            names.HIBERNATION_ANNOTATION: None,
+            **pvc_findings.build_pvc_bindings_annotation(sts.annotations, bindings),
+        },
     )
 
 

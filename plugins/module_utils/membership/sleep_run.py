@@ -14,7 +14,8 @@ from ..deploy.address_repair import AddressRepair
 from ..deploy.broker import lifecycle
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.steps import Action, StepState
-from ..operation.stepwise import StepwiseOperation
+from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
+from ..volumes.data_annotations_act import try_finish_new_pvcs
 from . import sleep
 
 
@@ -57,16 +58,23 @@ class WakeOperation(StepwiseOperation):
     """The operation that starts the members of a hibernating cluster."""
 
     operation_name = "wake"
-    ignored_reason_codes = ("asleep",)
+    ignored_reason_codes: tuple[str, ...] = ("asleep",)
     required_permissions = (("patch", "StatefulSet"), ("create", "Pod"))
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
         self._api_server_addresses = list_api_server_cidrs_if_allowed(ctx.kube) or ()
+        self._is_confirmed = False
 
     def execute(self) -> Object:
         """Wake the cluster and return the result of ``pc_hibernate``."""
-        result = self.run(self.observe_initial_state(), f"{self.ctx.name} is awake.")
+        state = self.observe_initial_state()
+        if sleep.list_members_on_restored_volumes(state):
+            self._is_confirmed = is_operation_confirmed(self.ctx)
+            self.ignored_reason_codes += ("claim_unknown",)
+        result = self.run(state, f"{self.ctx.name} is awake.")
+        if self._is_confirmed and not self.ctx.check_mode:
+            result["concerns"] += [each.message for each in try_finish_new_pvcs(self.observer)]
         return lifecycle.finish_restart(self.ctx, result)
 
     def prepare_writes(self, state: StepState) -> None:
@@ -82,7 +90,7 @@ class WakeOperation(StepwiseOperation):
 
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
         """Return the reasons why the cluster cannot be woken."""
-        return sleep.check_wake_preconditions(state)
+        return sleep.check_wake_preconditions(state, self._is_confirmed)
 
     def describe_plan(self, state: StepState) -> list[str]:
         """Return lines that describe how the members start and whether clients are blocked meanwhile."""
@@ -90,7 +98,7 @@ class WakeOperation(StepwiseOperation):
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action to wake the cluster."""
-        return sleep.choose_action_to_wake_cluster(state, self._api_server_addresses)
+        return sleep.choose_action_to_wake_cluster(state, self._api_server_addresses, self._is_confirmed)
 
 
 def hibernate_or_wake(ctx: ModuleContext) -> Object:

@@ -239,6 +239,14 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         summary = f"no restore test has passed in {days} day(s)."
         yield Alert("RestoreTestTooOld", "warning", "15m", expression, summary)
 
+    yield Alert(
+        "BackupIncomplete",
+        "warning",
+        "15m",
+        f"min({target.select_status('backup_complete')}) == 0",
+        "the newest backup is missing the messages of a volume.",
+    )
+
     results = target.select_status(
         "operation_success", 'operation=~"backup|drill"', f'reason!~"{"|".join(TRANSIENT_BACKUP_FAILURES)}"'
     )

@@ -17,7 +17,7 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..cluster import names
+from ..cluster import formats, names
 from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
 from . import disruption_budget
@@ -32,31 +32,28 @@ from .lease_rules import (
 )
 
 
-def check_for_unfinished_restore(kube: Kube, namespace: str, name: str) -> list[Refused]:
+def check_for_unfinished_restore(kube: Kube, namespace: str, name: str, operation: str = "") -> list[Refused]:
     """Return a list with one Refused error if a restore is unfinished, and an empty list otherwise.
 
     No other operation may change the cluster until the restore has finished. The Lease cannot ensure that,
-    because an interrupted restore does not hold it.
+    because an interrupted restore does not hold it. Backups continue while the restore has stopped no member.
 
     The check is skipped if the account is not allowed to read ConfigMaps. For example, the ``replace_member``
     Role of an earlier release does not have that permission.
     """
+    journal_name = names.get_restore_journal_config_map_name(name)
     try:
-        backup_id = names.get_backup_id_of_unfinished_restore(
-            kube.get("ConfigMap", names.get_restore_journal_config_map_name(name), namespace)
-        )
+        journal = None if operation == "restore" else kube.get("ConfigMap", journal_name, namespace)
     except Forbidden:
         return []
-    return (
-        [
-            Refused(
-                "restore_unfinished",
-                f"Cannot change the cluster: a restore from backup {backup_id} is unfinished.",
-            )
-        ]
-        if backup_id
-        else []
-    )
+    backup_id = names.get_backup_id_of_unfinished_restore(journal)
+    if not (journal and backup_id):
+        return []
+    formats.raise_if_newer((journal.get("data") or {}).get(names.JOURNAL_KEY), f"ConfigMap {journal_name}")
+    if operation == "backup" and not names.has_restore_stopped_members(journal):
+        return []
+    text = f"Cannot change the cluster: a restore from backup {backup_id} is unfinished."
+    return [Refused("restore_unfinished", text)]
 
 
 class LeaseHolder(t.Protocol):
@@ -154,8 +151,11 @@ class Lease:
         self._renewal_thread.start()
         with contextlib.ExitStack() as release_on_error:
             release_on_error.push(self)
-            if self._operation != "restore":
-                raise_first(check_for_unfinished_restore(self._kube, self._namespace, self._statefulset_name))
+            raise_first(
+                check_for_unfinished_restore(
+                    self._kube, self._namespace, self._statefulset_name, self._operation
+                )
+            )
             release_on_error.pop_all()
         # A killed run may have left evictions blocked. If this repair fails, ``status`` reports the problem.
         with contextlib.suppress(PcError):

@@ -65,27 +65,6 @@ def build_member_pod(statefulset: Object, template: Object, revision: str, ordin
     }
 
 
-def build_member_pvc(statefulset: Object, template: Object, name_fields: Object) -> Object:
-    """Return a PVC as the StatefulSet controller would create it from a volumeClaimTemplate.
-
-    :param name_fields: the metadata that names the PVC, either ``name`` or ``generateName``.
-    """
-    template_metadata = template["metadata"]
-    selector_labels = statefulset["spec"].get("selector", {}).get("matchLabels") or {}
-
-    return {
-        "apiVersion": "v1",
-        "kind": "PersistentVolumeClaim",
-        "metadata": {
-            **name_fields,
-            "namespace": statefulset["metadata"]["namespace"],
-            "labels": {**(template_metadata.get("labels") or {}), **selector_labels},
-            "annotations": template_metadata.get("annotations") or {},
-        },
-        "spec": template.get("spec") or {},
-    }
-
-
 def build_owner_reference(statefulset: Object) -> Object:
     """Return an ownerReference that has Kubernetes delete an object together with the StatefulSet."""
     metadata = statefulset["metadata"]

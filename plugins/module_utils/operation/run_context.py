@@ -90,9 +90,10 @@ class RunContext(contextlib.ExitStack):
         )
 
     def raise_if_restore_unfinished(self) -> None:
-        """Raise Refused while a restore is unfinished, unless this run is the restore."""
-        if self.operation != "restore":
-            raise_first(check_for_unfinished_restore(self.kube, self.ctx.namespace, self.ctx.name))
+        """Raise Refused if an unfinished restore blocks this operation."""
+        raise_first(
+            check_for_unfinished_restore(self.kube, self.ctx.namespace, self.ctx.name, self.operation)
+        )
 
     def take_lease(self) -> None:
         """Take the Lease, unless this run already has it.

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import typing as t
 
+from ..cluster import formats
 from ..errors import Refused
 from ..untrusted import parse_json_object
 
@@ -32,6 +33,7 @@ class ScalingRecord(t.NamedTuple):
     joining: int = NO_ORDINAL
     leaving: int = NO_ORDINAL
     seed: str = ""  # the volume cloned from a healthy member for the joining member
+    absent: int = NO_ORDINAL  # the lowest ordinal of the voters that had no pod when scaling started
 
 
 class HibernationRecord(t.NamedTuple):
@@ -55,7 +57,7 @@ RecordT = t.TypeVar("RecordT", StoppedMemberRecord, ScalingRecord, HibernationRe
 
 def serialize_record_for_annotation(record: StoppedMemberRecord | ScalingRecord | HibernationRecord) -> str:
     """Return the record as the JSON value of its annotation."""
-    return json.dumps(record._asdict(), sort_keys=True)
+    return json.dumps(formats.add_version(record._asdict()), sort_keys=True)
 
 
 def read_record_from_annotation(
@@ -75,6 +77,8 @@ def read_record_from_annotation(
     except ValueError:
         values = {}
 
+    formats.raise_if_newer(annotations[key], f"annotation {key}")
+    values.setdefault("absent", NO_ORDINAL)  # releases up to 0.2.0 do not write this field
     field_types = t.get_type_hints(record_type)
     has_valid_types = all(
         _matches_type_hint(values.get(name), expected_type) for name, expected_type in field_types.items()

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Determines which members have lost their volumes, and chooses the steps that restart the others. Pure.
+"""Determines which members have lost their volumes, and whether a recovery can start. Pure.
 
 A *survivor* is a member that still has its volume. While the survivors are a majority, no acknowledged raft
 write is lost, although messages in shards may be (see ``cluster/shard_loss``). The other members are blocked
@@ -12,18 +12,17 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import members, names, pvc_findings
+from ..cluster import content, members, names, pvc_findings
 from ..cluster.model import Member, Reason
 from ..cluster.names import WHEN_SCALED_IN
-from ..k8s.storage.volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch
 from ..membership import peers, sleep
-from ..operation import pod_specs, steps
-from ..operation.model import Hold
-from ..operation.steps import Action, Create, Delete, Done, Patch, StepState
-from ..volumes import data_annotations
+from ..operation import steps
+from ..operation.steps import StepState
+from ..volumes import data_annotations, member_pvcs
 from ..volumes.model import parse_persistent_volume
 
 DAMAGED_VOLUME_CODES = ("wrong_id", "storage_error", "raft_stopped", "content_missing", "membership_differs")
+REBIND_SECONDS = 60.0  # the downtime to assume for a member whose PVC is recreated
 
 
 class VolumeLossAssessment(t.NamedTuple):
@@ -32,6 +31,7 @@ class VolumeLossAssessment(t.NamedTuple):
     ordinals: range
     lost_members: t.Mapping[int, str]  # ordinal -> text that explains why the volume counts as lost
     released_volumes: t.Mapping[int, Object]  # ordinal -> its own PersistentVolume, not bound to its PVC
+    keeps_serving: bool = False  # the members get those volumes back one at a time, without an outage
 
     @property
     def surviving_ordinals(self) -> list[int]:
@@ -77,9 +77,9 @@ def assess_volume_loss(
 ) -> VolumeLossAssessment:
     """Determine which members have lost their volumes, and which can get their last known good volume back.
 
-    A member without a PVC always gets that volume back. If the PVC is terminating or uses another volume, the
-    member gets the old volume back only if that is needed for a majority. Otherwise the member is given a new
-    volume, which receives more recent data from the other members.
+    A member whose PVC is gone or was deleted always gets that volume back. If the PVC uses another volume,
+    the member gets the old volume back only if that is needed for a majority. Otherwise the member is given a
+    new volume, which receives more recent data from the other members.
 
     :param declared_lost: the ordinals of the members whose volumes the user declared lost. A member is not
         treated as lost for this reason if it responds and shows no sign of damaged data.
@@ -89,29 +89,61 @@ def assess_volume_loss(
         member, pvc, recorded_volume = (
             members.find_member(state.observation, ordinal),
             state.find_pvc(ordinal),
-            _find_last_known_good_volume(state, ordinal),
+            find_last_known_good_volume(state, ordinal),
         )
         if ordinal in declared_lost and not (member and _is_responding_with_intact_data(state, member)):
             lost[ordinal] = "the member's volume is declared lost in pc_lost"
         elif recorded_volume and (
             pvc is None
-            or (_does_pvc_point_to_volume(pvc, recorded_volume) and _read_pvc_phase(pvc) == "Pending")
+            or _was_deleted_by_mistake(pvc, recorded_volume)
+            or _will_bind_to_reserved_volume(pvc, recorded_volume)
+            or (_does_pvc_point_to_volume(pvc, recorded_volume) and read_pvc_phase(pvc) == "Pending")
         ):
             released[ordinal] = recorded_volume
         elif cause := (
             member and _detect_volume_loss_from_raft_status(state, member, len(ordinals))
-        ) or _detect_volume_loss_from_pvc(state, ordinal):
+        ) or detect_volume_loss_from_pvc(state, ordinal):
             lost[ordinal] = cause
             if recorded_volume and pvc and not _does_pvc_point_to_volume(pvc, recorded_volume):
                 fallback_volumes[ordinal] = recorded_volume
 
-    damage = VolumeLossAssessment(ordinals, lost, released)
+    damage = VolumeLossAssessment(
+        ordinals, lost, released, not lost and _can_restart_in_turn(state, released)
+    )
     if damage.has_surviving_majority or can_survivors_accept_writes(state, damage):
         return damage
     return VolumeLossAssessment(
         ordinals,
         {ordinal: cause for ordinal, cause in lost.items() if ordinal not in fallback_volumes},
         released | fallback_volumes,
+    )
+
+
+def _was_deleted_by_mistake(pvc: Object, volume: Object) -> bool:
+    return (
+        names.is_terminating(pvc)
+        and pvc["spec"].get("volumeName") == volume["metadata"]["name"]
+        and names.REPLACING_FINALIZER not in pvc["metadata"].get("finalizers", ())
+    )
+
+
+def _will_bind_to_reserved_volume(pvc: Object, volume: Object) -> bool:
+    """Return whether the StatefulSet controller has just created the PVC for which the volume is reserved."""
+    is_unbound = not pvc["spec"].get("volumeName") and not names.is_terminating(pvc)
+    return is_unbound and parse_persistent_volume(volume).pvc_uid in ("", pvc["metadata"]["uid"])
+
+
+def _can_restart_in_turn(state: StepState, volumes: t.Mapping[int, Object]) -> bool:
+    """Return whether the cluster serves, and each of these members could catch up after a restart."""
+    behavior = state.observation.snapshot_behavior
+    return (
+        state.can_accept_writes
+        and len(state.observation.members) > 1
+        and all(member_pvcs.is_large_enough(volume, state.statefulset) for volume in volumes.values())
+        and not any(
+            content.check_write_rate(state.stability.write_rate, behavior, ordinal, REBIND_SECONDS)
+            for ordinal in volumes
+        )
     )
 
 
@@ -122,7 +154,7 @@ def _is_responding_with_intact_data(state: StepState, member: Member) -> bool:
     )
 
 
-def _find_last_known_good_volume(state: StepState, ordinal: int) -> Object | None:
+def find_last_known_good_volume(state: StepState, ordinal: int) -> Object | None:
     """Return the PersistentVolume that the member used when it last passed a health check.
 
     Return None if that volume is gone or no longer belongs to the member.
@@ -146,11 +178,11 @@ def _does_pvc_point_to_volume(pvc: Object, volume: Object) -> bool:
     return pvc["spec"].get("volumeName") == volume["metadata"]["name"] and not names.is_terminating(pvc)
 
 
-def _read_pvc_phase(pvc: Object) -> str:
+def read_pvc_phase(pvc: Object) -> str:
     return str(pvc.get("status", {}).get("phase", "Pending"))
 
 
-def _detect_volume_loss_from_pvc(state: StepState, ordinal: int) -> str:
+def detect_volume_loss_from_pvc(state: StepState, ordinal: int) -> str:
     """Check the member's PVC for signs that the member has lost its volume.
 
     Return a clause that describes the sign, or an empty string if there is no such sign.
@@ -161,8 +193,8 @@ def _detect_volume_loss_from_pvc(state: StepState, ordinal: int) -> str:
         return "the member's volume is already being replaced"
     if pvc is None:
         return "the member has no PVC"
-    if _read_pvc_phase(pvc) != "Bound":
-        return f"the member's PVC is {_read_pvc_phase(pvc)}"
+    if read_pvc_phase(pvc) != "Bound":
+        return f"the member's PVC is {read_pvc_phase(pvc)}"
     if names.is_terminating(pvc) and not members.is_pod_running_at_ordinal(state.observation, ordinal):
         return "the member's PVC is being deleted"
 
@@ -234,18 +266,28 @@ def has_rollout_without_health_checks(state: StepState) -> bool:
 def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Iterator[Reason]:
     """Yield the reasons why the recovery cannot start.
 
-    A hibernated cluster is rejected only if all its volumes are in place. Such a cluster needs no recovery:
-    the user only has to wake it.
+    A hibernated cluster is rejected only if all its volumes are in place, or were restored by another tool.
+    The user only has to wake it.
     """
+    affected = {*damage.lost_members, *damage.released_volumes}
     for reason in members.check_unfinished_operations(state.sts.annotations):
-        if reason.code != "asleep" or not (damage.lost_members or damage.released_volumes):
+        if reason.code != "asleep" or affected <= set(sleep.list_members_on_restored_volumes(state)):
             yield reason
+    for ordinal in sorted(affected):
+        pvc = state.find_pvc(ordinal)
+        if pvc and read_pvc_phase(pvc) == "Pending" and data_annotations.was_created_with_data(pvc):
+            message = (
+                f"PVC {pvc['metadata']['name']} is not lost: it waits for the data that another tool"
+                " restores."
+            )
+            hint = "Let the member's pod start, which binds the PVC. If that cannot work, delete the PVC."
+            yield Reason("claim_pending", message, ordinal, hint=hint)
     yield from state.observation.read_errors
     yield from (
         reason for reason in state.health.reasons if reason.code in ("claim_shared", "no_claim_template")
     )
     if WHEN_SCALED_IN in state.sts.pvc_deletion_triggers and (
-        _needs_all_members_stopped(state, damage) or not damage.has_surviving_majority
+        needs_all_members_stopped(state, damage) or not damage.has_surviving_majority
     ):
         yield from pvc_findings.check_retention_policy([WHEN_SCALED_IN])
 
@@ -270,11 +312,10 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
         yield Reason("replicas_changed", message)
 
     # A server on an unreachable node may still be running and voting.
-    affected_ordinals = [*damage.lost_members, *damage.released_volumes]
     yield from (
         reason
         for reason in state.health.reasons
-        if reason.code == "node_not_ready" and reason.member in affected_ordinals
+        if reason.code == "node_not_ready" and reason.member in affected
     )
     yield from (
         _check_preconditions_if_majority_survived(state, damage)
@@ -335,24 +376,47 @@ def _check_preconditions_if_majority_lost(
         )
 
 
-def _needs_all_members_stopped(state: StepState, damage: VolumeLossAssessment) -> bool:
+def needs_all_members_stopped(state: StepState, damage: VolumeLossAssessment) -> bool:
     """Return whether the StatefulSet must be scaled to zero before the recovery can continue.
 
-    That is necessary in two cases:
+    That is necessary in three cases:
 
-    - A PVC must be deleted so that the member's own volume can be bound again. Unless the StatefulSet is
-      scaled down, its controller would recreate that PVC.
+    - A PVC must be deleted so that the member's own volume can be bound again, and the members cannot
+      restart in turn.
+    - A lost member's PVC will vanish with its pod. The controller would then start the member empty.
     - A restore will follow, and a restore requires the StatefulSet to run either all members or none.
     """
-    has_conflicting_pvc = any(
-        (pvc := state.find_pvc(ordinal)) and not _does_pvc_point_to_volume(pvc, volume)
-        for ordinal, volume in damage.released_volumes.items()
+    has_conflicting_pvc = not damage.keeps_serving and any(
+        is_pvc_in_the_way(state, ordinal) for ordinal in damage.released_volumes
+    )
+    has_conflicting_pvc |= damage.has_surviving_majority and any(
+        names.is_terminating(pvc)
+        and not names.has_guard_or_replacement_finalizer(pvc["metadata"].get("finalizers", ()))
+        for ordinal in list_members_to_block(state, damage)
+        if (pvc := state.find_pvc(ordinal))
     )
     is_partly_scaled = 0 < state.sts.replicas < len(damage.ordinals)
     has_wrong_ordinals = is_partly_scaled or state.sts.first_ordinal != damage.ordinals.start
     return (has_conflicting_pvc and state.sts.replicas > 0) or (
         has_wrong_ordinals and not damage.has_surviving_majority
     )
+
+
+def is_pvc_in_the_way(state: StepState, ordinal: int) -> bool:
+    """Return whether the member has a PVC that must go before the last known good volume can be bound."""
+    pvc, volume = state.find_pvc(ordinal), find_last_known_good_volume(state, ordinal)
+    return bool(
+        pvc
+        and volume
+        and not _does_pvc_point_to_volume(pvc, volume)
+        and not _will_bind_to_reserved_volume(pvc, volume)
+    )
+
+
+def list_members_to_block(state: StepState, damage: VolumeLossAssessment) -> list[int]:
+    """Return the lost members, except one that an unfinished replacement already controls."""
+    replacement = names.read_unfinished_replacement(state.sts.annotations)
+    return [each for each in damage.lost_members if not (replacement and replacement.ordinal == each)]
 
 
 def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[str]:
@@ -364,12 +428,14 @@ def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[st
         f"{state.get_pod_name(ordinal)}  gets its PersistentVolume {volume['metadata']['name']} back"
         for ordinal, volume in damage.released_volumes.items()
     ]
-    if _needs_all_members_stopped(state, damage):
+    if needs_all_members_stopped(state, damage):
         lines.insert(
             0,
             "all members will be stopped and switched back to their last known good volumes; data that was"
             " written to any other volume will be dropped",
         )
+    if damage.keeps_serving and lines:
+        lines.append("these members restart one at a time, while the others keep serving")
     if not damage.has_surviving_majority:
         minority_line = (
             "too few members still have their volumes to elect a leader, so the cluster will be restored from"
@@ -392,187 +458,3 @@ def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[st
         if lines
         else []
     )
-
-
-def decide(state: StepState, damage: VolumeLossAssessment, declared_lost: t.Container[int]) -> Action:
-    """Return the next action of the recovery.
-
-    :param damage: the lost and unbound volumes that were found when the plan was made.
-    :param declared_lost: the ordinals of the members whose volumes the user declared lost.
-    """
-    if not state.completed_writes:
-        if (
-            assess_volume_loss(state, damage.ordinals, declared_lost).lost_members.keys()
-            != damage.lost_members.keys()
-        ):
-            return Hold.from_reasons(
-                Reason("changed_meanwhile", "The list of lost volumes has changed since the plan was made.")
-            )
-        if blockers := tuple(check_preconditions(state, damage)):
-            return Hold(blockers)
-
-    if _needs_all_members_stopped(state, damage):
-        return steps.build_statefulset_patch(
-            state,
-            "stopping all members by scaling the StatefulSet to 0",
-            {},
-            **sleep.build_ordinal_range_spec(damage.ordinals.start, 0),
-        )
-    for ordinal in damage.released_volumes:
-        if rebind_action := _decide_how_to_rebind_volume(state, ordinal):
-            return rebind_action
-    if not damage.has_surviving_majority:
-        return Done("Every surviving volume is bound to its PVC.")
-
-    replacement = names.read_unfinished_replacement(state.sts.annotations)
-    for ordinal in damage.lost_members:
-        if not (replacement and replacement.ordinal == ordinal) and (
-            block_action := _decide_how_to_keep_lost_member_stopped(state, ordinal)
-        ):
-            return block_action
-    return (
-        _decide_how_to_start_surviving_members(state, damage)
-        or sleep.restore_client_access(state)
-        or Done("A majority of the members has elected a leader and accepts writes.")
-    )
-
-
-def _build_member_pvc(state: StepState, ordinal: int, **metadata: t.Any) -> Object:
-    templates = {
-        template["metadata"]["name"]: template
-        for template in state.statefulset["spec"]["volumeClaimTemplates"]
-    }
-    return pod_specs.build_member_pvc(
-        state.statefulset,
-        templates[state.sts.pvc_template],
-        {"name": state.sts.pvc_name(ordinal), **metadata},
-    )
-
-
-def _decide_how_to_retain_volume(state: StepState, ordinal: int) -> Patch | None:
-    volume = state.find_bound_volume(ordinal)
-    if volume is None or parse_persistent_volume(volume).reclaim_policy == "Retain":
-        return None
-    return Patch(
-        f"{state.get_pod_name(ordinal)}  setting the reclaim policy of PersistentVolume"
-        f" {volume['metadata']['name']} to Retain",
-        volume,
-        build_reclaim_policy_patch("Retain"),
-    )
-
-
-def _decide_how_to_rebind_volume(state: StepState, ordinal: int) -> Action | None:
-    """Return the next action that binds a member's PVC to its last known good volume; None when done."""
-    volume, pvc, pvc_name = (
-        _find_last_known_good_volume(state, ordinal),
-        state.find_pvc(ordinal),
-        state.sts.pvc_name(ordinal),
-    )
-    if volume is None:
-        message = f"The last known good PersistentVolume of PVC {pvc_name} is no longer available."
-        return Hold.from_reasons(Reason("changed_meanwhile", message, ordinal))
-
-    volume_name = volume["metadata"]["name"]
-    if pvc and not _does_pvc_point_to_volume(pvc, volume):
-        pod_deletion = steps.plan_pod_or_pvc_deletion(
-            state, state.find_pod(ordinal), f"{state.get_pod_name(ordinal)}  deleting the member's pod"
-        )
-        return (
-            _decide_how_to_retain_volume(state, ordinal)
-            or pod_deletion
-            or steps.plan_pvc_deletion(state, ordinal)
-        )
-    if pvc:
-        reason = Reason(
-            "claim_pending", f"PVC {pvc_name} is not bound to PersistentVolume {volume_name} yet.", ordinal
-        )
-        return None if _read_pvc_phase(pvc) == "Bound" else steps.decide_wait_or_stop(state, reason)
-
-    if parse_persistent_volume(volume).pvc_uid:
-        return Patch(
-            f"reserving PersistentVolume {volume_name} for PVC {pvc_name}",
-            volume,
-            build_pv_reservation_patch("", state.namespace, pvc_name),
-        )
-
-    new_pvc = _build_member_pvc(state, ordinal)
-    return Create(
-        f"creating PVC {pvc_name} for PersistentVolume {volume_name}",
-        {**new_pvc, "spec": {**new_pvc["spec"], "volumeName": volume_name}},
-    )
-
-
-def _decide_how_to_keep_lost_member_stopped(state: StepState, ordinal: int) -> Action | None:
-    """Return the next action that prevents a member with a lost volume from starting; None when done.
-
-    The member's PVC is kept in Terminating with a finalizer. This works because the StatefulSet controller
-    creates no pod whose PVC is terminating.
-    """
-    pod_name, pvc = state.get_pod_name(ordinal), state.find_pvc(ordinal)
-    description = f"{pod_name}  blocking the member from starting"
-    if pvc is None:
-        return Create(description, _build_member_pvc(state, ordinal, finalizers=[names.REPLACING_FINALIZER]))
-    if retain_patch := _decide_how_to_retain_volume(state, ordinal):
-        return retain_patch
-
-    finalizers = pvc["metadata"].get("finalizers") or []
-    if not names.is_terminating(pvc):
-        finalizer_patch = {"metadata": {"finalizers": [*finalizers, names.REPLACING_FINALIZER]}}
-        return (
-            Delete(description, pvc)
-            if names.REPLACING_FINALIZER in finalizers
-            else Patch(description, pvc, finalizer_patch)
-        )
-
-    pod_deletion = steps.plan_pod_or_pvc_deletion(
-        state, state.find_pod(ordinal), f"{pod_name}  deleting the member's pod"
-    )
-    return pod_deletion or (
-        None
-        if names.has_guard_or_replacement_finalizer(finalizers)
-        else steps.plan_pod_or_pvc_deletion(state, pvc, description)
-    )
-
-
-def _decide_how_to_start_surviving_members(state: StepState, damage: VolumeLossAssessment) -> Action | None:
-    """Return the next action that starts the members which still have their volumes.
-
-    Return None once these members are healthy and accept writes.
-    """
-    ordinals = damage.ordinals
-    for ordinal in damage.surviving_ordinals:
-        if cause := _detect_volume_loss_from_pvc(state, ordinal):
-            return Hold.from_reasons(
-                Reason(
-                    "changed_meanwhile",
-                    f"Member {ordinal} lost its volume during the recovery: {cause}.",
-                    ordinal,
-                )
-            )
-
-    if [member.ordinal for member in state.observation.members] != list(
-        ordinals
-    ) or names.HIBERNATION_ANNOTATION in state.sts.annotations:
-        scale_spec = sleep.build_ordinal_range_spec(ordinals.start, len(ordinals))
-        return steps.build_statefulset_patch(
-            state,
-            f"scaling the StatefulSet back to {len(ordinals)} members",
-            {names.HIBERNATION_ANNOTATION: None},
-            **scale_spec,
-        )
-    if pod_creation := steps.plan_next_pod_creation(state, damage.surviving_ordinals):
-        return pod_creation
-    if not damage.lost_members:
-        return steps.check_health_before_next_step(state)
-
-    # Ignore cluster-wide health problems, because the lost members contribute to those.
-    survivor_reasons = [
-        reason for reason in state.health.reasons if reason.member in damage.surviving_ordinals
-    ]
-    if survivor_reasons or not can_survivors_accept_writes(state, damage):
-        return steps.decide_wait_or_stop(
-            state,
-            *survivor_reasons,
-            Reason("no_leader", "The surviving members have not elected a leader yet."),
-        )
-    return None

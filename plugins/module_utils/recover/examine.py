@@ -8,23 +8,21 @@ That backup is then tested and restored like any other. The surviving volumes th
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..aliases import Object
-from ..backup import manifests, plan
+from ..backup import file_lists, manifests, plan
 from ..backup.manifests import SURVIVOR_KEY, CopySource
 from ..backup.steps import BackupRun, CopyContext, build_manifest
 from ..cluster import members, views
 from ..cluster.model import Member, Pvc
 from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..copies import commit_index, verification
-from ..copies.verification import VolumeCopyVerifier
 from ..errors import Refused, end_sentence, raise_first
 from ..k8s.storage.volume_specs import ReadySnapshot
 from ..operation.steps import StepState
 from ..server import versions
-from ..server.calls import read_member_records
-from ..server.content import RecordLists, build_record_digest
+from ..server.content import build_record_digest
 from ..volumes import data_annotations
 from ..volumes.model import parse_persistent_volume
 from . import survivors
@@ -72,15 +70,20 @@ class SurvivingVolumeInspector:
         :raises Refused: the volume cannot be copied, the server cannot open the copy, or the data belongs to
             another cluster.
         """
-        backup, state = self.backup_run, self.state
+        is_running = members.is_pod_running_at_ordinal(self.state.observation, ordinal)
+        delay_seconds = self.state.profile.disk_flush_delay_seconds if is_running else 0
+
+        def attempt(retry_seconds: int) -> InspectedVolumeSnapshot:
+            # The first attempt syncs the disk too, because no other member has the newest writes.
+            run = replace(self.backup_run, name_suffix="b" if retry_seconds else "")
+            return replace(self, backup_run=run)._snapshot_and_inspect_once(ordinal, delay_seconds)
+
+        return verification.retry_after_disk_sync(attempt, delay_seconds, self.backup_run.log)
+
+    def _snapshot_and_inspect_once(self, ordinal: int, flush_delay_seconds: int) -> InspectedVolumeSnapshot:
+        backup = self.backup_run
         member = self._find_or_build_member(ordinal)
         pvc = t.cast(Pvc, member.pvc)
-
-        flush_delay_seconds = (
-            state.profile.disk_flush_delay_seconds
-            if members.is_pod_running_at_ordinal(state.observation, ordinal)
-            else 0
-        )
         with verification.keep_disk_synced(
             backup.runner, backup.ref.object_name(f"sync{ordinal}"), member, flush_delay_seconds
         ):
@@ -128,39 +131,26 @@ class SurvivingVolumeInspector:
 
     def _inspect_volume_copy(self, ordinal: int, pvc_name: str) -> SurvivingMember:
         backup, observer = self.backup_run, self.backup_run.raft_monitor.observer
-        record_lists: list[RecordLists | str] = []
-
-        def collect_records_from_pod(pod_name: str) -> None:
-            record_lists.append(
-                read_member_records(backup.kube, observer.namespace, pod_name, observer.profile)
+        pod_name, groups = backup.ref.object_name(f"open{ordinal}"), {"": {"nodes": self.peer_addresses}}
+        try:
+            contents = backup.verifier.inspect_copy(
+                self.state.statefulset, ordinal, pvc_name, pod_name, groups, reads_records=True
             )
-
-        verifier = VolumeCopyVerifier(observer, backup.ref.labels, backup.waiter)
-        configured_groups = {"": {"nodes": self.peer_addresses}}
-        groups_or_error = verifier.run_server_on_copy(
-            self.state.statefulset,
-            ordinal,
-            pvc_name,
-            backup.ref.object_name(f"open{ordinal}"),
-            configured_groups,
-            collect_records_from_pod,
-        )
-        backup.delete_temporary_pvc(pvc_name)
-        if isinstance(groups_or_error, str):
-            message = (
-                f"The server could not open the copy of the volume of member {ordinal}: {groups_or_error}"
-            )
+        finally:
+            backup.delete_temporary_pvc(pvc_name)
+        if isinstance(contents, str):
+            message = f"The server could not open the copy of the volume of member {ordinal}: {contents}"
             raise Refused("not_opened", end_sentence(message))
-        if missing_groups := sorted(set(observer.profile.raft_groups) - groups_or_error.keys()):
+        if missing_groups := sorted(set(observer.profile.raft_groups) - contents.raft.keys()):
             raise Refused(
                 "copy_short",
                 f"These raft groups did not start on the copy of the volume of member {ordinal}:"
                 f" {', '.join(missing_groups)}.",
             )
 
-        (records,) = record_lists
+        records = contents.records
         return SurvivingMember(
-            ordinal, groups_or_error, None if isinstance(records, str) else build_record_digest(records)
+            ordinal, contents.raft, None if isinstance(records, str) else build_record_digest(records)
         )
 
     def save_snapshot_as_backup(self, examined: InspectedVolumeSnapshot, ordinals: range) -> str:
@@ -197,6 +187,7 @@ class SurvivingVolumeInspector:
             fields,
         )
 
+        manifest = file_lists.shorten_file_lists(manifest, self.state.profile.identity_files)
         backup.signing_keys = backup.signing_keys or backup.store.create_signing_key()
         signature = manifests.sign_manifest(manifest, backup.signing_keys[0])
         backup.waiter.check()

@@ -33,7 +33,7 @@ from ..expand import decide
 from ..k8s import option_validation
 from ..k8s.namespaces import is_namespace_terminating
 from ..k8s.quantities import parse_quantity
-from ..membership import peers
+from ..membership import peers, sleep
 from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
@@ -43,10 +43,13 @@ from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
 from ..upgrade import repair
 from ..volumes import member_count, pvc_record_act
+from ..volumes.data_annotations_act import try_finish_new_pvcs
 from ..volumes.observe import StorageObserver
 from . import diagnosis, survivors, unrecorded_volumes, without_statefulset
+from .decide import decide_next_recovery_action
 from .diagnosis import VolumeLossAssessment
 from .examine import SurvivingVolumeInspector
+from .volume_switch import switch_to_named_volumes
 
 SURVIVOR_BACKUP_OPTIONS = BackupOptions(
     "snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=True
@@ -57,7 +60,7 @@ CRASHED_MEMBERS_HINT = (
     " that works without a quorum. If their logs show that their volumes are damaged, list their ordinals in"
     " ``pc_lost``. For any other cause, run the ``status`` playbook and follow its advice."
 )
-RESULT_DEFAULTS: Object = {"then": [], "id": "", "entries": []}
+RESULT_DEFAULTS: Object = {"then": [], "id": "", "entries": [], "size": ""}
 
 
 def recover_cluster(ctx: ModuleContext) -> Object:
@@ -65,6 +68,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
 
     :raises PcError: a precondition failed, or the recovery stopped.
     """
+    ctx = replace(ctx, params={**ctx.params, "volumes": [name.strip() for name in ctx.params["volumes"]]})
     if ctx.params["replicas"] is not None:
         settings.require_odd_replicas(ctx.params["replicas"])
 
@@ -86,8 +90,10 @@ def recover_cluster(ctx: ModuleContext) -> Object:
             id=backup_id,
         )
     elif not effective_ctx.kube.exists("StatefulSet", ctx.name, ctx.namespace):
-        plan, changed = without_statefulset.prepare_volumes_for_deployment(effective_ctx, is_terminating)
-        result = _build_result(plan, "deploy", changed=changed)
+        plan, changed, size = without_statefulset.prepare_volumes_for_deployment(
+            effective_ctx, is_terminating
+        )
+        result = _build_result(plan, "deploy", changed=changed, size=size)
     elif is_terminating:
         raise Refused(
             "namespace_terminating",
@@ -96,7 +102,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
             "Wait until Kubernetes has deleted the StatefulSet, then run the playbook again.",
         )
     else:
-        result = Recovery(effective_ctx).recover(may_copy=not ctx.check_mode)
+        result = _recover_with_statefulset(effective_ctx, may_copy=not ctx.check_mode)
         if not result.get("then"):
             result = lifecycle.finish_restart(effective_ctx, result)
 
@@ -105,6 +111,19 @@ def recover_cluster(ctx: ModuleContext) -> Object:
         ctx.progress.log(summary)
         result |= {"changed": ctx.check_mode, "state": "planned", "summary": summary, "then": []}
     return {**RESULT_DEFAULTS, **result}
+
+
+def _recover_with_statefulset(ctx: ModuleContext, may_copy: bool) -> Object:
+    """Switch to the volumes that the user has named, if any, and then recover from the members' volumes."""
+    plan = switch_to_named_volumes(ctx)
+    if plan and ctx.check_mode:
+        return _build_result(plan)
+    with report_changed_on_error(changed=bool(plan)):
+        result = Recovery(ctx).recover(may_copy)
+    if result["changed"] and not ctx.check_mode and not result.get("then"):
+        failures = [each.message for each in try_finish_new_pvcs(ctx.create_observer())]
+        result["concerns"] = [*result.get("concerns", ()), *failures]
+    return {**result, "plan": [*plan, *result["plan"]]}
 
 
 def _log_plan_and_build_result(
@@ -173,6 +192,10 @@ class Recovery(StepwiseOperation):
 
         damage = self.damage = diagnosis.assess_volume_loss(state, ordinals, params["lost"])
         intact_ordinals = unrecorded_volumes.list_members_on_intact_volumes(state, ordinals, params["lost"])
+        if unrecorded_volumes.were_volumes_restored(state, intact_ordinals, params["volumes"]) and (
+            accepted := self._record_intact_volumes(state, intact_ordinals, is_vouched_for=True)
+        ):
+            return accepted
         raise_first(self._check_volumes_are_really_lost(state, intact_ordinals))
         raise_first([reason.to_error() for reason in self.check_preconditions(state)])
         if (
@@ -223,6 +246,8 @@ class Recovery(StepwiseOperation):
             return [scaling.reason.to_error()]
 
         reasons = unrecorded_volumes.check_majority_uses_recorded_volumes(state, damage, intact_ordinals)
+        if sleep.list_members_on_restored_volumes(state):
+            return []  # the preconditions refer to the wake playbook
         if (refusals := [reason.to_error() for reason in reasons]) or damage.has_surviving_majority:
             return refusals
 
@@ -238,13 +263,22 @@ class Recovery(StepwiseOperation):
                 return without_statefulset.check_for_unused_volumes(spec, accounted_for, volumes)
         return []
 
-    def _record_intact_volumes(self, state: StepState, ordinals: list[int]) -> Object | None:
+    def _record_intact_volumes(
+        self, state: StepState, ordinals: list[int], is_vouched_for: bool = False
+    ) -> Object | None:
         """Record the current volumes of these members on the StatefulSet, and return the module's result.
 
         Return None, without writing, unless the cluster is healthy and all members have the same records.
         """
         observer = self.ctx.create_observer(content=COMPARE_IF_LOG_PURGED)
-        if not pvc_record_act.record_pvcs_on_statefulset(observer, check_mode=True).changed:
+        record = functools.partial(
+            pvc_record_act.record_pvcs_on_statefulset,
+            observer,
+            discarded=ordinals,
+            is_vouched_for=is_vouched_for,
+        )
+        planned = record(check_mode=True)
+        if not planned.changed:
             return None
 
         plan = [
@@ -252,11 +286,17 @@ class Recovery(StepwiseOperation):
             " and is recorded on the StatefulSet"
             for ordinal in ordinals
         ]
+        plan += shard_loss.format_message_loss_lines(planned.message_loss, self.ctx.name)
+        if is_vouched_for:
+            plan.append("check the data before you confirm, because all members may be missing the same data")
+        plan += unrecorded_volumes.offer_earlier_volumes(state, ordinals)
         result = _log_plan_and_build_result(self.ctx, plan, changed=True)
         if not self.ctx.check_mode:
             with self.run_context as run:
                 run.take_lease()
-                blockers = pvc_record_act.record_pvcs_on_statefulset(observer, check_mode=False).blockers
+                if planned.message_loss:
+                    self.prepare_writes(state)
+                blockers = record(check_mode=False).blockers
             raise_first([reason.to_error() for reason in blockers])
         return result
 
@@ -486,4 +526,4 @@ class Recovery(StepwiseOperation):
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action of the recovery."""
-        return diagnosis.decide(state, self.damage, self.ctx.params["lost"])
+        return decide_next_recovery_action(state, self.damage, self.ctx.params["lost"])

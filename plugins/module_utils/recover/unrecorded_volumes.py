@@ -10,12 +10,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
-from ..cluster import members, names, pvc_findings
+from ..cluster import members, names
 from ..cluster.model import Reason
 from ..operation.steps import StepState
 from ..volumes import data_annotations
-from .diagnosis import DAMAGED_VOLUME_CODES, VolumeLossAssessment, read_last_known_good_volumes
+from .diagnosis import (
+    DAMAGED_VOLUME_CODES,
+    VolumeLossAssessment,
+    find_last_known_good_volume,
+    read_last_known_good_volumes,
+)
 
 
 def list_members_on_intact_volumes(
@@ -45,19 +49,28 @@ def list_members_on_intact_volumes(
             and codes <= {"claim_unknown"}
         )
         is_damaged = ordinal in declared_lost or not codes.isdisjoint((*DAMAGED_VOLUME_CODES, "member_empty"))
-        if is_serving or (_was_created_with_data(pvc) and not is_damaged):
+        if is_serving or (data_annotations.was_created_with_data(pvc) and not is_damaged):
             intact.append(ordinal)
     return intact
 
 
-def _was_created_with_data(pvc: Object | None) -> bool:
-    """Return whether the PVC has a data source, or is a copy of a PVC that this collection had annotated."""
-    if pvc is None:
-        return False
-    spec = pvc["spec"]
-    return bool(
-        spec.get("dataSource") or spec.get("dataSourceRef") or data_annotations.read_data_annotation(pvc)
+def were_volumes_restored(state: StepState, ordinals: t.Sequence[int], named: t.Container[str]) -> bool:
+    """Return whether each of these members' PVCs was created with data, or has a volume in ``named``."""
+    return bool(ordinals) and all(
+        pvc and (data_annotations.was_created_with_data(pvc) or pvc["spec"]["volumeName"] in named)
+        for pvc in map(state.find_pvc, ordinals)
     )
+
+
+def offer_earlier_volumes(state: StepState, ordinals: t.Sequence[int]) -> list[str]:
+    """Return a plan line about these members' recorded volumes, if all of them still exist."""
+    volumes = [
+        each["metadata"]["name"]
+        for ordinal in ordinals
+        if (each := find_last_known_good_volume(state, ordinal))
+    ]
+    line = f"to return to the earlier data instead, set pc_volumes={','.join(volumes)}"
+    return [line] if len(volumes) == len(ordinals) else []
 
 
 def check_majority_uses_recorded_volumes(
@@ -67,7 +80,9 @@ def check_majority_uses_recorded_volumes(
 
     Yield nothing if the PVCs were recreated empty and the recorded volumes can be bound again.
     """
-    has_data = any(_was_created_with_data(state.find_pvc(ordinal)) for ordinal in intact_ordinals)
+    has_data = any(
+        data_annotations.was_created_with_data(state.find_pvc(ordinal)) for ordinal in intact_ordinals
+    )
     earlier_volumes = [
         volume["metadata"]["name"]
         for ordinal, volume in damage.released_volumes.items()
@@ -87,10 +102,10 @@ def check_majority_uses_recorded_volumes(
         f" recorded on StatefulSet {state.sts.name}. This is expected after a tool such as Velero has"
         " recreated the PVCs with their data. Nothing was changed."
     )
-    hint = pvc_findings.format_hint_to_accept_volumes(state.sts.name, state.namespace)
-    if earlier_volumes:
-        hint += (
-            f" To return to the earlier PersistentVolumes instead ({', '.join(earlier_volumes)}), set the"
-            " StatefulSet's replicas to zero, delete the new PVCs and repeat the recovery."
-        )
+    current = [pvc["spec"]["volumeName"] for pvc in map(state.find_pvc, intact_ordinals) if pvc]
+    hint = (
+        "If the new volumes have your data, make the members healthy, and repeat the recovery with"
+        f" pc_volumes={','.join(current)}."
+    )
+    hint += "".join(f" Or, {line}." for line in offer_earlier_volumes(state, intact_ordinals))
     yield Reason("claim_unknown", message, hint=hint)

@@ -14,24 +14,27 @@ from ..context import ModuleContext
 from ..deploy import settings
 from ..deploy.storage import leftover_volumes
 from ..errors import Refused, raise_first, report_changed_on_error
-from ..k8s.storage.volume_commands import format_unbind_pv_command
+from ..k8s.option_validation import validate_size
+from ..k8s.quantities import parse_quantity
 from ..k8s.storage.volumes import (
-    ClaimRef,
     get_claim_ref,
-    reserve_volume_again,
 )
 from ..operation.steps import PV_KIND, PVC_KIND
 from ..server.shards import has_message_storage
 from ..volumes import data_annotations
-from . import terminating
+from ..volumes.kept import ClusterVolume
+from ..volumes.kept_reader import read_cluster_volumes
+from . import named_volumes, terminating
+from .volume_switch import reserve_kept_volume
 
 
 def prepare_volumes_for_deployment(
     ctx: ModuleContext, is_namespace_terminating: bool
-) -> tuple[list[str], bool]:
+) -> tuple[list[str], bool, str]:
     """Reserve each volume whose PVC is gone or Terminating for a new PVC with the same name.
 
-    The ``deploy`` playbook then creates those PVCs. Return the plan, and whether it changes anything.
+    The ``deploy`` playbook then creates those PVCs. Return the plan, whether it changes anything, and the
+    size that the new PVCs must not exceed (empty if a PVC still shows the size).
 
     :raises Refused: too few volumes are left, or it is unclear which volumes belong to the cluster.
     """
@@ -49,7 +52,11 @@ def prepare_volumes_for_deployment(
     ]
     if terminating_pvcs and not is_namespace_terminating:
         _raise_if_members_still_run(ctx)
-    volumes = _predict_volumes_after_deletion(ctx.kube.list_objects(PV_KIND).items, terminating_pvcs)
+    all_volumes = ctx.kube.list_objects(PV_KIND).items
+    chosen = _read_named_volumes(ctx, spec, pvcs)
+    volumes = select_candidates(
+        spec, pvcs, _predict_volumes_after_deletion(all_volumes, terminating_pvcs), chosen
+    )
     if terminating_pvcs and not ctx.params["replicas"] and pvcs.keys().isdisjoint(spec.pvcs):
         _raise_if_member_count_would_be_lost(spec)
     raise_first(list(_check_leftover_volumes_are_unambiguous(spec, pvcs, volumes, bool(member_count))))
@@ -69,11 +76,13 @@ def prepare_volumes_for_deployment(
         )
         refusals = [Refused("no_survivor", message)]
     if refusals:
-        raise_first(check_for_unused_volumes(spec, {*pvcs, *leftovers}, volumes) or refusals)
+        raise_first(check_for_unused_volumes(spec, {*pvcs, *leftovers}, all_volumes) or refusals)
 
     to_reserve = {
         name: leftover.pv_name for name, leftover in leftovers.items() if not leftover.awaits_new_pvc
     }
+    to_reserve |= {pvc: volume.name for pvc, volume in chosen.items() if volume.is_kept}
+    size = _find_largest_pvc_size(ctx, volumes, {leftover.pv_name for leftover in leftovers.values()})
     plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
     plan += _describe_deletions(ctx.namespace, terminating_pvcs, is_namespace_terminating)
     plan += [f"PVC {name} gets its PersistentVolume {volume} back" for name, volume in to_reserve.items()]
@@ -94,8 +103,68 @@ def prepare_volumes_for_deployment(
         with report_changed_on_error(changed=bool(terminating_pvcs)):
             terminating.wait_for_deletions(ctx, terminating_pvcs)
     for pvc_name, volume_name in to_reserve.items():
-        reserve_volume_again(ctx.kube, volume_name, ClaimRef(ctx.namespace, pvc_name), ctx.check_mode)
-    return plan, bool(to_reserve or terminating_pvcs)
+        reserve_kept_volume(ctx, volume_name, pvc_name)
+    return plan, bool(to_reserve or terminating_pvcs), size if pvcs.keys().isdisjoint(spec.pvcs) else ""
+
+
+def _read_named_volumes(
+    ctx: ModuleContext, spec: settings.ClusterSpec, pvcs: t.Container[str]
+) -> dict[str, ClusterVolume]:
+    if not ctx.params["volumes"]:
+        return {}
+    chosen = named_volumes.select_named_volumes(
+        ctx.params["volumes"], read_cluster_volumes(ctx, None), spec.pvcs
+    )
+    if taken := [pvc for pvc, volume in chosen.items() if pvc in pvcs and volume.is_kept]:
+        hint = "Recover without ``pc_volumes`` first, which starts the cluster. Then switch the volumes."
+        raise Refused("claim_taken", f"Cannot use pc_volumes yet: PVC {taken[0]} has another volume.", hint)
+    return chosen
+
+
+def select_candidates(
+    spec: settings.ClusterSpec,
+    pvcs: t.Mapping[str, Object],
+    volumes: t.Sequence[Object],
+    chosen: t.Mapping[str, ClusterVolume],
+) -> list[Object]:
+    """Return the volumes that the members may get, in the form that ``find_leftover_volumes`` accepts.
+
+    These are the volumes that the user named, if any. The volumes that ``destroy`` gave up count only if
+    nothing is left of a later cluster.
+    """
+    if chosen:
+        return [_clear_given_up_mark(volume.raw) for volume in chosen.values()]
+    current = leftover_volumes.drop_replaced_volumes(volumes)
+    later = [each for each in current if not _is_given_up(each)]
+    if pvcs.keys().isdisjoint(spec.pvcs) and not leftover_volumes.find_leftover_volumes(spec, pvcs, later):
+        return list(map(_clear_given_up_mark, current))
+    return current
+
+
+def _is_given_up(volume: Object) -> bool:
+    """Return whether ``destroy`` gave the volume up, even if a killed recovery has reserved it since."""
+    uid = (volume["metadata"].get("annotations") or {}).get(names.RETIRED_VOLUME_ANNOTATION)
+    return bool(uid) and get_claim_ref(volume).uid in (uid, "")
+
+
+def _clear_given_up_mark(volume: Object) -> Object:
+    annotations = dict(volume["metadata"].get("annotations") or {})
+    if names.LEFT_RAFT_ANNOTATION not in annotations:
+        annotations.pop(names.RETIRED_VOLUME_ANNOTATION, None)
+    return {**volume, "metadata": {**volume["metadata"], "annotations": annotations}}
+
+
+def _find_largest_pvc_size(ctx: ModuleContext, volumes: t.Iterable[Object], used: t.Container[str]) -> str:
+    """Return the capacity of the smallest volume. Kubernetes would give a larger PVC a new, empty volume.
+
+    :raises Refused: the user asks for a larger size.
+    """
+    sizes = [each["spec"]["capacity"]["storage"] for each in volumes if each["metadata"]["name"] in used]
+    size, requested = str(min(sizes, key=parse_quantity, default="")), ctx.params["size"]
+    if size and requested and parse_quantity(validate_size("size", requested)) > parse_quantity(size):
+        hint = f"Set ``pc_storage_size={size}``. You can expand the volumes after the recovery."
+        raise Refused("claim_taken", f"PVCs of {requested} would not bind to the volumes of {size}.", hint)
+    return size
 
 
 def _raise_if_members_still_run(ctx: ModuleContext) -> None:
@@ -174,12 +243,10 @@ def check_for_unused_volumes(
     listing = ", ".join(f"{volume} (PVC {name})" for name, volume in released.items())
     message = (
         f"These PersistentVolumes of cluster {spec.namespace}/{spec.name} still exist: {listing}. They are"
-        " not used automatically, because they were given up when the cluster was destroyed, or are not"
-        " recorded as the members' current volumes."
+        " not used automatically, because they are not known to be the members' latest volumes."
     )
     hint = (
-        f"To use the volumes, run ``{format_unbind_pv_command(released.values())}``. Then run the ``deploy``"
-        " playbook, with ``pc_image`` set to the image that wrote them."
+        f"To use the volumes, run the ``recover`` playbook with ``pc_volumes={','.join(released.values())}``."
     )
     return [Refused("volumes_left", message, hint)]
 
@@ -219,10 +286,8 @@ def _check_leftover_volumes_are_unambiguous(
                 f" first bound to PersistentVolume {other.pv_name}, and later to PersistentVolume"
                 f" {newest_by_pvc[pvc_name].pv_name}."
             )
-            command = format_unbind_pv_command([newest_by_pvc[pvc_name].pv_name])
             hint = (
-                "Find out which PersistentVolume has the member's data, and clear the UID in its claimRef so"
-                " that a new PVC can bind to it. Then run the playbook again."
-                f" For the newer volume, the command is ``{command}``."
+                "Name one volume for each member. For the newest volumes, run the ``recover`` playbook with"
+                f" ``pc_volumes={','.join(sorted(newest_volume_names))}``."
             )
             yield Refused("volumes_left", message, hint)

@@ -202,7 +202,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
     def follow_up(self, loop_result: LoopResult[ReplaceState]) -> None:
         """Annotate the new PVC, and fail if another member is still missing records."""
         if loop_result.write_count:
-            self.add_concerns(data_annotations_act.try_annotate_new_pvcs(self._ctx.create_observer()))
+            self.add_concerns(data_annotations_act.try_finish_new_pvcs(self._ctx.create_observer()))
         for reason in raft_membership.find_missing_data_on_other_members(
             self._options.ordinal, loop_result.state.observation
         ):

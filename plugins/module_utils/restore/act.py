@@ -149,7 +149,9 @@ class RestoreExecutor:
             original = journal.old.get(ordinal)
             affinity = (
                 self._build_node_affinity_from_volume(original.volume)
-                if original and original.volume in state.volumes
+                if original
+                and original.volume in state.volumes
+                and original.pvc["spec"].get("storageClassName", "") == journal.like["class"]
                 else None
             )
             if affinity:
@@ -250,7 +252,7 @@ class RestoreExecutor:
         )
 
     def _create_member_pvc(self, state: RestoreState, action: model.CreateMemberPvc) -> None:
-        self.kube.create(objects.build_member_pvc(_get_journal(state), action.ordinal, action.volume))
+        self.kube.create(objects.build_pvc_for_volume(_get_journal(state), action.ordinal, action.volume))
 
     def _delete_pvc(self, _state: RestoreState, action: model.DeletePvc) -> None:
         pvc_writes.delete_pvc(self.kube, self.observer.raw_objects.pvcs[action.pvc])

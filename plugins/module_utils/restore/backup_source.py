@@ -18,7 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..backup import catalog, manifests, methods
+from ..backup import catalog, lineage, manifests, methods
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..backup.store import BackupStore
 from ..cluster.names import find_data_pvc_template
@@ -84,6 +84,8 @@ def find_backup(
         if is_match:
             if not is_exact_id and not manifests.restores_every_member(backup.manifest):
                 _suggest_older_complete_backup(backups, keys, progress)
+            if not is_exact_id and not problem_code:
+                _suggest_backup_of_earlier_cluster(backup, backups, keys, progress)
             return backup, problem_code
         if not is_exact_id:
             skip_code = problem_code or "snapshot_gone"
@@ -100,6 +102,20 @@ def find_backup(
         "backup_missing",
         f"Cannot find {requested} of cluster {ctx.namespace}/{ctx.name}. Known backups: {known_backups}.",
     )
+
+
+def _suggest_backup_of_earlier_cluster(
+    latest: StoredBackup, backups: t.Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
+) -> None:
+    """Log the newest backup of another lineage, because the latest may be that of an empty, new cluster."""
+    for backup in backups if "lineage" in latest.manifest else ():
+        is_usable = not catalog.find_problem_code(backup, keys) and not backup.is_data_lost
+        if is_usable and not lineage.is_same_lineage(latest.manifest, backup.manifest):
+            progress.log(
+                f"the cluster was recreated or restored before backup {latest.id}; for the data from before"
+                f" that, set pc_backup_id={backup.id}"
+            )
+            return
 
 
 def _suggest_older_complete_backup(
@@ -407,7 +423,7 @@ class VolumeRestorer:
     ) -> None:
         expected_files = [row for row in manifest["files"] if row["path"] not in ignored_paths]
         actual_files = [file for file in files if file.path not in ignored_paths]
-        differences = manifests.list_file_differences({"files": expected_files}, actual_files)
+        differences = manifests.list_file_differences({**manifest, "files": expected_files}, actual_files)
 
         if not differences:
             return

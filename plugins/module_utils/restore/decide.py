@@ -389,6 +389,8 @@ def _decide_how_to_rebind_original_volumes(
 
     The members are stopped first. No member is stopped if all PVCs are still bound to their original volumes.
     """
+    if not journal.stopped:  # any change of the PVCs since then is not the restore's
+        return None
     original_volumes = _find_original_volumes(state, journal)
     swapped_ordinals = []
     for ordinal, restored_volume in journal.new.items():
@@ -454,12 +456,12 @@ def _decide_how_to_revert_statefulset(
     A StatefulSet that the restore created is deleted. Any other StatefulSet is scaled back up. Clients are
     unblocked last.
     """
-    if journal.before is None and state.sts is not None:
+    if journal.stopped and journal.before is None and state.sts is not None:
         return DeleteStatefulSet()
 
     # If an original volume is missing, the StatefulSet stays at zero: that member would start without data.
     original_volumes = _find_original_volumes(state, journal)
     has_all_volumes = all(journal.first + index in original_volumes for index in range(journal.before or 0))
-    if journal.before and has_all_volumes and state.sts is not None and state.sts.replicas == 0:
+    if journal.stopped and journal.before and has_all_volumes and state.sts and state.sts.replicas == 0:
         return ScaleStatefulSet(journal.before)
     return UnblockClients() if state.network_policy_state == POLICY_RESTRICTED else None

@@ -40,7 +40,7 @@ from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..timing import STUCK_TIMEOUT_SECONDS
 from ..wait import StuckDetector, Waiter, describe_wait, describe_wait_by_reasons
-from . import backup_source, drill_cleanup, drill_dry_run, manifest_objects, objects, verify
+from . import backup_source, class_change, drill_cleanup, drill_dry_run, manifest_objects, objects, verify
 from .backup_source import VolumeRestorer
 from .drill_cleanup import DrillObjectFilter
 from .first_members import have_first_members_caught_up
@@ -408,6 +408,10 @@ def run_restore_test(
     statefulset = manifest_objects.find_statefulset(manifest) or {}
     template_name = find_data_pvc_template(statefulset)
     pvc_settings = objects.build_pvc_settings(manifest, statefulset, template_name)
+    if current := ctx.kube.get("StatefulSet", ctx.name, ctx.namespace):  # a restore would use its class
+        is_portable = "driver" not in manifests.read_storage_location(manifest)[1]
+        if is_portable or not ctx.kube.get("StorageClass", pvc_settings["class"]):
+            pvc_settings["class"] = class_change.get_class_name(manifest, current)
     journal = objects.DrillJournal(
         backup=backup.id,
         run="drill",

@@ -32,21 +32,19 @@ from dataclasses import asdict, dataclass, field, replace
 from ..aliases import Object
 from ..backup import catalog, manifests
 from ..backup.manifests import BackupRef
-from ..cluster import broker_names
+from ..cluster import broker_names, formats
 from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..cluster.names import (
     JOURNAL_KEY,
-    KEY_PREFIX,
     RESTORE_LABEL,
+    RETAINED_ANNOTATION,
     format_pvc_name,
     get_restore_journal_config_map_name,
 )
 from ..errors import Refused, end_sentence
 from ..untrusted import is_dict_with_value_types, parse_json_object
 
-# Marks an original volume that a restore has retained. The value says since when, and which PVC used it.
-RETAINED_ANNOTATION = f"{KEY_PREFIX}kept"
 SIGNATURE_KEY = "journal.hmac"  # the ConfigMap key for the journal's signature
 DONE, ROLLED_BACK = "done", "rolled_back"  # the values of ``RestoreJournal.ended``
 FOREIGN_JOURNAL_HINT = (
@@ -229,6 +227,7 @@ class JournalSigner:
         :raises Refused: the journal is damaged, belongs to another cluster, or has no valid signature.
         """
         location = f"ConfigMap {get_restore_journal_config_map_name(self.name)}"
+        formats.raise_if_newer((config_map.get("data") or {}).get(JOURNAL_KEY), location)
         try:
             journal = parse_journal(config_map)
         except ValueError as exc:
@@ -304,7 +303,7 @@ def build_unsigned_config_map(journal: RestoreJournal) -> Object:
 
 def serialize_journal(journal: RestoreJournal) -> dict[str, str]:
     """Return ConfigMap data that contains the journal as JSON."""
-    fields = asdict(journal)
+    fields = formats.add_version(asdict(journal))
     if not journal.broker:
         del fields["broker"]
     fields["old"] = {ordinal: [original.pvc, original.volume] for ordinal, original in journal.old.items()}
@@ -330,6 +329,7 @@ def parse_journal(config_map: Object) -> RestoreJournal:
     try:
         fields = parse_json_object(config_map["data"][JOURNAL_KEY])
         _validate_journal_fields(fields)
+        fields.pop(formats.VERSION_KEY, None)
         original_pvcs = {}
         for ordinal, (pvc, volume) in fields.pop("old").items():
             if not is_dict_with_value_types(pvc, _ORIGINAL_PVC_FIELD_TYPES):

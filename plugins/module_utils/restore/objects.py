@@ -17,7 +17,13 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..backup import manifests
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL
-from ..cluster.names import KEY_PREFIX, POD_NAME_LABEL, build_selector_labels, find_data_pvc_template
+from ..cluster.names import (
+    KEY_PREFIX,
+    POD_NAME_LABEL,
+    RETAINED_ANNOTATION,
+    build_selector_labels,
+    find_data_pvc_template,
+)
 from ..copies import isolation
 from ..errors import Refused
 from ..k8s.objects import DISABLED_DNS_SETTINGS
@@ -27,9 +33,9 @@ from ..k8s.security import OPENSHIFT_SCC_ANNOTATION_PREFIX
 from ..k8s.storage.volume_specs import build_pvc
 from ..operation.pod_specs import disable_mesh_injection
 from ..server.profiles import Profile
-from ..volumes import data_annotations
+from ..volumes import data_annotations, member_pvcs
 from . import verify
-from .journal import RETAINED_ANNOTATION, RestoreJournal, build_restore_labels
+from .journal import RestoreJournal, build_restore_labels
 
 
 def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, template_name: str) -> Object:
@@ -91,7 +97,7 @@ def build_staging_pvc(journal: RestoreJournal, ordinal: int, snapshot_name: str)
     )
 
 
-def build_member_pvc(journal: RestoreJournal, ordinal: int, volume_name: str) -> Object:
+def build_pvc_for_volume(journal: RestoreJournal, ordinal: int, volume_name: str) -> Object:
     """Return a member's PVC that binds to an existing volume.
 
     If that volume is the member's original one, as in a rollback, the PVC is rebuilt as it was. It gets its
@@ -102,16 +108,13 @@ def build_member_pvc(journal: RestoreJournal, ordinal: int, volume_name: str) ->
     pvc = build_pvc(journal.namespace, pvc_name, settings["labels"], settings)
     original = journal.old.get(ordinal)
     if original is not None and original.volume == volume_name:
-        pvc["spec"] = {
-            k: v for k, v in original.pvc["spec"].items() if k not in ("dataSource", "dataSourceRef")
-        }
+        pvc["spec"] = original.pvc["spec"]
         pvc["metadata"]["labels"] = original.pvc.get("labels", {})
         if original.pvc.get("wrote"):
             pvc["metadata"]["annotations"] = {
                 data_annotations.DATA_ANNOTATION_KEY: str(original.pvc["wrote"])
             }
-    pvc["spec"]["volumeName"] = volume_name
-    return pvc
+    return member_pvcs.build_member_pvc(pvc, settings.get("guarded") is True, volume_name)
 
 
 def summarize_pvc_for_journal(pvc: Object) -> Object:

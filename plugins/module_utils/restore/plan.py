@@ -228,10 +228,7 @@ def _check_storage_class_and_quota(
     pvc_settings = objects.build_pvc_settings(manifest, statefulset, find_data_pvc_template(statefulset))
     class_name = pvc_settings["class"]
     if class_name and target.storage_class is None:
-        hint = (
-            "Create the StorageClass with this collection's Ansible role named storage, or recreate the"
-            " StorageClass yourself with its original settings."
-        )
+        hint = "Create the StorageClass, or set ``pc_restore_storage_class`` to one that exists."
         yield Refused(
             "class_missing", f"Cannot restore the backup: StorageClass {class_name} does not exist.", hint
         )
@@ -285,10 +282,11 @@ def list_lost_log_entries(
     rows = []
     for group, commit_index in sorted(manifest["fence"].items()):
         backup_last_index = verified_groups.get(group, {}).get("last_log")
-        if backup_last_index is None:
+        # A single member's test server commits entries of its own.
+        if backup_last_index is None or manifest["cluster"]["replicas"] == 1:
             backup_last_index = commit_index
         if manifests.has_all_volumes(manifest):
-            backup_last_index = max(commit_index, manifest["layout"]["longest"][group][0])
+            backup_last_index = max(commit_index, min(manifest["layout"]["longest"][group]))
 
         cluster_last_index = last_log_indexes.get(group)
         entry_count = None if cluster_last_index is None else max(0, cluster_last_index - backup_last_index)

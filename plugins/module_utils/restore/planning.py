@@ -8,25 +8,27 @@ import secrets
 import time
 from dataclasses import dataclass, replace
 
-from ..aliases import Object
+from ..aliases import Object, Options
 from ..backup import catalog, manifests
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster import names
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
-from ..deploy import admin_secret, settings
+from ..deploy import admin_secret, schedules, settings
 from ..deploy.address_repair import AddressRepair
 from ..errors import BadInput, Refused, raise_first
 from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
+from ..operation.steps import PVC_KIND
 from ..progress import Progress
 from ..server.calls import KeyValueClient
 from ..server.profiles import Profile, find_server_container
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard
-from . import backup_source, broker, manifest_objects, message_coverage, objects, verify
+from ..volumes.member_pvcs import is_guard_requested
+from . import backup_source, broker, class_change, manifest_objects, message_coverage, objects, verify
 from . import plan as restore_plan
 from .journal import DONE, JournalSigner, RestoreJournal
 from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
@@ -50,6 +52,7 @@ class RestorePlan:
     is_already_restored: bool = False  # the last restore used this backup, so there is nothing to do
     stored_backup: StoredBackup | None = None
     warnings: tuple[Reason, ...] = ()
+    abandoned: RestoreJournal | None = None  # an earlier restore that must be rolled back first
 
 
 def validate_options(ctx: ModuleContext) -> None:
@@ -118,11 +121,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     params = ctx.params
     stored_journal, signer, journal_warnings = _read_journal_and_build_signer(ctx, keys)
     unfinished_journal = stored_journal if stored_journal is not None and not stored_journal.ended else None
-    backup_id = params["backup_id"]
-    if unfinished_journal is not None:
-        _check_restore_can_resume(unfinished_journal, backup_id)
-        backup_id = unfinished_journal.backup
-
+    backup_id = _choose_backup_id(params, unfinished_journal)
     backup, problem_code = backup_source.find_backup(
         ctx, backup_id, keys, params["accept_unsigned"], progress
     )
@@ -133,20 +132,31 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     )
     raise_first(restore_plan.check_manifest_usable(backup.id, problem_code, options))
     raise_first(manifest_objects.check_for_unexpected_objects(manifest, ctx.name))
+    abandoned = None
+    if unfinished_journal and _is_superseded(unfinished_journal, backup.id, params["storage_class"]):
+        abandoned, unfinished_journal = unfinished_journal, None
+    class_name = unfinished_journal.like["class"] if unfinished_journal else params["storage_class"]
+    manifest = class_change.set_class_in_manifest(manifest, class_name)
     target = backup_source.read_target_cluster_state(ctx, manifest, progress, unfinished_journal is not None)
     update_lines = []
+    if abandoned:  # its PVCs still count, so the quotas are checked after its rollback
+        target = replace(target, quotas=())
+        update_lines.append(
+            f"  the unfinished restore from backup {abandoned.backup} has stopped no member, and is dropped"
+        )
     if target.statefulset and (
         template := read_template_after_update(ctx.kube, target.statefulset, profile, manifest)
     ):
         target = replace(target, statefulset=replace_pod_template(target.statefulset, template))
         image = find_server_container(template["spec"], profile.container_name)["image"]
-        update_lines = [f"  The restore ends the unfinished update. All members start with image {image}."]
+        update_lines += [f"  The restore ends the unfinished update. All members start with image {image}."]
     refusals = restore_plan.check_preconditions(manifest, target, options)
     statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
     if statefulset is None:
         raise_first(refusals)
 
     journal = unfinished_journal or build_new_journal(ctx, manifest, statefulset or {})
+    refusals = class_change.check_class_can_be_used(journal, params["storage_class"]) + refusals
     cluster_spec = settings.ClusterSpec(ctx.namespace, ctx.name, journal.replicas, "cluster.local", profile)
     if not refusals:
         manifest_with_services = manifest_objects.add_missing_services(manifest, cluster_spec)
@@ -156,6 +166,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         refusals += AddressRepair(ctx.kube, ctx.namespace, ctx.name, journal.replicas, profile).check()
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
     if not plan.is_already_restored:
+        update_lines += class_change.format_plan_lines(manifest, journal)
         plan = replace(plan, lines=(*plan.lines, *update_lines, *broker.format_plan_lines(journal, profile)))
     if statefulset and target.statefulset is None:
         fitted = fit_statefulset_to_namespace(ctx.kube, statefulset, ctx.namespace)
@@ -166,10 +177,29 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     raise_first(refusals)
 
     warnings = (*plan.warnings, *journal_warnings, *catalog.warn_about_legacy_signatures([backup], keys))
+    warnings += tuple(schedules.warn_about_suspended_schedules(ctx))
     if problem_code:
         problem = restore_plan.MANIFEST_PROBLEM_MESSAGES[problem_code]
         warnings += (Reason(problem_code, f"Backup {backup.id} is accepted although {problem}."),)
-    return replace(plan, confirmed=_has_user_confirmed(ctx, backup.id), warnings=warnings)
+    return replace(
+        plan, confirmed=_has_user_confirmed(ctx, backup.id), warnings=warnings, abandoned=abandoned
+    )
+
+
+def _choose_backup_id(params: Options, unfinished: RestoreJournal | None) -> str:
+    """Return the requested ID, or that of an unfinished restore that must be resumed or was confirmed."""
+    requested = str(params["backup_id"])
+    if unfinished and unfinished.stopped:
+        _check_restore_can_resume(unfinished, requested)
+        return unfinished.backup
+    is_confirmed = unfinished and (requested, params["confirm_id"]) == ("latest", unfinished.backup)
+    return str(params["confirm_id"]) if is_confirmed else requested
+
+
+def _is_superseded(journal: RestoreJournal, backup_id: str, class_name: str) -> bool:
+    """Return whether the user wants another restore than this unfinished one, which has changed nothing."""
+    is_same = journal.backup == backup_id and class_name in ("", journal.like["class"]) and not journal.back
+    return not is_same and not journal.stopped
 
 
 def _check_restore_can_resume(journal: RestoreJournal, requested_backup_id: str) -> None:
@@ -333,6 +363,9 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
     """
     template_name = names.find_data_pvc_template(statefulset)
     pvc_settings = objects.build_pvc_settings(manifest, statefulset, template_name)
+    pvcs = ctx.kube.list_objects(PVC_KIND, ctx.namespace).items
+    is_saved = "uid" not in statefulset["metadata"]  # an existing StatefulSet has the user's current choice
+    is_guarded = is_guard_requested(statefulset, pvcs) or (is_saved and manifest["cluster"].get("guarded"))
     return RestoreJournal(
         backup=manifest["id"],
         run=secrets.token_hex(4),
@@ -343,7 +376,7 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
         first=find_server_profile(ctx, manifest).first_ordinal,  # a hibernation moves ordinals.start
         replicas=manifest["cluster"]["replicas"],
         before=None,
-        like=pvc_settings,
+        like={**pvc_settings, "guarded": bool(is_guarded)},
         broker=broker.build_journal_entry(ctx, manifest, pvc_settings),
     )
 

@@ -16,7 +16,7 @@ from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
 from ..deploy.address_repair import AddressRepair
 from ..deploy.broker import lifecycle
-from ..errors import Conflict, PcError, Refused, end_sentence
+from ..errors import Conflict, PcError, Refused, end_sentence, report_changed_on_error
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
@@ -55,6 +55,11 @@ def restore_cluster(ctx: ModuleContext) -> Object:
     build_plan = build_rollback_plan if ctx.params["rollback"] else build_restore_plan
     try:
         plan = build_plan(ctx, keys, ctx.progress)
+        if plan.abandoned and plan.confirmed:
+            rollback = RestorePlan({}, plan.abandoned, plan.signer, (), confirmed=True)
+            run_procedure(_RestoreProcedure(ctx, rollback))
+            with report_changed_on_error(changed=True):
+                plan = build_plan(ctx, keys, ctx.progress)
         result = run_procedure(_RestoreProcedure(ctx, plan))
     except PcError as error:
         # A rollback may also have been killed between the journal's end and the broker's start.
@@ -190,7 +195,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
         if ended.action.state == DONE:
             ctx = self._ctx
             self.add_concerns(
-                data_annotations_act.try_annotate_new_pvcs(
+                data_annotations_act.try_finish_new_pvcs(
                     ctx.create_observer(find_server_profile(ctx, self._plan.manifest))
                 )
             )
@@ -209,7 +214,7 @@ def _build_restore_operation(run: RunContext, plan: RestorePlan) -> RestoreOpera
 
     options = RestoreRunOptions(
         run_id=journal.run,
-        rollback=params["rollback"],
+        rollback=not manifest,
         is_quorum_recovery=params["recovery"],
         start_first_ordinals=manifests.read_restore_layout(manifest).start_first,
         can_isolate_clients=api_server_cidrs is not None or bool(journal.policy),

@@ -112,7 +112,7 @@ def build_expected_file_list(manifest: t.Mapping[str, t.Any], rewritten_files: t
         if text is not None:
             row = {**row, "size": len(text.encode()), "sha256": _compute_sha256(text)}
         rows.append(row)
-    return {"files": rows}
+    return {**manifest, "files": rows}
 
 
 def build_config_map_data_for_member_id_files(
@@ -273,7 +273,7 @@ def check_for_missing_records(
         failure too.
     """
     group = manifest["content"]["group"]
-    unapplied_count = manifest["content"]["unapplied"]
+    unapplied_count = max(0, manifest["content"]["unapplied"])  # 0.2.0 could store -1 for a single member
     backup_digest = read_record_digest(manifest)
     record_count = count_records_in_digest(backup_digest)
     digests = {

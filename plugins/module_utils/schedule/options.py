@@ -12,6 +12,7 @@ from ..errors import BadInput
 from ..server.profiles import PROFILES
 from ..spelling.options import find_time_unit, normalize_option
 from ..untrusted import parse_non_negative_int
+from . import cron
 from .render import PLAYBOOKS
 
 _COMMON = ("pc_profile", "pc_request_timeout", "pc_max_lag")
@@ -36,7 +37,6 @@ VARIABLES_BY_PLAYBOOK = {
 DRILL_NAMESPACE_HINT = "Create an empty namespace, and set ``pc_drill_namespace`` to its name."
 SIGNING_KEY_FILE = "pc_backup_signing_key_file"
 CRON_HINT = 'Use five fields (minute, hour, day of month, month, day of week), for example "15 3 * * *".'
-_MAX_DAY_BY_SHORT_MONTH = {"2": 29, "4": 30, "6": 30, "9": 30, "11": 30}
 
 
 def parse_schedules(schedules: Options) -> dict[str, str]:
@@ -53,10 +53,9 @@ def parse_schedules(schedules: Options) -> dict[str, str]:
         if not fields:
             hint = f"{CRON_HINT} To remove the schedule, remove its key."
             raise BadInput(f"schedules.{playbook}", expression, "it is not a cron expression.", hint)
-        if len(fields) == 5 and fields[4] in ("*", "?"):
-            day = parse_non_negative_int(fields[2]) or 0
-            if day > _MAX_DAY_BY_SHORT_MONTH.get(fields[3].lstrip("0"), day):
-                raise BadInput(f"schedules.{playbook}", expression, "that date does not exist.", CRON_HINT)
+        if cron.list_run_times(expression, "UTC", 0, 1) == []:
+            problem = "that date does not exist, so the schedule would never run."
+            raise BadInput(f"schedules.{playbook}", expression, problem, CRON_HINT)
         parsed[playbook] = " ".join(fields)
     return parsed
 

@@ -9,12 +9,11 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object, Options
 from ..cluster.names import DEFAULT_SCRAPER_PEER, KEY_PREFIX, get_cronjob_name, get_pushgateway_name
+from ..cluster.schedule_names import CLUSTER_LABEL, build_labels
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from . import command, rights
 
 PLAYBOOKS = ("backup", "drill", "status")
-CLUSTER_LABEL = f"{KEY_PREFIX}schedule-of"  # the StatefulSet's name
-NAMESPACE_LABEL = f"{KEY_PREFIX}schedule-namespace"  # the StatefulSet's namespace
 PLAYBOOK_LABEL = f"{KEY_PREFIX}schedule"
 METRICS_LABEL = f"{KEY_PREFIX}metrics"
 # On the drill's ServiceAccount: the other namespace in which that account has a Role.
@@ -53,16 +52,6 @@ class ScheduleSpec:
     namespace_uid: str = ""
     # Adds the user's and the members' labels and scheduling settings to a Job.
     add_defaults: t.Callable[[Object], Object] = lambda job: job
-
-
-def build_labels(namespace: str, name: str) -> dict[str, str]:
-    """Return the labels of every object that belongs to the schedules of a cluster."""
-    return {CLUSTER_LABEL: name, NAMESPACE_LABEL: namespace}
-
-
-def build_label_selector(namespace: str, name: str) -> str:
-    """Return the selector for ``build_labels``."""
-    return ",".join(f"{key}={value}" for key, value in build_labels(namespace, name).items())
 
 
 def build_objects(spec: ScheduleSpec) -> list[Object]:

@@ -7,22 +7,21 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..backup.methods import METHODS
-from ..backup.run import parse_options
-from ..cluster import names
+from ..cluster import names, schedule_names
 from ..cluster.custom_checks import CustomChecks
+from ..cluster.model import Reason
 from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ..context import ModuleContext
-from ..copies.mover_options import MOVER_SPEC, build_data_mover_config
+from ..deploy.schedules import is_suspended_by_destroy, set_suspended
 from ..errors import BadInput, Forbidden, InvalidObject, Refused, report_changed_on_error
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_owner_uids, strip_server_fields
 from ..k8s.option_validation import validate_pinned_image
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid
-from ..spelling.options import normalize_option
 from ..untrusted import is_dict_with_value_types
-from . import options, render
+from . import cron, options, render
+from .backup_checks import check_backup_settings
 
 # In the order of deletion. The ServiceAccount is last, because it records the drill's namespace.
 KINDS = (
@@ -30,6 +29,7 @@ KINDS = (
     *("ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role", "ServiceAccount"),
 )
 EXAMPLE_IMAGE = "registry.example.com/placement-center-ee:build-1"
+SHOWN_RUNS = 3
 ObjectKey = tuple[str, str, str]  # kind, namespace and name
 
 
@@ -41,7 +41,8 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
         return {**result, "summary": f"{result['summary']} To change the schedules, set pc_schedules."}
 
     schedules = options.parse_schedules(ctx.params["schedules"])
-    desired = render.build_objects(_build_spec(ctx, schedules)) if schedules else []
+    warnings: list[Reason] = []
+    desired = render.build_objects(_build_spec(ctx, schedules, warnings)) if schedules else []
     existing = _find_existing_objects(ctx)
     # The CronJobs are checked first, because a mistake is most likely to be in them.
     changed_keys = {_get_key(obj) for obj in reversed(desired) if _would_change(ctx.kube, obj, existing)}
@@ -52,6 +53,10 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
     for obj in (*to_delete, *blocked_jobs):
         ctx.kube.delete(obj, dry_run=True)
 
+    kept = {key: obj for key, obj in existing.items() if key[0] == "CronJob" and key in desired_keys}
+    resumed = list(filter(is_suspended_by_destroy, kept.values()))
+    for cronjob in resumed:
+        set_suspended(ctx, cronjob, is_suspended=False)
     if not ctx.check_mode:
         with report_changed_on_error(True):
             for obj in to_delete:
@@ -61,11 +66,22 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
             for obj in blocked_jobs:
                 ctx.kube.delete(obj)
     cronjobs = [obj for obj in desired if obj["kind"] == "CronJob"]
-    return _build_result(ctx, cronjobs, to_apply, [*to_delete, *blocked_jobs])
+    for cronjob in cronjobs:
+        if (current := kept.get(_get_key(cronjob))) and current not in resumed:
+            cronjob["spec"]["suspend"] = current["spec"].get("suspend")
+    applied = to_apply + [each for each in resumed if _get_key(each) not in changed_keys]
+    result = _build_result(ctx, cronjobs, applied, [*to_delete, *blocked_jobs])
+    result["warnings"] += [f"{each.code}: {each.message}" for each in dict.fromkeys(warnings)]
+    return result
 
 
-def _build_spec(ctx: ModuleContext, schedules: t.Mapping[str, str]) -> render.ScheduleSpec:
-    """Validate the options, and return them together with what the Jobs inherit from the cluster."""
+def _build_spec(
+    ctx: ModuleContext, schedules: t.Mapping[str, str], warnings: list[Reason]
+) -> render.ScheduleSpec:
+    """Validate the options, and return them together with what the Jobs inherit from the cluster.
+
+    :param warnings: is extended with the warnings about the options.
+    """
     params = ctx.params
     if not params["image"]:
         hint = "Set ``pc_schedule_image`` to an execution environment image that contains this collection."
@@ -77,7 +93,7 @@ def _build_spec(ctx: ModuleContext, schedules: t.Mapping[str, str]) -> render.Sc
     variables = {playbook: options.select_variables(playbook, params["variables"]) for playbook in schedules}
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     for playbook in variables.keys() - {"status"}:
-        _check_backup_variables(ctx, variables[playbook])
+        warnings += check_backup_settings(ctx, playbook, variables[playbook])
         variables[playbook] |= {f"pc_{name}": params[name] for name in OBJECT_DEFAULTS_SPEC if params[name]}
     if "pc_checks" in variables.get("status", {}):
         _check_custom_checks(variables["status"]["pc_checks"])
@@ -107,25 +123,6 @@ def _build_spec(ctx: ModuleContext, schedules: t.Mapping[str, str]) -> render.Sc
     )
 
 
-def _check_backup_variables(ctx: ModuleContext, variables: Object) -> None:
-    """Run the option checks of ``pc_backup`` now, and replace the path of a CA file with its certificates."""
-    params = {
-        **ctx.params,
-        **{name: option.get("default") for name, option in MOVER_SPEC.items()},
-        "method": "snapshot",
-        "source": "auto",
-        "grade_c": False,
-        "ordinal": None,
-        "allow_small": False,
-        **{name.removeprefix("pc_").removeprefix("backup_"): value for name, value in variables.items()},
-    }
-    params["method"] = normalize_option("method", params["method"], "pc_backup_method", {"choices": METHODS})
-    parse_options(params)
-    mover = build_data_mover_config(ModuleContext(params, True, True), {}, {})
-    if mover.ca_certificate:
-        variables["pc_backup_ca"] = mover.ca_certificate
-
-
 def _check_custom_checks(checks: t.Any) -> None:
     """Compile ``pc_checks`` now, because an invalid check would fail every status Job."""
     keys = {"that": str, "says": str}
@@ -148,7 +145,9 @@ def _get_key(obj: Object) -> ObjectKey:
 
 
 def _list_own_objects(ctx: ModuleContext, kind: str, namespace: str) -> list[Object]:
-    return ctx.kube.list_objects(kind, namespace, render.build_label_selector(ctx.namespace, ctx.name)).items
+    return ctx.kube.list_objects(
+        kind, namespace, schedule_names.build_label_selector(ctx.namespace, ctx.name)
+    ).items
 
 
 def _find_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:
@@ -231,18 +230,41 @@ def _build_result(
             "cronjob": cronjob["metadata"]["name"],
             "schedule": cronjob["spec"]["schedule"],
             "time_zone": cronjob["spec"].get("timeZone", ""),
+            "suspended": bool(cronjob["spec"].get("suspend")),
+            "next_runs": _list_next_runs(cronjob["spec"], ctx.kube.now()),
         }
         for cronjob in cronjobs
     ]
-    listed = ", ".join('{playbook} at "{schedule}" ({time_zone})'.format(**entry) for entry in entries)
+    listed = "; ".join(map(_describe_schedule, entries))
     summary = f"Schedules of {ctx.name}: {listed or 'none'}."
     if applied or deleted:
         verb = "would be" if ctx.check_mode else "were"
         summary += f" {len(applied)} objects {verb} created or updated, and {len(deleted)} deleted."
+        if removed := [obj["metadata"]["name"] for obj in deleted if obj["kind"] == "CronJob"]:
+            summary += f" These schedules {verb} removed: {', '.join(removed)}."
     return {
         "changed": bool(applied or deleted),
         "schedules": entries,
         "applied": ["/".join(filter(None, _get_key(obj))) for obj in applied],
         "deleted": ["/".join(filter(None, _get_key(obj))) for obj in deleted],
         "summary": summary,
+        "warnings": [
+            f"The step in {field} exceeds its field, so the {entry['playbook']} schedule runs"
+            " more often than the"
+            " step suggests. Check the next run times."
+            for entry in entries
+            if (field := cron.find_oversized_step(entry["schedule"]))
+        ],
     }
+
+
+def _list_next_runs(spec: Object, now: float) -> list[str]:
+    times = cron.list_run_times(spec["schedule"], spec.get("timeZone", ""), now, SHOWN_RUNS) or []
+    return [] if spec.get("suspend") else [each.isoformat(timespec="minutes") for each in times]
+
+
+def _describe_schedule(entry: Object) -> str:
+    state = (
+        "SUSPENDED" if entry["suspended"] else f"next at {', '.join(entry['next_runs']) or 'an unknown time'}"
+    )
+    return '{playbook} at "{schedule}" ({time_zone}), '.format(**entry) + state

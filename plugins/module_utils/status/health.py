@@ -50,6 +50,7 @@ HEALTH_SPEC: dict[str, t.Any] = {
     "protection": {"type": "bool", "default": False},
     "backup_max_age": {"type": "int", "default": 0},
     "proof_max_age": {"type": "int", "default": 0},
+    "repository": {"type": "str"},
     "signing_key_file": {"type": "path"},
     "metrics_dest": {"type": "str"},
     "show": {"type": "bool", "default": False},

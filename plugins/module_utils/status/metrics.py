@@ -32,6 +32,7 @@ DESCRIPTIONS = {
     "volume_free_bytes": "The free space on a member's volume.",
     "volume_capacity_bytes": "The size of a member's volume.",
     "backup_timestamp_seconds": "When the newest usable backup was created; 0 if there is none.",
+    "backup_complete": "1 if the newest usable backup has the messages of every volume.",
     "restore_test_timestamp_seconds": "When a backup last passed a restore test; 0 if none has.",
     "unprotected_entries": "The number of raft log entries that were applied after the newest backup.",
     "operation_success": "1 if the last run of an operation succeeded.",
@@ -121,6 +122,8 @@ def _list_member_samples(result: Object) -> t.Iterator[Sample]:
 
 def _list_protection_samples(protection: Object, operations: Object) -> t.Iterator[Sample]:
     yield "backup_timestamp_seconds", {}, protection.get("backup_time")
+    if protection.get("backup_id"):
+        yield "backup_complete", {}, protection["backup_complete"]
     yield "restore_test_timestamp_seconds", {}, protection.get("restore_test_time")
     for group, count in (protection.get("unprotected_entries") or {}).items():
         yield "unprotected_entries", {"group": group}, count

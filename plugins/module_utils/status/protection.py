@@ -8,6 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..backup import catalog, manifests
+from ..backup.catalog import warn_about_unused_repository
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_status_by_group
@@ -62,6 +63,19 @@ def summarize_protection(
         "signatures_checked": bool(keys),
         "unknown_because": "",
     }
+
+
+def check_repository_used(
+    backups: t.Sequence[StoredBackup], keys: SigningKeys | None, is_set: bool
+) -> list[Reason]:
+    """Return a warning if this run or the newest backup was given a repository that has no usable backup."""
+    newest = find_last_successes(backups, keys).backup
+    has_backup = any(
+        manifests.read_method_and_repository(each.manifest)[1] for each in backups if _is_usable(each, keys)
+    )
+    return warn_about_unused_repository(
+        bool(newest and (is_set or "repository_unused" in newest.manifest)) and not has_backup
+    )
 
 
 def _is_usable(backup: StoredBackup, keys: SigningKeys | None) -> bool:
@@ -132,6 +146,12 @@ def list_protection_warnings(
             text = f"The cluster has no {subject}. The limit for its age is {limit}{unit}."
         warnings.append(Reason(code, text, hint=hint))
 
+    if protection.get("backup_id") and not protection["backup_complete"]:
+        text = (
+            f"The newest backup, {protection['backup_id']}, is incomplete: the messages of a volume"
+            " are missing."
+        )
+        warnings.append(Reason("messages_not_covered", text))
     for run in last_runs:
         if run["operation"] in SUBJECTS and not run["succeeded"]:
             text = (

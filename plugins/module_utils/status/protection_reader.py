@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..aliases import Object
@@ -17,6 +18,7 @@ from ..operation.receipts_and_events import list_stored_receipts
 from .operations import RECORDED_OPERATIONS, summarize_operations
 from .protection import (
     LastSuccesses,
+    check_repository_used,
     find_last_successes,
     format_protection_lines,
     list_protection_warnings,
@@ -49,6 +51,11 @@ def read_protection(ctx: ModuleContext, observation: Observation, health: Health
         {"protection": protection, "operations": operations},
         list_protection_warnings(
             protection, last_runs, params["backup_max_age"], params["proof_max_age"], now
+        )
+        + (
+            []
+            if isinstance(backups, Reason)
+            else check_repository_used(backups, keys, bool(params["repository"]))
         ),
         format_protection_lines(protection, last_runs, now),
     )
@@ -79,9 +86,12 @@ def _read_keys(store: BackupStore, path: str | None) -> SigningKeys | None:
 
 def _list_backups(store: BackupStore, keys: SigningKeys | None) -> list[StoredBackup]:
     try:
-        return store.list_backups(keys)
+        backups = store.list_backups(keys)
     except Forbidden:  # listing VolumeSnapshotContents needs a ClusterRole
-        return store.list_backups_from_configmaps()
+        backups = store.list_backups_from_configmaps()
+    with contextlib.suppress(Forbidden):
+        backups += store.list_deleted_tested_backups()
+    return backups
 
 
 def _read_leases(ctx: ModuleContext) -> dict[str, Object]:

@@ -1,21 +1,25 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Warns about schedules whose last Job failed or whose current Job cannot start."""
+"""Warns about schedules that are suspended or overdue, or whose Jobs fail or cannot start."""
 
 from __future__ import annotations
 
+import json
 import typing as t
 
 from ..aliases import Object
+from ..cluster import schedule_names
 from ..cluster.model import Reason
+from ..cluster.views import parse_timestamp
 from ..errors import PcError, end_sentence
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.pod_diagnosis import describe_abnormal_termination, diagnose_pod
 from ..redact import format_safe_excerpt
-from ..schedule import command, render
+from ..schedule import command, cron, render
 
 MAX_CAUSE_LENGTH = 700
+OVERDUE_SECONDS = 120
 CAUSE_BY_EXIT_CODE = {
     command.EXIT_NO_ANSIBLE: "the image does not contain ansible-playbook",
     command.EXIT_NO_COLLECTION: "the image does not contain the collection robustmq.placement_center",
@@ -24,7 +28,7 @@ CAUSE_BY_EXIT_CODE = {
 
 def check_scheduled_jobs(kube: Kube, namespace: str, name: str) -> list[Reason]:
     """Return a warning for each schedule that does not work; none if the Jobs cannot be listed."""
-    selector = render.build_label_selector(namespace, name)
+    selector = schedule_names.build_label_selector(namespace, name)
     try:
         cronjobs = kube.list_objects("CronJob", namespace, selector).items
         if not cronjobs:
@@ -34,7 +38,32 @@ def check_scheduled_jobs(kube: Kube, namespace: str, name: str) -> list[Reason]:
         events = kube.list_objects("Event", namespace, field_selector="type=Warning").items
     except PcError:
         return []
-    return find_failed_schedules(cronjobs, jobs, pods, events)
+    stopped = [reason for cronjob in cronjobs for reason in check_schedule_runs(cronjob, kube.now())]
+    return find_failed_schedules(cronjobs, jobs, pods, events) + stopped
+
+
+def check_schedule_runs(cronjob: Object, now: float) -> list[Reason]:
+    """Return a warning if the CronJob is suspended, never runs, or did not start a Job that was due."""
+    metadata, spec, status = cronjob["metadata"], cronjob["spec"], cronjob.get("status", {})
+    subject = f"CronJob {metadata['name']}"
+    if spec.get("suspend"):
+        name, namespace = metadata["name"], metadata["namespace"]
+        patch = json.dumps({"spec": {"suspend": False}})
+        hint = f"To resume the schedule, run ``kubectl patch cronjob {name} -n {namespace} -p '{patch}'``."
+        return [Reason("schedule_stopped", f"{subject} is suspended, so it starts no Job.", hint=hint)]
+
+    # A run that fell before the last edit, or into an earlier Job, was not due.
+    times = [metadata["creationTimestamp"], status.get("lastScheduleTime")]
+    times += [entry.get("time") for entry in metadata.get("managedFields") or ()]
+    since = max(parse_timestamp(each) or 0 for each in times)
+    due = cron.list_run_times(spec["schedule"], spec.get("timeZone", ""), since, 1)
+    if due == []:
+        return [Reason("schedule_stopped", f"{subject} never runs, because its date does not exist.")]
+    if due and not status.get("active") and now - due[0].timestamp() > OVERDUE_SECONDS:
+        return [
+            Reason("schedule_stopped", f"{subject} is overdue: no Job was started at {due[0].isoformat()}.")
+        ]
+    return []
 
 
 def find_failed_schedules(

@@ -136,6 +136,15 @@ def choose_next_member_to_update(
     return min(preferred, key=rank_by_groups_led)
 
 
+def can_restart_only_member(observation: Observation) -> bool:
+    """Return whether the cluster has a single member, whose restart is an outage but endangers no data."""
+    if len(observation.members) != 1 or observation.read_errors or observation.unschedulable_reasons:
+        return False
+    (member,) = observation.members
+    voters = {voter for view in (member.raft or {}).values() for config in view.voters for voter in config}
+    return voters <= {member.id} and member.pvc is not None and not member.pvc.terminating
+
+
 def is_only_broken_member(health: Health, member: Member) -> bool:
     """Return whether restarting this member may fix all of the cluster's health problems.
 
@@ -174,6 +183,8 @@ def find_replaceable_broken_member(
         if reason.member == member.ordinal
     ):
         return None
+    if can_restart_only_member(observation):
+        return member
     if member.pod.container_running and not _has_quorum_without_member(member, observation, health):
         return None
     return member

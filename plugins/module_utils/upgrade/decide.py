@@ -435,7 +435,8 @@ def _replace_pod_if_safe(
     state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, member: Member
 ) -> Action:
     safety = next((entry for entry in state.health.restart_safety if entry.ordinal == member.ordinal), None)
-    if safety is None or not safety.is_safe:
+    is_alone = candidates.can_restart_only_member(state.observation)
+    if not is_alone and (safety is None or not safety.is_safe):
         obstacle = (
             safety.reason if safety else "it is unknown whether the raft groups would keep their quorum."
         )
@@ -446,9 +447,11 @@ def _replace_pod_if_safe(
         return _wait_or_time_out(state, options, Reason(code, message, reason_ordinal))
 
     partition = members.get_zero_based_ordinal(member, sts)
-    explanation = "all safety checks passed"
+    explanation = (
+        "the only member restarts, so the cluster is down" if is_alone else "all safety checks passed"
+    )
     anchored_ordinals: tuple[int, ...] = ()
-    if options.member_downtime.max_seconds and members.is_serving(member):
+    if options.member_downtime.max_seconds and members.is_serving(member) and not is_alone:
         precaution = check_write_rate_allows_restarts(
             state, options, _list_pending_members(state, options, sts, member)
         )
@@ -490,6 +493,8 @@ def check_write_rate_allows_restarts(
     Before the write probe has started, its writes are added to the measured rate. Otherwise the probe could
     push the rate over the limit after the first member.
     """
+    if candidates.can_restart_only_member(state.observation):  # nothing is written while it is down
+        return None
     write_rate = state.stability.write_rate
     if not state.is_probe_running:
         write_rate = write_rate.add_writes(options.probe_raft_group, options.probe_writes_per_second)

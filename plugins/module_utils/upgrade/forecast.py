@@ -175,7 +175,11 @@ def build_rollout_plan(
             f"A restarted member may be cut off from the cluster for up to {costs.reconnect_seconds} s,"
             " because the raft leader still uses its old address. The other members accept writes meanwhile."
         )
-    if client_impact_warning:
+    if len(observation.members) == 1:
+        notes = [
+            "DOWNTIME: the cluster has one member, so it serves no client until that member has restarted."
+        ]
+    elif client_impact_warning:
         notes.append(client_impact_warning)
     return {"order": order, "members": members, "forecast": forecasts, "notes": notes}
 

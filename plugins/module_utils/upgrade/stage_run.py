@@ -171,6 +171,7 @@ def _check_recent_backup(ctx: ModuleContext) -> tuple[list[Refused], list[str]]:
     backups = store.list_backups(signing_keys)
     store.reject_unusable_keys(params["signing_key_file"], signing_keys, backups)
     now = ctx.kube.now()
+    backups += store.list_deleted_tested_backups()
     rows = [catalog.build_backup_row(backup, signing_keys, now) for backup in backups]
     warnings = catalog.warn_about_legacy_signatures(backups, signing_keys)
     return (

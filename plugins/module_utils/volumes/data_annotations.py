@@ -268,3 +268,17 @@ def list_pvcs_needing_annotation(
         for name in expected_names
         if name not in pvcs_by_name or build_annotation_patch(pvcs_by_name[name], annotation)
     ]
+
+
+def was_created_with_data(pvc: Object | None) -> bool:
+    """Return whether a tool such as Velero seems to have restored the PVC with its data.
+
+    Such a PVC has a data source. Or it is a copy of an annotated PVC, and does not wait for an empty volume.
+    """
+    if pvc is None or is_terminating(pvc) or pvc.get("status", {}).get("phase") == "Lost":
+        return False
+    spec = pvc["spec"]
+    has_volume = spec.get("volumeName") or spec.get("selector")
+    return bool(
+        spec.get("dataSource") or spec.get("dataSourceRef") or (has_volume and read_data_annotation(pvc))
+    )

@@ -12,7 +12,7 @@ from ..cluster.observe import COMPARE_AUTO, Observer
 from ..cluster.raft import HealthLimits
 from ..errors import Refused, call_or_return_failure
 from . import data_annotations
-from .pvc_writes import PVC_KIND, write_data_annotations
+from .pvc_writes import PVC_KIND, guard_new_pvcs, write_data_annotations
 
 
 def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], list[str]]:
@@ -49,11 +49,14 @@ def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], 
     return annotated_names, [name for name in pending_names if name not in annotated_names]
 
 
-def try_annotate_new_pvcs(observer: Observer) -> list[Reason]:
-    """Record the server image and the member count on the PVCs that an operation has created.
+def try_finish_new_pvcs(observer: Observer) -> list[Reason]:
+    """Guard the PVCs that an operation has created, and record the server image and member count on them.
 
     Return any error in a list instead of raising it, because the error must not fail an operation that has
     succeeded. If the cluster is not healthy right now, the next deployment annotates the PVCs.
     """
-    result_or_error = call_or_return_failure(Reason, annotate_member_pvcs, observer, False)
-    return [result_or_error] if isinstance(result_or_error, Reason) else []
+    results = (
+        call_or_return_failure(Reason, guard_new_pvcs, observer.kube, observer.namespace, observer.name),
+        call_or_return_failure(Reason, annotate_member_pvcs, observer, False),
+    )
+    return [result for result in results if isinstance(result, Reason)]

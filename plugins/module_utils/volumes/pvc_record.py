@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..cluster import content, pvc_findings
-from ..cluster.model import Health, Observation, Pvc, Reason
+from ..cluster import content, pvc_findings, shard_loss
+from ..cluster.model import Health, Observation, Pvc, Reason, StatefulSetView
 from ..cluster.pvc_findings import PvcBinding
+from ..cluster.shard_loss import MessageLoss
 from ..reasons import get_rule
+from ..server.shards import format_topics
 
 UNKNOWN_PVC_CODE = "claim_unknown"
 
@@ -24,6 +26,7 @@ class PvcRecordUpdateResult(t.NamedTuple):
     changed: bool = False  # whether the record was written, or would be in check mode
     unrecorded_pvcs: tuple[str, ...] = ()  # the names of the PVCs that are still not recorded
     blockers: tuple[Reason, ...] = ()  # why the record was not written, although all PVCs are bound
+    message_loss: MessageLoss = MessageLoss()  # what the accepted volumes are missing
 
 
 def list_unrecorded_pvcs(
@@ -59,19 +62,21 @@ def can_problems_clear_by_themselves(reasons: t.Iterable[Reason]) -> bool:
 
 
 def find_reasons_not_to_record_pvcs(
-    observation: Observation, health: Health, namespace: str
+    observation: Observation, health: Health, namespace: str, is_vouched_for: bool = False
 ) -> tuple[Reason, ...]:
     """Return the reasons not to record the current PVCs on the StatefulSet; empty if recording is safe.
 
     A member with a new volume is trusted only if a majority of the members still use their recorded volumes.
     If most volumes are new, the members' data may match only because all of them have lost the same data.
+
+    :param is_vouched_for: the user has confirmed that the new volumes have the cluster's data.
     """
     other_problems = tuple(reason for reason in health.reasons if reason.code != UNKNOWN_PVC_CODE)
     if other_problems:
         return other_problems
 
     unknown_ordinals = [reason.member for reason in health.reasons]
-    if 2 * len(unknown_ordinals) >= len(observation.members):
+    if 2 * len(unknown_ordinals) >= len(observation.members) and not is_vouched_for:
         message = (
             f"{len(unknown_ordinals)} of {len(observation.members)} members use different volumes than those"
             " recorded on the StatefulSet. Comparing the members cannot rule out data loss, because they may"
@@ -82,6 +87,25 @@ def find_reasons_not_to_record_pvcs(
         )
         return (Reason(UNKNOWN_PVC_CODE, f"{message} {hint}"),)
     return content.check_members_have_same_records(observation)
+
+
+def check_empty_volumes_accepted(
+    observation: Observation, loss: MessageLoss, discarded: t.Collection[int]
+) -> tuple[Reason, ...]:
+    """Return a reason unless the user has accepted the loss of the messages on members' earlier volumes."""
+    sts = t.cast(StatefulSetView, observation.sts)
+    if not loss or set(loss.ordinals) <= set(discarded):
+        return ()
+    recorded = pvc_findings.parse_pvc_bindings_annotation(sts.annotations) or {}
+    volumes = ",".join(recorded[sts.pvc_name(ordinal)].volume for ordinal in loss.ordinals)
+    pods = shard_loss.format_pod_names(sts.name, loss.ordinals)
+    topics = "unknown topics" if loss.unknown else format_topics(loss.topics)
+    text = f"{pods} started on an empty volume. The earlier volume {volumes} had the messages of {topics}."
+    hint = (
+        f"If the earlier volume still exists, run the ``recover`` playbook with ``pc_volumes={volumes}``. To"
+        f" accept the loss instead, deploy with pc_discard_messages={pods}."
+    )
+    return (Reason("messages_at_risk", text, loss.ordinals[0], hint=hint),)
 
 
 def build_result_entries_for_updated_record(

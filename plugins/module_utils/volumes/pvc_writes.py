@@ -10,12 +10,13 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Refused, retry_on_conflict
-from ..k8s.client import Kube
-from ..k8s.objects import get_owner_uids
+from ..k8s.client import Kube, require_statefulset
+from ..k8s.objects import get_desired_ordinals, get_owner_uids
 from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned
 from ..wait import describe_wait, poll_until_timeout
 from . import data_annotations
 from .data_annotations import DataAnnotation
+from .member_pvcs import is_guard_requested
 
 PVC_KIND = "PersistentVolumeClaim"
 MAX_CONFLICT_ATTEMPTS = 3  # controllers update a PVC's status concurrently
@@ -133,3 +134,31 @@ def _list_statefulset_pvcs(kube: Kube, statefulset: Object) -> list[Object]:
     metadata = statefulset["metadata"]
     namespace_pvcs = kube.list_objects(PVC_KIND, metadata["namespace"]).items
     return names.filter_cluster_pvcs(namespace_pvcs, metadata["name"], statefulset, ())
+
+
+def record_guard_choice(kube: Kube, namespace: str, name: str, is_requested: bool, dry_run: bool) -> bool:
+    """Record on the StatefulSet whether new PVCs get the guard. Return whether that is a change."""
+    metadata = (kube.get("StatefulSet", name, namespace) or {}).get("metadata")
+    if not metadata or (names.GUARD_ANNOTATION in (metadata.get("annotations") or {})) == is_requested:
+        return False
+    patch = {
+        "uid": metadata["uid"],
+        "annotations": {names.GUARD_ANNOTATION: "true" if is_requested else None},
+    }
+    kube.merge_patch("StatefulSet", namespace, name, {"metadata": patch}, dry_run)
+    return True
+
+
+def guard_new_pvcs(kube: Kube, namespace: str, name: str) -> None:
+    """Give the guard, if the user asked for it, to the PVCs that the StatefulSet controller has created."""
+    statefulset = require_statefulset(kube, namespace, name)
+
+    def patch_pvcs() -> None:
+        pvcs = _list_statefulset_pvcs(kube, statefulset)
+        for pvc in pvcs if is_guard_requested(statefulset, pvcs) else ():
+            _template, ordinal = names.split_pvc_name(pvc["metadata"]["name"], name)
+            patch = names.build_guard_finalizer_patch(pvc, enabled=True)
+            if patch and int(ordinal) in get_desired_ordinals(statefulset):
+                kube.merge_patch(PVC_KIND, namespace, pvc["metadata"]["name"], patch)
+
+    retry_on_conflict(patch_pvcs)

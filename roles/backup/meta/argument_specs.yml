@@ -82,6 +82,20 @@ argument_specs:
       backup_signing_key_file:
         description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
         type: str
+      backup_list_kept:
+        description: List the cluster's backups and kept volumes, instead of creating a backup.
+        type: bool
+        version_added: "0.3.0"
+      backup_delete_kept:
+        description: IDs of backups and names of kept volumes to delete with their data, instead of
+          creating a backup. Without a confirmation, only the plan is shown.
+        type: list
+        elements: str
+        version_added: "0.3.0"
+      backup_confirm:
+        description: The cluster's name, as confirmation for deleting backups and kept volumes.
+        type: str
+        version_added: "0.3.0"
       backup_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int

@@ -31,6 +31,8 @@
         backup_namespace: "{{ hibernate_namespace }}"
         backup_name: "{{ hibernate_name }}"
         backup_profile: "{{ hibernate_profile }}"
+        backup_list_kept: false
+        backup_delete_kept: []
       when: hibernate_planned.served | default(false)
 
     - name: Stop the members

@@ -86,6 +86,11 @@ argument_specs:
       restore_signing_key_file:
         description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
         type: path
+      restore_storage_class:
+        description: StorageClass of the restored volumes, if the StatefulSet no longer exists. If
+          empty, the restore uses the class of the existing StatefulSet, or else that of the backup.
+        type: str
+        version_added: "0.3.0"
       restore_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int

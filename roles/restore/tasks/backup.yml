@@ -8,3 +8,5 @@
     backup_namespace: "{{ restore_namespace }}"
     backup_name: "{{ restore_name }}"
     backup_profile: "{{ restore_profile }}"
+    backup_list_kept: false
+    backup_delete_kept: []

@@ -15,6 +15,7 @@
             namespace: "{{ restore_namespace }}"
             name: "{{ restore_name }}"
             profile: "{{ restore_profile }}"
+            storage_class: "{{ restore_storage_class | default(omit) }}"
             backup_id: "{{ restore_backup_id }}"
             confirm_name: "{{ restore_confirm_name }}"
             confirm_id: "{{ restore_confirm_id }}"

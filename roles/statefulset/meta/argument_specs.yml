@@ -170,6 +170,12 @@ argument_specs:
           Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if an autoscaler adds
           nodes.
         type: raw
+      statefulset_discard_messages:
+        description: Pods that have started on an empty volume, and whose earlier messages may be
+          discarded.
+        type: list
+        elements: str
+        version_added: "0.3.0"
       statefulset_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader in the final health check.
         type: int

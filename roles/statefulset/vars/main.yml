@@ -21,6 +21,7 @@ statefulset_options:
   http_clients: "{{ statefulset_http_clients }}"
   admin_secret: "{{ statefulset_admin_secret }}"
   api_server_cidrs: "{{ statefulset_api_server_cidrs | default(omit) }}"
+  discard_messages: "{{ statefulset_discard_messages | default(omit) }}"
   guard_claims: "{{ statefulset_guard_claims }}"
   env: "{{ statefulset_env }}"
   annotations: "{{ statefulset_annotations }}"

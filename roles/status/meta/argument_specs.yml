@@ -19,6 +19,11 @@ argument_specs:
         description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
         type: str
         default: auto
+      status_repository:
+        description: The restic repository that backups should use. If it is set and all backups are
+          VolumeSnapshots, the result has a warning. The repository is not contacted.
+        type: str
+        version_added: "0.3.0"
       status_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int

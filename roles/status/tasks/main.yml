@@ -15,6 +15,7 @@
         namespace: "{{ status_namespace }}"
         name: "{{ status_name }}"
         profile: "{{ status_profile }}"
+        repository: "{{ status_repository | default(omit) }}"
         max_lag: "{{ status_max_lag | default(omit) }}"
         min_free_percent: "{{ status_min_free_percent | default(omit) }}"
         measure_timeout: "{{ status_measure_timeout }}"

@@ -32,6 +32,11 @@ argument_specs:
           Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if an autoscaler adds
           nodes.
         type: raw
+      wake_confirm:
+        description: The cluster's name, as confirmation for waking the members on volumes that another
+          tool has restored.
+        type: str
+        version_added: "0.3.0"
       wake_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int

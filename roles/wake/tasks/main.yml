@@ -8,6 +8,7 @@
         namespace: "{{ wake_namespace }}"
         name: "{{ wake_name }}"
         profile: "{{ wake_profile }}"
+        confirm: "{{ wake_confirm | default(omit) }}"
         stable_seconds: "{{ wake_stable_seconds | default(omit) }}"
         step_timeout: "{{ wake_step_timeout | default(omit) }}"
         wait_patience: "{{ wake_wait_patience | default(omit) }}"

@@ -5,8 +5,6 @@
 from __future__ import annotations
 
 import pathlib
-import subprocess
-import textwrap
 
 import pytest
 
@@ -30,14 +28,6 @@ def read_member_ip(cluster: Cluster) -> str:
     return str(cluster.get("pod", f"{NAME}-1")["status"]["podIP"])
 
 
-def delete_as_documented(cluster: Cluster, backup_id: str) -> None:
-    page = (releases.ROOT / "docs/docsite/rst/backup.rst").read_text()
-    block = textwrap.dedent(page.partition(":name: backup-delete\n\n")[2].partition("\n\n")[0])
-    script = "\n".join(line[2:] for line in block.splitlines())
-    script = script.replace("BACKUP_ID", backup_id).replace("-n robustmq", f"-n {cluster.namespace}")
-    subprocess.run(["bash", "-ec", script], check=True, timeout=120)
-
-
 def test_a_backup_of_the_recreated_cluster_keeps_the_backup_with_the_data(cluster: Cluster) -> None:
     """https://github.com/backube/volsync/issues/627"""
     cluster.profile, cluster.ordinals = PROFILE, (1, 2, 3)
@@ -56,8 +46,7 @@ def test_a_backup_of_the_recreated_cluster_keeps_the_backup_with_the_data(cluste
     restored = create_backup(cluster, pc_keep_last=1)
     assert restored["removed"] == [] and empty["id"] in read_warning(restored)
 
-    for earlier in (with_data, empty):
-        delete_as_documented(cluster, earlier["id"])
+    create_backup(cluster, pc_delete_kept=f"{with_data['id']},{empty['id']}", pc_confirm=NAME)
     assert len(list_snapshot_contents(cluster)) == 3
     newest = create_backup(cluster, pc_keep_last=1)
     assert newest["removed"] == [restored["id"]] and restored["id"] in newest["summary"]

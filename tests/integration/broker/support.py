@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
+import json
 import os
 
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks.restore_runs import run_restore
+from tests.real.support.broker import ManagedBroker
 from tests.real.support.mqtt import Connection, Credentials, LoginRejected
 
 PUBLISHED = Credentials("admin", "robustmq")
@@ -52,3 +55,38 @@ def wait_for_payloads(client, expected):
     wait_until(
         lambda: len(set(expected) - {each[:2] for each in client.received}), lambda count: not count, 90
     )
+
+
+MESSAGES = [(f"saved/{number}", str(number)) for number in range(16)]
+
+
+def deploy_with_messages(members, **variables):
+    members.play_successfully("deploy", **variables)
+    broker = ManagedBroker.deploy(members)
+    with broker.connect() as client:
+        for message in MESSAGES:
+            client.publish_until_accepted(*message)
+    assert 101 in {shard.leader for shard in Messages(members).list_shards() if "saved" in shard.topic}
+    return broker
+
+
+def assert_messages_kept(broker):
+    with broker.connect() as client:
+        client.subscribe("saved/#")
+        wait_for_payloads(client, MESSAGES)
+
+
+def create_storage_class(name):
+    """Create a StorageClass of another CSI driver than the default class has."""
+    fields = {"provisioner": "loop.csi.testbed", "volumeBindingMode": "WaitForFirstConsumer"}
+    storage_class = {"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": {"name": name}}
+    kubectl("apply", "-f", "-", text=json.dumps(storage_class | fields))
+
+
+def read_data_pvcs(members, field):
+    """Return one field of the spec of the broker's and each member's PVC."""
+    return [
+        pvc["spec"][field]
+        for pvc in members.get("pvc")["items"]
+        if pvc["metadata"]["name"].startswith("data-")
+    ]

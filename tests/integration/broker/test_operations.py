@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 
+from tests.integration.broker.support import assert_messages_kept, deploy_with_messages
 from tests.integration.membership.support import delete_member_volumes, stop_all_members
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
@@ -22,31 +23,13 @@ from tests.integration.support.playbooks.restore_runs import (
 )
 from tests.real.support.broker import POD, ManagedBroker
 
-from .support import create_key_file, delete_namespace_and_volumes, restore, run_status, wait_for_payloads
-
-MESSAGES = [(f"saved/{number}", str(number)) for number in range(16)]
-
-
-def deploy_with_messages(members, **variables):
-    members.play_successfully("deploy", **variables)
-    broker = ManagedBroker.deploy(members)
-    with broker.connect() as client:
-        for message in MESSAGES:
-            client.publish_until_accepted(*message)
-    assert 101 in {shard.leader for shard in Messages(members).list_shards() if "saved" in shard.topic}
-    return broker
+from .support import create_key_file, delete_namespace_and_volumes, restore, run_status
 
 
 def find_saved_shard(members, leader):
     return next(
         each for each in Messages(members).list_shards() if each.leader == leader and "saved" in each.topic
     )
-
-
-def assert_messages_kept(broker):
-    with broker.connect() as client:
-        client.subscribe("saved/#")
-        wait_for_payloads(client, MESSAGES)
 
 
 @pytest.mark.core

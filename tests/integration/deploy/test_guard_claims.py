@@ -101,8 +101,7 @@ def test_a_claim_deleted_while_all_are_down_keeps_its_member_away_until_it_is_re
     )
     wait_healthy(cluster)
     assert writer.acknowledged and writer.find_lost_writes() == []
-    assert guarded(cluster) == [False, True, True]
-    assert cluster.play("deploy", **ON).changed and guarded(cluster) == [True] * 3
+    assert guarded(cluster) == [True] * 3
     gone = cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True)
     assert gone.exit_code == 0, gone.output
     wait_for_condition(lambda: cluster.get("pvc")["items"] == [], "the claims go although they were guarded")

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import pathlib
 import typing as t
 
@@ -133,3 +134,30 @@ def cause_split_brain(cluster: RealCluster) -> None:
 def open_runbook(cluster: RealCluster, folder: pathlib.Path) -> Runbook:
     """Return the disaster runbook, with a ``cluster.yml`` that has the variables of ``deploy_generation``."""
     return Runbook(cluster, folder, {**QUICK_VARIABLES, "pc_image": cluster.server.image})
+
+
+def recreate_pvcs_from_snapshots(cluster: RealCluster) -> None:
+    """Give the stopped members new PVCs with their data, as a backup tool does. The old volumes remain."""
+    pvcs = cluster.get("pvc")["items"]
+    create = ["create", "-n", cluster.namespace, "-f", "-"]
+    for pvc in pvcs:
+        name = pvc["metadata"]["name"]
+        spec = {"volumeSnapshotClassName": "ebs-snapshots", "source": {"persistentVolumeClaimName": name}}
+        snapshot = {"apiVersion": "snapshot.storage.k8s.io/v1", "kind": "VolumeSnapshot", "spec": spec}
+        kubectl(*create, text=json.dumps({**snapshot, "metadata": {"name": name}}))
+    wait_until(
+        lambda: all(
+            item.get("status", {}).get("readyToUse") for item in cluster.get("volumesnapshot")["items"]
+        ),
+        seconds=120,
+    )
+    kubectl("delete", "pvc", "--all", "-n", cluster.namespace)
+    for pvc in pvcs:
+        name = pvc["metadata"]["name"]
+        del pvc["spec"]["volumeName"]
+        source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": name}
+        metadata = {"name": name, "labels": pvc["metadata"]["labels"]}
+        kubectl(
+            *create,
+            text=json.dumps({**pvc, "metadata": metadata, "spec": {**pvc["spec"], "dataSource": source}}),
+        )

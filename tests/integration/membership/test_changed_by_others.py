@@ -9,6 +9,7 @@ import re
 
 import pytest
 
+from tests.integration.membership.support import recreate_pvcs_from_snapshots, run_expecting_refusal
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.call_health import reason_codes
@@ -126,7 +127,6 @@ def test_pods_that_joined_raft_after_a_manual_scale_up_are_removed_from_raft(clu
     wait_until(lambda: not three.find("pod", f"{NAME}-4"), seconds=120)
     wait_until(three.probe_health, lambda health: "voter_unexpected" in reason_codes(health))
 
-    # The manual's steps for a removed member that is still a voter:
     three.scale(4)
     kubectl("rollout", "status", "statefulset", NAME, "-n", three.namespace)
     failure = three.play("deploy").failure()
@@ -134,33 +134,6 @@ def test_pods_that_joined_raft_after_a_manual_scale_up_are_removed_from_raft(clu
     run = follow_hint(three, failure, "scale", pc_gather=True)
     assert run.exit_code == 0, run.output
     assert_member_count(three, 3)
-
-
-def recreate_pvcs_from_snapshots(cluster: RealCluster) -> None:
-    """Give the stopped members new PVCs with their data, as a backup tool does. The old volumes remain."""
-    pvcs = cluster.get("pvc")["items"]
-    create = ["create", "-n", cluster.namespace, "-f", "-"]
-    for pvc in pvcs:
-        name = pvc["metadata"]["name"]
-        spec = {"volumeSnapshotClassName": "ebs-snapshots", "source": {"persistentVolumeClaimName": name}}
-        snapshot = {"apiVersion": "snapshot.storage.k8s.io/v1", "kind": "VolumeSnapshot", "spec": spec}
-        kubectl(*create, text=json.dumps({**snapshot, "metadata": {"name": name}}))
-    wait_until(
-        lambda: all(
-            item.get("status", {}).get("readyToUse") for item in cluster.get("volumesnapshot")["items"]
-        ),
-        seconds=120,
-    )
-    kubectl("delete", "pvc", "--all", "-n", cluster.namespace)
-    for pvc in pvcs:
-        name = pvc["metadata"]["name"]
-        del pvc["spec"]["volumeName"]
-        source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": name}
-        metadata = {"name": name, "labels": pvc["metadata"]["labels"]}
-        kubectl(
-            *create,
-            text=json.dumps({**pvc, "metadata": metadata, "spec": {**pvc["spec"], "dataSource": source}}),
-        )
 
 
 def test_volumes_that_another_tool_restored_are_not_called_lost(cluster: Cluster) -> None:
@@ -176,13 +149,9 @@ def test_volumes_that_another_tool_restored_are_not_called_lost(cluster: Cluster
     volumes = [read_pv_name(three, ordinal) for ordinal in three.ordinals]
 
     failure = three.play("deploy", pc_wait_patience=2).failure()
-    assert mentions(failure["hint"], "kubectl", "annotate"), failure
-    failure = three.play("recover", quick=False, pc_confirm=NAME).failure()
-    assert (
-        failure["reason"] == "claim_unknown" and not failure["changed"] and "restore " not in failure["hint"]
-    )
-    run = follow_hint(three, failure, "deploy")
-    assert run.exit_code == 0, run.output
+    assert mentions(failure["hint"], "recover"), failure
+    assert run_successfully(three, "recover").changed == 0
+    assert run_successfully(three, "recover", pc_confirm=NAME).changed and three.wait_until_healthy()
 
     # A single unrecorded volume can be compared with the others, so the recovery records it.
     key = "placement-center.robustmq.io/claims"
@@ -213,9 +182,7 @@ def test_a_deleted_namespace_with_guarded_pvcs_and_given_up_volumes_are_recovere
     assert [read_pv_name(three, ordinal) for ordinal in three.ordinals] == volumes
 
     run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    failure = three.play("recover", quick=False).failure()
-    assert failure["reason"] == "volumes_left" and mentions(failure["msg"], *volumes), failure
-    run = follow_hint(three, failure, "deploy")
-    assert run.exit_code == 0, run.output
+    assert run_expecting_refusal(three, "recover", pc_confirm=NAME, pc_storage_size="2Gi") == "claim_taken"
+    three.play_successfully("recover", pc_confirm=NAME, pc_image=three.server.image, pc_storage_size="")
     assert [read_pv_name(three, ordinal) for ordinal in three.ordinals] == volumes
     assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]

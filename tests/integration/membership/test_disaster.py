@@ -10,6 +10,7 @@ import typing as t
 
 import pytest
 
+from tests.integration.membership.support import list_pod_restarts
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults, member_processes
@@ -72,19 +73,10 @@ def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_p
     kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
     with expect_no_lost_writes(three):
         kubectl("delete", "pvc", f"data-{NAME}-2", "--wait=false", "-n", three.namespace)
-        failure = three.play("recover", quick=False).failure()
-        assert failure["reason"] == "nothing_to_recover" and "claim_terminating" in failure["msg"]
-        assert "A PVC was deleted by mistake" in failure["hint"] and "pc_lost" not in failure["hint"]
-        runbook.run("deleted-pvc-retain", {"VOLUMES": " ".join(volumes)})
-        runbook.run("deleted-pvc-stop")
-        if is_guarded:
-            runbook.run("deleted-pvc-finalizer")
-        runbook.run("deleted-pvc-recover")
-    assert list_pv_names(three) == volumes
-    pod_uids = [pod["metadata"]["uid"] for pod in three.list_member_pods()]
-    runbook.edit_variables_file(pc_guard_claims=is_guarded)
-    runbook.run("deleted-pvc-record")
-    assert [pod["metadata"]["uid"] for pod in three.list_member_pods()] == pod_uids
+        others = list_pod_restarts(three)[::2]
+        assert run_successfully(three, "recover").changed == 0
+        runbook.run("deleted-pvc")
+    assert list_pv_names(three) == volumes and list_pod_restarts(three)[::2] == others
     assert "claim_unknown" not in runbook.run("verify")
     finalizers = three.get("pvc", f"data-{NAME}-2")["metadata"]["finalizers"]
     assert ("placement-center.robustmq.io/guard" in finalizers) == is_guarded
@@ -240,8 +232,7 @@ def test_the_namespace_is_deleted_and_later_the_cluster_is_destroyed(
     assert list_pv_names(three) == volumes
 
     run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    assert run_expecting_refusal(three, "recover", pc_confirm=NAME) == "volumes_left"
-    runbook.run("retired-volumes", placeholders)
+    runbook.run("volumes")
     assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
 
 

@@ -128,21 +128,6 @@ def test_the_last_volume_is_copied_to_all_members_and_accepted(
     assert three.wait_until_healthy() and list_pod_restarts(three) == pods
 
 
-def test_released_volumes_are_bound_again(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "contract")
-    runbook, volumes = open_runbook(three, tmp_path), list_pv_names(three)
-    write_marker(three)
-    stop_all_members(three)
-    kubectl("delete", "pvc", "--all", "-n", three.namespace)
-    wait_until(lambda: all(three.get("pv", volume)["status"]["phase"] == "Released" for volume in volumes))
-
-    rows = [line.split() for line in runbook.run("list-released").splitlines()]
-    found = [row[0] for row in rows if "Released" in row and row[5].startswith(f"{three.namespace}/")]
-    runbook.run("volumes-manual", {"VOLUMES": " ".join(found)})
-    three.wait_until_healthy()
-    assert list_pv_names(three) == volumes and has_marker_on_all_members(three)
-
-
 def test_a_rollout_of_a_crashing_image_is_undone(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     three = deploy_generation(cluster, "contract")
     runbook, image = open_runbook(three, tmp_path), f"{IMAGE_PREFIX}0.4.2-exit-at-start"

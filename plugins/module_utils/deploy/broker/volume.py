@@ -8,7 +8,6 @@ import contextlib
 from dataclasses import replace
 
 from ...cluster.broker_names import BROKER_ID, get_pvc_name
-from ...cluster.names import RESTORE_LABEL
 from ...context import ModuleContext
 from ...errors import Forbidden, Refused
 from ..storage import leftover_volumes
@@ -28,9 +27,10 @@ def find_earlier_volume(ctx: ModuleContext, members: Members, name: str) -> str:
         members.spec, name=name, replicas=1, profile=replace(members.spec.profile, first_ordinal=BROKER_ID)
     )
     with contextlib.suppress(Forbidden):
-        # The volumes that a restore has replaced do not match the members' data.
-        volumes = ctx.kube.list_objects("PersistentVolume", label_selector=f"!{RESTORE_LABEL}").items
-        for leftover in leftover_volumes.find_leftover_volumes(spec, (), volumes).values():
+        volumes = leftover_volumes.drop_replaced_volumes(ctx.kube.list_objects("PersistentVolume").items)
+        for leftover in leftover_volumes.find_leftover_volumes(
+            spec, (), volumes, include_given_up=True
+        ).values():
             return leftover.pv_name
     if f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ()):
         return ""

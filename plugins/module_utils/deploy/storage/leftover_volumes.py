@@ -74,6 +74,16 @@ def find_leftover_volumes(
     }
 
 
+def drop_replaced_volumes(volumes: t.Iterable[Object]) -> list[Object]:
+    """Return the volumes without those that a restore or a recovery has replaced, whose data is outdated."""
+    return [
+        volume
+        for volume in volumes
+        if names.RETAINED_ANNOTATION not in (volume["metadata"].get("annotations") or {})
+        or not parse_persistent_volume(volume).pvc_uid
+    ]
+
+
 def list_reusable_pvcs(
     cluster: ClusterSpec, pvcs: t.Mapping[str, Object], leftovers: t.Mapping[str, LeftoverVolume]
 ) -> list[Object]:

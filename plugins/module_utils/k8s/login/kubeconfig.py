@@ -20,6 +20,7 @@ from ...aliases import ReadOnlyDict
 from ...errors import Refused, Unreachable, end_sentence
 
 DEFAULT_PATH = "~/.kube/config"
+MAX_FILE_BYTES = 16 << 20
 OTHER_KUBECONFIG_HINT = "To use a different kubeconfig, pass ``-e pc_kubeconfig=PATH``."
 REFETCH_KUBECONFIG_HINT = "Download the kubeconfig from the cluster again."
 
@@ -135,7 +136,10 @@ def read_file(path: str, description: str, hint: str) -> bytes:
     """
     try:
         with open(path, "rb") as file:
-            return file.read()
+            content = file.read(MAX_FILE_BYTES + 1)
+        if len(content) > MAX_FILE_BYTES:
+            raise build_settings_error(f"{description} is larger than {MAX_FILE_BYTES >> 20} MiB.", hint)
+        return content
     except FileNotFoundError:
         raise build_settings_error(f"{description} does not exist.", hint) from None
     except OSError as exc:

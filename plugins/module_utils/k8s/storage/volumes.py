@@ -103,9 +103,11 @@ def set_pv_reclaim_policy_to_delete(kube: Kube, pvc: Object) -> None:
     retry_on_conflict(read_and_patch_pv)
 
 
-def reserve_volume_again(kube: Kube, volume_name: str, pvc: ClaimRef, dry_run: bool) -> None:
+def reserve_volume_again(
+    kube: Kube, volume_name: str, pvc: ClaimRef, dry_run: bool, metadata: Object | None = None
+) -> None:
     """Let a deleted PVC's volume bind to its successor. Retry while Kubernetes is releasing the volume."""
-    patch = {"spec": build_pv_reservation_patch("", pvc.namespace, pvc.name)["spec"]}
+    patch = {**build_pv_reservation_patch("", pvc.namespace, pvc.name), "metadata": metadata or {}}
     retry_on_conflict(
         lambda: patch_pv_after_owner_check(kube, volume_name, patch, make_claim_ref_matcher(pvc), dry_run)
     )

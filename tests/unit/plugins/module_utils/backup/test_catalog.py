@@ -63,7 +63,7 @@ REASONS: list[tuple[str, StoredBackup, bytes | None, str]] = [
     ("somebody else has signed it", stored(), OTHER, "signature_bad"),
     ("the key is not here", stored(), None, "signature_unknown"),
     ("its copy is gone", stored(is_data_lost=True), KEY, "snapshot_gone"),
-    ("a newer schema", stored({"schema": 4}), KEY, "manifest_unknown_schema"),
+    ("a newer schema", stored({"schema": 5}), KEY, "manifest_unknown_schema"),
 ]
 
 
@@ -99,7 +99,7 @@ def test_a_row_tells_what_the_paper_says() -> None:
 
 @pytest.mark.parametrize(
     "backup",
-    [UNREAD, altered(), LESS, stored({"schema": 4, "created": 7})],
+    [UNREAD, altered(), LESS, stored({"schema": 5, "created": 7})],
     ids=["unread", "altered", "cut", "newer"],
 )
 def test_nothing_that_a_damaged_or_unknown_paper_says_is_told(backup: StoredBackup) -> None:

@@ -94,7 +94,7 @@ def test_who_changes_the_paper_and_its_hash_still_lacks_the_key() -> None:
 
 
 def test_a_paper_of_a_newer_schema_is_not_guessed_at() -> None:
-    newer = {**PAPER, "schema": 4}
+    newer = {**PAPER, "schema": 5}
     assert (
         manifests.find_signature_problem(newer, manifests.sign_manifest(newer, KEY), (KEY,))
         == "manifest_unknown_schema"

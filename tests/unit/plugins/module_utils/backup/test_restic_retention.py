@@ -8,10 +8,13 @@ import hashlib
 import json
 import typing as t
 from dataclasses import dataclass, field
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import retention, retention_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import RetentionPolicy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverTask
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, TimedOut
@@ -71,12 +74,23 @@ class Repository:
 def apply_retention(repository: Repository, monkeypatch: pytest.MonkeyPatch) -> tuple[list[str], str]:
     """Expire the backups a and b. Return the backups that were reported as removed, and the warning."""
     deleted_manifests: list[str] = []
-    monkeypatch.setattr(BackupStore, "_plan_retention", lambda *args: ([{"id": "a"}, {"id": "b"}], []))
-    monkeypatch.setattr(BackupStore, "_delete_manifest", lambda self, name: deleted_manifests.append(name))
-    latest = {"id": "new", "created": NOW, "data": {"restic": {"repository": "s3:x", "snapshot": "0"}}}
-    removed, warnings = BackupStore(t.cast(t.Any, None), "ns", "pc").apply_retention(
-        t.cast(t.Any, repository), RetentionPolicy(keep_last=1), (), latest, lambda line: None
+    monkeypatch.setattr(
+        retention, "select_expired_backups", lambda *args: ([{"id": name} for name in ("a", "b", "busy")], [])
     )
+    store = SimpleNamespace(
+        list_backups=lambda keys: [],
+        list_ids_in_use=lambda: {"busy"},
+        delete_manifest=lambda name, keys: deleted_manifests.append(name),
+    )
+    run = SimpleNamespace(
+        store=store,
+        signing_keys=(),
+        method=METHODS["restic"],
+        runner=repository,
+        ref=BackupRef("ns", "pc", "new"),
+        log=print,
+    )
+    removed, warnings = retention_run.apply_retention(run, RetentionPolicy(keep_last=1), {"created": NOW})
     assert removed == deleted_manifests
     assert [warning.code for warning in warnings] in ([], ["retention_failed"])
     return removed, "".join(warning.message for warning in warnings)

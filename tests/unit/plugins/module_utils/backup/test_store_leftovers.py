@@ -245,7 +245,7 @@ def test_a_paper_whose_snapshot_is_gone_is_no_backup(there: bool, lost: bool) ->
 def test_a_paper_that_names_no_snapshot_keeps_nobody_from_reading_the_others() -> None:
     shelf = t.cast(Kube, Shelf(content(DONE, "snapcontent-done", "snap-done")))
     kept: dict[str, Object] = {"good": {"handle": "snap-done"}, "edited": {"handle": ["x"]}, "empty": {}}
-    assert snapshot.find_lost_copies(shelf, kept) == ["edited", "empty"]
+    assert snapshot.find_copies(shelf, None, kept, None) == {"good": True, "edited": False, "empty": False}
 
 
 def test_a_manifest_that_somebody_has_edited_hides_no_backup_that_has_another_beside_it() -> None:

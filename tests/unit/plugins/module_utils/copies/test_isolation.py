@@ -80,7 +80,8 @@ def opened(api: Api, groups: Object) -> t.Any:
         read_raft_status=lambda _pod: (said, ProbeResult(True)),
     )
     opener = VolumeCopyVerifier(t.cast(t.Any, observer), {}, Waiter(1.0))
-    return opener.run_server_on_copy(CONTRACT_SET, 0, "claim", "open", groups)
+    contents = opener.inspect_copy(CONTRACT_SET, 0, "claim", "open", groups)
+    return contents if isinstance(contents, str) else contents.raft
 
 
 def members_policy(*sources: Object) -> Object:

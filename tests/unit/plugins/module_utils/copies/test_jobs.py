@@ -201,7 +201,7 @@ def test_what_they_are_told() -> None:
         "/data/lost+found",
         "/data",
     )
-    assert TASKS["filling"].args == ("--json", "restore", "3dd8abc9:/data", "--target", "/data")
+    assert TASKS["filling"].args == ("--json", "restore", "--no-lock", "3dd8abc9:/data", "--target", "/data")
     words = " ".join(TASKS["hashing"].args)
     assert (
         words.startswith("lsjson ")

@@ -190,6 +190,10 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "old backup": ({BACKUP: always(-24 * HOUR)}, "BackupTooOld"),
     "backup just young enough": ({BACKUP: always(-23 * HOUR)}, ""),
     "never backed up": ({BACKUP: always(None), DRILL: always(None)}, "BackupTooOld RestoreTestTooOld"),
+    "incomplete backup": (
+        {CHECKED_AT.replace("status_timestamp_seconds", "backup_complete"): always(0)},
+        "BackupIncomplete",
+    ),
     "old restore test": ({DRILL: always(-8 * DAY)}, "RestoreTestTooOld"),
     "broken repository": (fail_operation("backup", "repository_unreachable"), "BackupFailed"),
     "failed restore test": (fail_operation("drill", "drill_failed"), "BackupFailed"),

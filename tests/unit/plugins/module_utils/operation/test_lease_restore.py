@@ -7,6 +7,7 @@ for the Lease, and was killed.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -58,7 +59,13 @@ def begin(cluster: Cluster, operation: str) -> None:
     assert cluster.released
 
 
-@pytest.mark.parametrize("operation", ["backup", "expand", "replace_member", "upgrade"])
+def test_backups_continue_until_the_restore_stops_members():
+    begin(Cluster(journal.build_unsigned_config_map(BEGUN)), "backup")
+    with pytest.raises(Refused, match=ID):
+        begin(Cluster(journal.build_unsigned_config_map(replace(BEGUN, stopped=True))), "backup")
+
+
+@pytest.mark.parametrize("operation", ["expand", "replace_member", "upgrade"])
 def test_nothing_else_begins_while_a_restore_is_unfinished(operation: str) -> None:
     cluster = Cluster(journal.build_unsigned_config_map(BEGUN))
     with pytest.raises(Refused) as refused:

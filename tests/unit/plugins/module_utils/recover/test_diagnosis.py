@@ -14,6 +14,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     StepState,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import diagnosis
+from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.decide import (
+    decide_next_recovery_action,
+)
 
 from tests.messages import mentions
 
@@ -36,11 +39,31 @@ def remade(*ordinals: int) -> list[Object]:
     ]
 
 
+def deleted(ordinal):
+    pvc = look().find_pvc(ordinal)
+    return [{**pvc, "metadata": {**pvc["metadata"], "deletionTimestamp": "2026-11-20T12:00:00Z"}}]
+
+
 BLOCKED_PVC = f"PersistentVolumeClaim data-pc-1 finalizers={names.REPLACING_FINALIZER}"
 CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
     "a volume is gone": (down(gone=["data-pc-1", "pv-1"]), [], [1], [], f"Create {BLOCKED_PVC}"),
     "only its claim is": (down(gone=["data-pc-1"]), [], [], [1], "Patch pv-1 name=data-pc-1 uid=None"),
     "one claim was made again": (down(more=remade(1)), [], [1], [], f"Patch {BLOCKED_PVC}"),
+    "the lost member is blocked before another can start": (
+        down(gone=["data-pc-1", "pv-1"], more=[thing(PVC_KIND, "data-pc-2", spec={"volumeName": "pv-2"})]),
+        [],
+        [1],
+        [2],
+        f"Create {BLOCKED_PVC}",
+    ),
+    "a lost member's PVC would vanish with its pod": (
+        down(more=deleted(1)),
+        [1],
+        [1],
+        [],
+        "Patch StatefulSet replicas=0",
+    ),
+    "a deleted PVC without a quorum": (down(more=deleted(1)), [], [], [1], "Patch StatefulSet replicas=0"),
     "two were": (down(more=remade(1, 2)), [], [], [1, 2], "Patch StatefulSet replicas=0"),
     "two are named": (down(), [1, 2], [1, 2], [], "Done"),
     "two are named that answer": (look(noted=RECORD), [1, 2], [], [], "Done"),
@@ -88,12 +111,12 @@ def test_what_is_lost_and_done_first(case: str) -> None:
     seen, named, lost, released, facts = CASES[case]
     found = diagnosis.assess_volume_loss(seen, EVERY, named)
     assert (list(found.lost_members), list(found.released_volumes)) == (lost, released)
-    assert describe(diagnosis.decide(seen, found, named)) >= set(facts.split())
+    assert describe(decide_next_recovery_action(seen, found, named)) >= set(facts.split())
 
 
 def test_a_number_from_before_a_scale_makes_no_members() -> None:
     seen = look(noted=RECORD)
-    action = diagnosis.decide(
+    action = decide_next_recovery_action(
         seen, diagnosis.assess_volume_loss(seen, diagnosis.find_member_ordinals(seen, 5), []), []
     )
     assert describe(action) == {"Hold", "replicas_changed"}

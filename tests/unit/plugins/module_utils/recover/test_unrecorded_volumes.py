@@ -60,7 +60,7 @@ def test_the_user_is_asked_to_vouch_for_volumes_that_may_be_intact(case: str) ->
     intact = unrecorded_volumes.list_members_on_intact_volumes(state, ORDINALS, declared_lost)
     reasons = list(unrecorded_volumes.check_majority_uses_recorded_volumes(state, damage, intact))
     assert [reason.code for reason in reasons] == ["claim_unknown"] * is_asked
-    assert all("kubectl annotate" in reason.hint and "restore" not in reason.hint for reason in reasons)
+    assert all("pc_volumes=new" in reason.hint and "restore" not in reason.hint for reason in reasons)
 
 
 def test_a_cluster_that_serves_without_usable_pvcs_is_not_advised_a_restore() -> None:

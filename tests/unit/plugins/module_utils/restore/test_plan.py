@@ -333,11 +333,11 @@ def test_a_claim_asks_for_as_much_as_the_copy_needs() -> None:
             )
         },
     )
-    claim = objects.build_member_pvc(back, 0, "old")
+    claim = objects.build_pvc_for_volume(back, 0, "old")
     assert claim["spec"] == {"storageClassName": "x", "volumeName": "old"} and claim["metadata"][
         "labels"
     ] == {"a": "b"}
-    assert objects.build_member_pvc(back, 0, "new")["spec"]["volumeName"] == "new"
+    assert objects.build_pvc_for_volume(back, 0, "new")["spec"]["volumeName"] == "new"
     assert [row["volume"] for row in list_retained_volumes(back, {"old"})] == [
         "old"
     ] and list_retained_volumes(back, set()) == []

@@ -1,0 +1,152 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists a cluster's backups and kept volumes, and deletes those that the user names."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+from ..aliases import Object
+from ..cluster.pvc_findings import parse_pvc_bindings_annotation
+from ..context import ModuleContext
+from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
+from ..k8s.storage.volume_specs import build_reclaim_policy_patch
+from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
+from ..operation.lease_rules import format_kubernetes_microtime
+from ..operation.run_context import RunContext
+from ..operation.stepwise import is_operation_confirmed
+from ..volumes.kept_reader import read_cluster_volumes
+from . import catalog, listing, manifests
+from .manifests import BackupRef
+from .methods import METHODS
+from .steps import generate_backup_id
+from .store import BackupStore
+
+LIST_HINT = "For the names, run the ``backup`` playbook with ``pc_list_kept=true``."
+
+
+def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
+    """Return the result of ``pc_backup`` with ``list_kept`` or ``delete_kept``. No backup is created."""
+    requested = list(dict.fromkeys(map(str.strip, ctx.params["delete_kept"])))
+    if not requested:
+        return {"changed": False, "removed": [], **_KeptStorage(ctx).describe()}
+
+    is_confirmed = is_operation_confirmed(ctx) and not ctx.check_mode
+    with RunContext(ctx, "delete") as run:
+        run.raise_if_restore_unfinished()  # its rollback needs the kept volumes
+        storage = _KeptStorage(ctx)
+        found = [name for name in requested if name in storage.backups or name in storage.volumes]
+        raise_first(list(storage.check_deletion(requested)))
+        plan = [f"delete {storage.describe_item(name)}" for name in found]
+        missing = [name for name in requested if name not in found]
+        result: Object = {"changed": bool(found), "state": "done", "plan": plan, "removed": []}
+        if missing:
+            storage.warnings.append(f"Not found, or already deleted: {', '.join(missing)}.")
+        if storage.is_last_usable_backup_among(found):
+            storage.warnings.append("No usable backup of this cluster is left after the deletion.")
+        result["warnings"] = storage.warnings
+        ctx.progress.log_changes([f"plan: {line}" for line in plan])
+        if not found:
+            return {**result, "summary": "There is nothing to delete."}
+        if not is_confirmed:
+            summary = (
+                f"Set pc_confirm={ctx.name} to delete {', '.join(found)}. The data cannot be brought back."
+            )
+            return {**result, "changed": ctx.check_mode, "state": "planned", "summary": summary}
+        if ctx.kube.exists("Namespace", ctx.namespace, ""):
+            run.take_lease()
+        with report_changed_on_error(changed=True):
+            storage.delete(found)
+    return {**result, "removed": found, "summary": f"Deleted {', '.join(found)}."}
+
+
+class _KeptStorage:
+    """One reading of the backups and the kept volumes."""
+
+    def __init__(self, ctx: ModuleContext) -> None:
+        self._ctx, self._store = ctx, BackupStore(ctx.kube, ctx.namespace, ctx.name)
+        self._keys = self._store.read_verification_keys(ctx.params["signing_key_file"])
+        self._runner = listing.build_job_runner(ctx)
+        self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+        self.warnings: list[str] = []
+        self.backups = {each.id: each for each in self._store.list_backups(self._keys)}
+        requested_ids = set(manifests.BACKUP_ID_PATTERN.findall(" ".join(ctx.params["delete_kept"])))
+        if ctx.params["repository"] and (
+            not ctx.params["delete_kept"] or requested_ids - self.backups.keys()
+        ):
+            self.backups = {each.id: each for each in self._store.list_backups(self._keys, self._runner)}
+        try:
+            self._all_volumes = read_cluster_volumes(ctx, self._statefulset)
+        except Forbidden as error:
+            if len(requested_ids) < len(set(ctx.params["delete_kept"])):
+                raise
+            self._all_volumes = {}
+            self.warnings.append(f"The kept volumes are unknown. {error}")
+        self.volumes = {name: volume for name, volume in self._all_volumes.items() if volume.is_kept}
+
+    def describe(self) -> Object:
+        """Print the list, and return its keys of the module's result."""
+        lines = list(map(self.describe_item, [*self.backups, *self.volumes]))
+        self._ctx.progress.log_changes(lines)
+        summary = f"The cluster has {len(self.backups)} backup(s) and {len(self.volumes)} kept volume(s)."
+        return {"state": "done", "listed": lines, "summary": summary, "warnings": self.warnings}
+
+    def describe_item(self, name: str) -> str:
+        """Return one line about a backup or a volume."""
+        if name in self.volumes:
+            return self.volumes[name].describe()
+        row = catalog.build_backup_row(self.backups[name], self._keys, 0)
+        state = f"not usable ({row['reason']})" if row["reason"] else "usable"
+        if not row["method"]:
+            return f"backup {name}: {state}"
+        destination = manifests.describe_destination(self.backups[name].manifest)
+        return f"backup {name}: {state}, {row['bytes'] / 2**20:.1f} MiB in {destination}"
+
+    def is_last_usable_backup_among(self, item_names: t.Iterable[str]) -> bool:
+        """Return whether these names include every usable backup, and at least one."""
+        rows = (catalog.build_backup_row(each, self._keys, 0) for each in self.backups.values())
+        usable = {row["id"] for row in rows if row["counts"]}
+        return bool(usable) and usable <= set(item_names)
+
+    def check_deletion(self, requested: t.Iterable[str]) -> t.Iterator[Refused]:
+        """Yield an error for each item that is in use, or that is not certainly this cluster's."""
+        annotations = (self._statefulset or {}).get("metadata", {}).get("annotations") or {}
+        recorded = {each.volume for each in (parse_pvc_bindings_annotation(annotations) or {}).values()}
+        for name in requested:
+            backup, volume = self.backups.get(name), self._all_volumes.get(name)
+            if backup and not catalog.is_finished_and_signed(backup, self._keys):
+                text = f"Cannot delete backup {name}: its manifest cannot be trusted to name the right data."
+                yield Refused(catalog.find_problem_code(backup, self._keys), text)
+            elif backup and name in self._store.list_ids_in_use():
+                text = f"Cannot delete backup {name}: a restore test is reading it, or was interrupted."
+                yield Refused("operation_running", text, "Let the ``drill`` playbook finish first.")
+            elif volume and (
+                volume.raw["status"]["phase"] != "Released" or (name in recorded and not volume.has_left_raft)
+            ):
+                text = f"Cannot delete volume {name}: it has the current data of PVC {volume.pvc}."
+                yield Refused("bad_input", text, LIST_HINT)
+
+    def delete(self, item_names: t.Sequence[str]) -> None:
+        """Delete these backups and volumes, with their data."""
+        ctx, by_destination = self._ctx, dict[tuple[str, str], list[Object]]()
+        for name in item_names:
+            if volume := self.volumes.get(name):
+                patch = build_reclaim_policy_patch("Delete", volume.raw["metadata"]["resourceVersion"])
+                patch_pv_after_owner_check(ctx.kube, name, patch, get_claim_ref(volume.raw).__eq__)
+                continue
+            backup = self.backups[name]
+            method, repository = manifests.read_method_and_repository(backup.manifest)
+            # A repository can have a new address, for example in another Kubernetes cluster.
+            repository = ctx.params["repository"] if backup.found_in == "repository" else repository
+            by_destination.setdefault((method, repository), []).append(backup.manifest)
+
+        now = ctx.kube.now()
+        ref = BackupRef(ctx.namespace, ctx.name, generate_backup_id(now))
+        for (method, repository), unwanted in by_destination.items():
+            runner = replace(self._runner, mover=replace(self._runner.mover, repository=repository))
+            METHODS[method].prepare_storage(runner, ref)
+            for manifest in METHODS[method].delete_backups(
+                runner, ref, format_kubernetes_microtime(now), unwanted
+            ):
+                self._store.delete_manifest(manifest["id"], self._keys)

@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides which backups may be deleted after a new backup. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster.model import Reason
+from . import catalog, lineage, manifests
+from .catalog import RetentionCandidate, RetentionPolicy
+from .manifests import StoredBackup
+
+
+def select_expired_backups(
+    signed: t.Iterable[StoredBackup], latest: Object, policy: RetentionPolicy
+) -> tuple[list[Object], list[Reason]]:
+    """Return the manifests of the expired backups, and any warning about backups of other lineages.
+
+    Only backups with the method, repository and lineage of ``latest`` count or expire.
+
+    :param signed: the backups with a valid signature, whose data has just been looked for.
+    """
+    by_id, candidates, other_lineage_ids = {}, [], []
+    for backup in signed if policy.is_enabled else ():
+        manifest = backup.manifest
+        if manifests.read_method_and_repository(manifest) != manifests.read_method_and_repository(latest):
+            continue
+        if lineage.is_same_lineage(latest, manifest):
+            by_id[backup.id] = manifest
+            candidates.append(
+                RetentionCandidate(
+                    backup.id,
+                    manifest["created"],
+                    manifest["level"] >= catalog.MIN_VERIFIED_LEVEL and not backup.is_data_lost,
+                    manifests.restores_every_member(manifest),
+                    lineage.get_sequence(manifest),
+                )
+            )
+        elif not backup.is_data_lost:
+            other_lineage_ids.append(backup.id)
+
+    expired = [by_id[backup_id] for backup_id in catalog.select_expired_backup_ids(candidates, policy)]
+    text = (
+        f"The retention rules were not applied to {catalog.format_backup_ids(other_lineage_ids)}, because the"
+        " cluster seems to have been recreated or restored since. The new backup may not contain the earlier"
+        " data."
+    )
+    return expired, [Reason("earlier_backups_kept", text)] if other_lineage_ids else []
+
+
+def warn_about_vanished_backups(backups: t.Iterable[StoredBackup]) -> list[Reason]:
+    """Return a warning that names the backups whose data is gone; an empty list if there are none."""
+    lost_ids = [backup.id for backup in backups if backup.is_data_lost]
+    text = f"The stored data of {catalog.format_backup_ids(lost_ids)} has vanished, and cannot be restored."
+    return [Reason("snapshot_gone", text)] if lost_ids else []

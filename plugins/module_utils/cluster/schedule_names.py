@@ -1,0 +1,22 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The labels that identify the objects of a cluster's schedules. Pure."""
+
+from __future__ import annotations
+
+from .names import KEY_PREFIX
+
+CLUSTER_LABEL = f"{KEY_PREFIX}schedule-of"  # the StatefulSet's name
+
+
+NAMESPACE_LABEL = f"{KEY_PREFIX}schedule-namespace"  # the StatefulSet's namespace
+
+
+def build_labels(namespace: str, name: str) -> dict[str, str]:
+    """Return the labels of every object that belongs to the schedules of a cluster."""
+    return {CLUSTER_LABEL: name, NAMESPACE_LABEL: namespace}
+
+
+def build_label_selector(namespace: str, name: str) -> str:
+    """Return the selector for ``build_labels``."""
+    return ",".join(f"{key}={value}" for key, value in build_labels(namespace, name).items())

@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Suspends the CronJobs of a destroyed cluster, so that they do not back up its empty successor."""
+
+from __future__ import annotations
+
+from ..aliases import Object
+from ..cluster import schedule_names
+from ..cluster.model import Reason
+from ..cluster.names import KEY_PREFIX
+from ..context import ModuleContext
+from ..errors import Forbidden
+
+# The CronJob's generation after ``destroy`` suspended it. A later change makes the suspension the user's.
+SUSPENDED_ANNOTATION = f"{KEY_PREFIX}suspended"
+
+
+def list_cronjobs(ctx: ModuleContext) -> list[Object]:
+    """Return the cluster's CronJobs; none if the account may not list them."""
+    selector = schedule_names.build_label_selector(ctx.namespace, ctx.name)
+    try:
+        return ctx.kube.list_objects("CronJob", ctx.namespace, selector).items
+    except Forbidden:
+        return []
+
+
+def is_suspended_by_destroy(cronjob: Object) -> bool:
+    """Return whether ``destroy`` made the last change to the CronJob's spec."""
+    metadata = cronjob["metadata"]
+    return (metadata.get("annotations") or {}).get(SUSPENDED_ANNOTATION) == str(metadata["generation"])
+
+
+def set_suspended(ctx: ModuleContext, cronjob: Object, is_suspended: bool) -> None:
+    """Suspend or resume a CronJob. In check mode, send a dry run."""
+    metadata = cronjob["metadata"]
+    annotations = {SUSPENDED_ANNOTATION: str(metadata["generation"] + 1) if is_suspended else None}
+    patch = {
+        "metadata": {"uid": metadata["uid"], "annotations": annotations},
+        "spec": {"suspend": is_suspended},
+    }
+    ctx.kube.merge_patch("CronJob", ctx.namespace, metadata["name"], patch, ctx.check_mode)
+
+
+def warn_about_suspended_schedules(ctx: ModuleContext) -> list[Reason]:
+    """Return a warning if CronJobs have been suspended since the cluster was destroyed."""
+    suspended = [each["metadata"]["name"] for each in list_cronjobs(ctx) if is_suspended_by_destroy(each)]
+    text = (
+        f"These CronJobs were suspended when the cluster was destroyed: {', '.join(suspended)}. Once the"
+        " cluster has its data, run the schedule playbook with your pc_schedules to resume them."
+    )
+    return [Reason("schedule_stopped", text)] if suspended else []

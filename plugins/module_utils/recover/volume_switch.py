@@ -1,0 +1,176 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stops a cluster and hands its PVC names to the volumes that the user named. The recovery then starts it.
+
+Every step can be repeated. All old PVCs are gone before a named volume can be bound, so members never start
+on a mixture of both.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+
+from ..aliases import Object
+from ..backup.manifests import STATEFULSET_LABEL
+from ..cluster import members, names, pvc_findings, views
+from ..cluster.managed_broker import find_managed_broker
+from ..cluster.names import WHEN_SCALED_IN
+from ..context import ModuleContext
+from ..deploy.broker import lifecycle
+from ..errors import raise_first, report_changed_on_error
+from ..k8s.client import require_statefulset
+from ..k8s.storage.volume_specs import build_reclaim_policy_patch
+from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check, reserve_volume_again
+from ..operation.run_context import RunContext
+from ..operation.steps import PVC_KIND
+from ..volumes import data_annotations, member_pvcs, pvc_writes
+from ..volumes.kept import ClusterVolume
+from ..volumes.kept_reader import read_cluster_volumes
+from . import named_volumes, terminating
+
+
+def switch_to_named_volumes(ctx: ModuleContext) -> list[str]:
+    """Switch the volumes, except in check mode. Return the plan, which is empty if nothing is left to do."""
+    if not ctx.params["volumes"]:
+        return []
+    with RunContext(ctx, "recover") as run:
+        plan = _VolumeSwitch(run).describe()
+        if lifecycle.announce_plan(run, plan):
+            switch = _VolumeSwitch(run)  # read again, now that no other operation can run
+            with report_changed_on_error(changed=True):
+                switch.carry_out()
+    return plan
+
+
+def reserve_kept_volume(ctx: ModuleContext, volume_name: str, pvc_name: str) -> None:
+    """Let the next PVC of this name bind to the volume, which then no longer counts as replaced."""
+    metadata = {
+        "annotations": {names.RETAINED_ANNOTATION: None},
+        "labels": {names.RESTORE_LABEL: None, STATEFULSET_LABEL: None},
+    }
+    reserve_volume_again(ctx.kube, volume_name, ClaimRef(ctx.namespace, pvc_name), ctx.check_mode, metadata)
+
+
+class _VolumeSwitch:
+    """One reading of the cluster's volumes, and the steps that remain."""
+
+    def __init__(self, run: RunContext) -> None:
+        self._run, self._ctx, ctx = run, run.ctx, run.ctx
+        self._statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+        self._sts = sts = views.parse_statefulset(self._statefulset, ctx.profile)
+        self._pvcs = {
+            pvc["metadata"]["name"]: pvc for pvc in ctx.kube.list_objects(PVC_KIND, ctx.namespace).items
+        }
+        self._volumes = read_cluster_volumes(ctx, self._statefulset)
+        self._broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+
+        bindings = pvc_findings.parse_pvc_bindings_annotation(sts.annotations) or {}
+        recorded = {pvc: binding.volume for pvc, binding in bindings.items()}
+        count = data_annotations.infer_member_count(ctx.name, self._statefulset, self._pvcs.values())
+        first = ctx.profile.first_ordinal
+        self._members = [sts.pvc_name(first + index) for index in range(count or len(recorded))]
+        chosen = named_volumes.select_named_volumes(ctx.params["volumes"], self._volumes, self._members)
+        named_volumes.check_one_history(chosen, recorded, self._members)
+        self._pending = {pvc: each for pvc, each in chosen.items() if self._is_pending(each)}
+        if self._pending:
+            self._check_preconditions()
+
+    def _is_pending(self, volume: ClusterVolume) -> bool:
+        needs_pvc = bool(self._broker) and volume.pvc not in self._members and volume.pvc not in self._pvcs
+        return volume.is_kept or needs_pvc
+
+    def _check_preconditions(self) -> None:
+        reasons = [
+            *(
+                each
+                for each in members.check_unfinished_operations(self._sts.annotations)
+                if each.code != "asleep"
+            ),
+            *pvc_findings.check_retention_policy({WHEN_SCALED_IN} & set(self._sts.pvc_deletion_triggers)),
+        ]
+        if replacement := names.read_unfinished_replacement(self._sts.annotations):
+            reasons.append(pvc_findings.build_unfinished_replacement_finding(replacement))
+        raise_first([reason.to_error() for reason in reasons])
+        for pvc in self._list_old_pvcs():
+            pvc_writes.delete_pvc(self._run.kube, pvc, dry_run=True)
+
+    def _list_old_pvcs(self) -> list[Object]:
+        return [self._pvcs[name] for name in self._pending if name in self._pvcs]
+
+    def _list_old_volumes(self) -> list[ClusterVolume]:
+        uids = {pvc["metadata"]["uid"] for pvc in self._list_old_pvcs()}
+        return [volume for volume in self._volumes.values() if get_claim_ref(volume.raw).uid in uids]
+
+    def describe(self) -> list[str]:
+        """Return the plan."""
+        if not self._pending:
+            return []
+        return [
+            "all members stop, and start again once the volumes are switched",
+            *(f"return to {volume.describe()}" for volume in self._pending.values()),
+            *(
+                f"volume {each.name} is kept, but the cluster loses the data that only this volume has"
+                for each in self._list_old_volumes()
+            ),
+            *([lifecycle.describe_restart(self._broker.name)] if self._broker else []),
+        ]
+
+    def carry_out(self) -> None:
+        """Keep the current volumes, stop the pods, delete the PVCs and reserve the named volumes."""
+        ctx, kube = self._ctx, self._run.kube
+        self._keep_old_volumes()
+        if self._broker:
+            lifecycle.stop(kube, self._broker, self._run.waiter)
+        self._stop_members()
+        # Otherwise a later restore of the same backup would count as done.
+        if journal := kube.get(
+            "ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace
+        ):
+            kube.delete(journal)
+        for pvc in self._list_old_pvcs():
+            self._run.waiter.check()
+            pvc_writes.delete_pvc(kube, pvc)
+        terminating.wait_for_deletions(ctx, self._list_old_pvcs())
+        for pvc_name, volume in self._pending.items():
+            self._run.waiter.check()
+            reserve_kept_volume(ctx, volume.name, pvc_name)
+            if self._broker and pvc_name not in self._members:
+                kube.create(
+                    member_pvcs.build_from_statefulset(self._broker.statefulset, pvc_name, (), volume.raw)
+                )
+
+    def _keep_old_volumes(self) -> None:
+        ctx, volumes = self._ctx, self._list_old_volumes()
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(ctx.kube.now()))
+        since = next((each.replaced_at for each in volumes if each.replaced_at), now)  # a killed run's time
+        for volume in volumes:
+            mark = json.dumps({"since": since, "claim": f"{ctx.namespace}/{volume.pvc}"})
+            patch = {
+                "metadata": {"annotations": {names.RETAINED_ANNOTATION: mark}},
+                **build_reclaim_policy_patch("Retain"),
+            }
+            patch_pv_after_owner_check(ctx.kube, volume.name, patch, get_claim_ref(volume.raw).__eq__)
+
+    def _stop_members(self) -> None:
+        """Scale to zero, and record the named volumes as the members' own in the same write."""
+        ctx, kube = self._ctx, self._run.kube
+        bindings = {
+            pvc: pvc_findings.PvcBinding(get_claim_ref(volume.raw).uid, volume.name)
+            for pvc, volume in self._pending.items()
+            if pvc in self._members
+        }
+        annotations: Object = {
+            **pvc_findings.build_pvc_bindings_annotation(self._sts.annotations, bindings),
+            names.HIBERNATION_ANNOTATION: None,
+        }
+        if member_pvcs.is_guard_requested(self._statefulset, self._pvcs.values()):
+            annotations[names.GUARD_ANNOTATION] = "true"
+        patch = {"metadata": {"uid": self._sts.uid, "annotations": annotations}, "spec": {"replicas": 0}}
+        kube.merge_patch("StatefulSet", ctx.namespace, ctx.name, patch)
+        # The controller would stop one pod at a time, and none while several are not Ready.
+        for pod in views.find_owned_pods(
+            kube.list_objects("Pod", ctx.namespace).items, self._statefulset
+        ).values():
+            kube.delete(pod)
+        lifecycle.wait_until_pods_are_gone(kube, self._statefulset, self._run.waiter)

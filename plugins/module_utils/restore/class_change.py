@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lets a restore use another StorageClass than the one that the backup names. Pure."""
+
+from __future__ import annotations
+
+import copy
+
+from ..aliases import Object
+from ..cluster.names import find_data_pvc_template
+from ..errors import Refused
+from . import manifest_objects, objects
+from .journal import RestoreJournal
+
+
+def get_class_name(manifest: Object, statefulset: Object) -> str:
+    """Return the StorageClass of the volumes that a restore creates for this StatefulSet."""
+    return str(
+        objects.build_pvc_settings(manifest, statefulset, find_data_pvc_template(statefulset))["class"]
+    )
+
+
+def set_class_in_manifest(manifest: Object, class_name: str) -> Object:
+    """Return the manifest, in which the saved StatefulSet has this class. An empty name changes nothing."""
+    changed = {**manifest, "objects": copy.deepcopy(manifest["objects"])}
+    statefulset = manifest_objects.find_statefulset(changed)
+    if not class_name or not statefulset or get_class_name(manifest, statefulset) == class_name:
+        return manifest
+    for template in statefulset["spec"]["volumeClaimTemplates"]:
+        if template["metadata"]["name"] == find_data_pvc_template(statefulset):
+            template["spec"]["storageClassName"] = class_name
+    return changed
+
+
+def check_class_can_be_used(journal: RestoreJournal, requested: str) -> list[Refused]:
+    """Return an error if an existing StatefulSet, or a restore that is under way, fixes another class."""
+    current = journal.like["class"]
+    if requested in ("", current):
+        return []
+    text = f"Cannot restore to StorageClass {requested}"
+    if journal.stopped:
+        return [Refused("restore_unfinished", f"{text}: an unfinished restore uses StorageClass {current}.")]
+    hint = (
+        "Delete the StatefulSet with ``robustmq.placement_center.destroy``, which keeps the PVCs. Then repeat"
+        " the restore."
+    )
+    text += f": StatefulSet {journal.name} has StorageClass {current}, and Kubernetes cannot change that."
+    return [Refused("claim_template_changed", text, hint)]
+
+
+def format_plan_lines(manifest: Object, journal: RestoreJournal) -> list[str]:
+    """Return the plan line about a change of the StorageClass; an empty list if there is none."""
+    old, new = manifest["source"]["class"], journal.like["class"]
+    line = (
+        f"  the new volumes have StorageClass {new} instead of the backup's {old or '(none)'}; later"
+        f" deployments need pc_storage_class={new}"
+    )
+    return [line] if new and new != old else []

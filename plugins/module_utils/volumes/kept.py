@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the PersistentVolumes that a cluster's members or broker once used, and that still exist. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import broker_names, names
+from ..untrusted import parse_json_object
+from .model import parse_persistent_volume
+
+
+class ClusterVolume(t.NamedTuple):
+    """A PersistentVolume whose ``claimRef`` names a PVC of the cluster."""
+
+    name: str
+    pvc: str
+    size: str
+    is_kept: bool  # its PVC is gone, and neither is it being deleted nor will a new PVC bind to it
+    replaced_at: str  # when a restore or a recovery replaced it, together with the other members' volumes
+    has_left_raft: bool
+    raw: Object
+
+    def describe(self) -> str:
+        """Return one line about the volume."""
+        facts = [f"PVC {self.pvc}", self.size, f"created {self.raw['metadata'].get('creationTimestamp')}"]
+        facts += [f"replaced {self.replaced_at}"] if self.replaced_at else []
+        facts += ["its member has left raft"] if self.has_left_raft else []
+        return f"volume {self.name}: {', '.join(facts)}"
+
+
+def index_cluster_volumes(
+    volumes: t.Iterable[Object], namespace: str, name: str, template: str, broker_name: str
+) -> dict[str, ClusterVolume]:
+    """Return the volumes of the members' and the broker's PVCs by name, in use or not."""
+    found = []
+    for raw in volumes:
+        view, annotations = parse_persistent_volume(raw), raw["metadata"].get("annotations") or {}
+        is_member = names.parse_pvc_ordinal(view.pvc, name, template) is not None
+        if view.pvc_namespace == namespace and (
+            is_member or view.pvc == broker_names.get_pvc_name(broker_name)
+        ):
+            is_released = view.phase == "Released" and bool(view.pvc_uid)
+            found.append(
+                ClusterVolume(
+                    raw["metadata"]["name"],
+                    view.pvc,
+                    raw["spec"]["capacity"]["storage"],
+                    is_released and view.reclaim_policy == "Retain" and not view.terminating,
+                    _read_replacement_time(annotations),
+                    names.LEFT_RAFT_ANNOTATION in annotations,
+                    raw,
+                )
+            )
+    return {each.name: each for each in sorted(found, key=lambda each: (each.replaced_at, each.pvc))}
+
+
+def _read_replacement_time(annotations: t.Mapping[str, str]) -> str:
+    try:
+        return str(parse_json_object(annotations.get(names.RETAINED_ANNOTATION)).get("since"))
+    except ValueError:
+        return ""

@@ -1,0 +1,26 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads a cluster's PersistentVolumes, including those whose PVCs are gone."""
+
+from __future__ import annotations
+
+from ..aliases import Object
+from ..cluster import broker_names, names
+from ..cluster.managed_broker import find_managed_broker
+from ..context import ModuleContext
+from .kept import ClusterVolume, index_cluster_volumes
+
+
+def read_cluster_volumes(ctx: ModuleContext, statefulset: Object | None) -> dict[str, ClusterVolume]:
+    """Return the volumes by name.
+
+    :raises Forbidden: the account may not list PersistentVolumes.
+    """
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    return index_cluster_volumes(
+        ctx.kube.list_objects("PersistentVolume").items,
+        ctx.namespace,
+        ctx.name,
+        names.find_data_pvc_template(statefulset) if statefulset else names.DEFAULT_PVC_TEMPLATE,
+        broker.name if broker else broker_names.list_possible_names(ctx.name)[0],
+    )

@@ -1,0 +1,82 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Volumes that another tool restored, voters without a pod, and clusters of one member."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.broker.support import restore, run_status
+from tests.integration.membership.support import (
+    KILLED_RUN_OPTIONS,
+    assert_member_count,
+    delete_member_volumes,
+    deploy_generation,
+    expect_no_lost_writes,
+    recreate_pvcs_from_snapshots,
+    run_expecting_refusal,
+    run_successfully,
+)
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import faults, login
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete
+from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX
+from tests.real.support.members import STEP_TIMEOUTS
+
+pytestmark = pytest.mark.long
+
+
+def test_wake_accepts_restored_volumes_after_a_confirmation(cluster):
+    three = deploy_generation(cluster, "v0_4")
+    with expect_no_lost_writes(three):
+        run_successfully(three, "hibernate", pc_backup_first=False)
+        recreate_pvcs_from_snapshots(three)
+        assert run_expecting_refusal(three, "recover", pc_confirm=NAME) == "asleep"
+        assert run_expecting_refusal(three, "wake") == "volume_changed"
+        run_successfully(three, "wake", pc_confirm=NAME)
+    status = run_status(three)
+    assert status["healthy"] and "claim_unknown" not in status["codes"]
+
+
+@pytest.mark.parametrize("fault", ["scaled by hand", "crashes"])
+def test_scale_removes_voters_that_cannot_start(cluster, fault):
+    five = deploy_generation(cluster, "v0_4", pc_replicas=5)
+    with expect_no_lost_writes(five):
+        if fault == "crashes":
+            faults.corrupt_member(five, 4)
+        else:
+            five.scale(3)
+            delete_member_volumes(five, 5)
+            wait_until(lambda: not five.find("pod", f"{NAME}-4"))
+        print(rerun_until_complete(five, "pc_scale", replicas=3, **KILLED_RUN_OPTIONS))
+        assert_member_count(five, 3)
+    assert len(five.get("pvc")["items"]) == 3 and run_successfully(five, "scale", pc_replicas=3).changed == 0
+
+
+def test_one_member_is_updated_and_restored_with_the_current_password(cluster):
+    one = deploy_generation(cluster, "v0_4", pc_replicas=1)
+    one.ordinals = (1,)
+    one.write_key("before", "kept")
+    backup, credentials = create_backup(one), login.read_secret(one)
+    login.apply_secret(one, **{**credentials, "password": "the-current-password"})
+    assert "DOWNTIME" in one.play_successfully("deploy").output
+
+    kubectl("delete", "statefulset,pvc", "--all", "-n", one.namespace)
+    restore(one, backup["id"])
+    assert one.list_values(1, "before") == ["kept"]
+    assert login.can_log_in(read_member_ip(one, 1), "admin", "the-current-password")
+    assert not login.can_log_in(read_member_ip(one, 1), "admin", credentials["password"])
+
+
+def test_one_member_is_rolled_back_from_an_image_that_crashes(cluster):
+    one = deploy_generation(cluster, "contract", pc_replicas=1)
+    one.ordinals = (0,)
+    one.write_key("before", "kept")
+    run = one.play("upgrade", quick=False, pc_image=f"{IMAGE_PREFIX}0.4.2-exit-at-start", **STEP_TIMEOUTS)
+    assert run.failure()["reason"] == "pod_crashing", run.output
+    run_successfully(one, "rollback")
+    run_successfully(one, "restart")
+    assert one.list_values(0, "before") == ["kept"]

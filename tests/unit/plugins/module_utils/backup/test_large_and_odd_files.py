@@ -1,0 +1,68 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Key files with titles or of a large size, and manifests of many files."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
+    file_lists,
+    key_files,
+    manifests,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login.kubeconfig import (
+    read_documents,
+)
+
+KEY = b"0123456789abcdef" * 4
+
+
+@pytest.mark.parametrize(
+    "title",
+    [b"Signing key of the production cluster", b"[placement-center]", b"$ openssl rand -base64 32", b"Key:"],
+)
+def test_a_title_verifies_earlier_backups_and_signs_no_new_one(title):
+    keys, problem = key_files.parse_key_file(title + b"\n" + KEY + b"\n")
+    earlier_key = title if len(title) >= 16 else title + b"\n" + KEY
+    assert (keys[0], problem) == (KEY, "") and earlier_key in keys
+    assert key_files.warn_about_text_lines(keys)
+
+
+@pytest.mark.parametrize("content, warns", [(b"Error from server (NotFound): secrets", True), (KEY, False)])
+def test_a_sentence_as_the_only_key_causes_a_warning(content, warns):
+    assert bool(key_files.warn_about_text_lines(key_files.parse_key_file(content).keys)) == warns
+
+
+def test_a_large_key_file_only_verifies():
+    keys, problem = key_files.parse_key_file((KEY + b"\n") * 20000)
+    assert "64 KiB" in problem and KEY in keys
+
+
+def test_an_endless_file_is_rejected():
+    with pytest.raises(BadInput, match="64 KiB"):
+        BackupStore(None, "ns", "pc").read_signing_keys("/dev/zero")
+    with pytest.raises(PcError, match="16 MiB"):
+        read_documents("/dev/zero", "pc_kubeconfig")
+
+
+def test_a_shortened_manifest_still_shows_every_difference():
+    files = [HashedFile(str(number), 1, "0644", f"{number:064}") for number in range(5000)]
+    other = manifests.build_manifest_file_fields(files[:2])
+    manifest = file_lists.shorten_file_lists(
+        {"schema": 2, "others": [other], **manifests.build_manifest_file_fields(files)}, ["0"]
+    )
+    main, second = manifests.list_volumes(manifest)
+    assert len(json.dumps(manifest)) < 1000 and manifests.count_files(manifest) == 5002
+    assert (
+        manifests.list_file_differences(main, files)
+        == manifests.list_file_differences(second, files[:2])
+        == []
+    )
+    changed = files[-1]._replace(sha256="other")
+    for damaged in (files[1:], files[:-1], [*files[:-1], changed], [*files, changed._replace(path="new")]):
+        assert manifests.list_file_differences(main, damaged)
