@@ -274,6 +274,7 @@ job_templates:
             question_description: A deleted PVC stays in Terminating until a playbook releases it.
           - {<<: *no, variable: pc_adopt, question_name: Adopt, question_description: Take over a StatefulSet that this collection did not create.}
           - *timeout
+          - *messages
     natural_key: *deploy
   - <<: *template
     name: placement-center upgrade
@@ -484,6 +485,7 @@ job_templates:
           - *profile
           - *stable
           - *timeout
+          - *confirm
     natural_key: *wake
   - <<: *template
     name: placement-center fence
@@ -521,6 +523,7 @@ job_templates:
             variable: pc_lost
             question_name: Damaged volumes
             question_description: The ordinals of the members whose volumes are unusable, separated by commas.
+          - {<<: *text, variable: pc_volumes, question_name: Kept volumes to return to, question_description: Their names separated by commas.}
           - <<: *number
             variable: pc_survivor
             question_name: Member to recover from
@@ -718,6 +721,7 @@ job_templates:
           - *repository
           - *stable
           - *timeout
+          - {<<: *text, variable: pc_restore_storage_class, question_name: Other StorageClass, question_description: Empty keeps the class.}
     natural_key: *restore
   - <<: *template
     name: placement-center replace member

@@ -60,6 +60,7 @@ IO_FILES = {
     "backup.capture",
     "backup.cold",
     "backup.listing",
+    "membership.restored_volumes",
     "backup.kept_run",
     "backup.retention_run",
     "deploy.schedules",

@@ -32,7 +32,7 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     backup_runs.create_repository(cluster, "40Gi")
     with PeakMemory(*MODULE_PROCESS_PATTERNS, field="VmHWM") as empty_peak:
         backup_runs.create_backup(cluster)
-    write_random_data(cluster)
+    yield from measure_growth(cluster)
     pairs = [
         (time_module_snapshot(cluster), time_kubectl_snapshot(cluster, round_number))
         for round_number in range(rounds)
@@ -79,8 +79,23 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     )
 
 
-def write_random_data(cluster: Cluster) -> None:
-    """Write 1 GiB of random data to the member's volume, through its mount on the node."""
+def measure_growth(cluster: Cluster) -> t.Iterator[bool]:
+    """Compare a verified backup of 1 GiB with one of a tenth of that. The 1 GiB stay on the volume."""
+    seconds, memory = [], []
+    for mib in (DATA_MIB // 10, DATA_MIB):
+        write_random_data(cluster, mib)
+        with PeakMemory(*MODULE_PROCESS_PATTERNS, field="VmHWM") as peak:
+            seconds.append(backup_runs.create_backup(cluster, pc_keep_last=1)["seconds"]["whole"])
+        memory.append(peak.mib)
+    yield report_ratio("backup of 1 GiB", seconds[1], seconds[0], "a tenth of the data", 10)
+    yield report_result(
+        f"memory for ten times the data: {memory[1] / memory[0]:.2f}x (at most 1.1x)",
+        memory[1] <= 1.1 * memory[0],
+    )
+
+
+def write_random_data(cluster: Cluster, mib: int) -> None:
+    """Write random data to the member's volume, through its mount on the node."""
     uid = cluster.get("pod", f"{NAME}-{COPIED_ORDINAL}")["metadata"]["uid"]
     folder = next((topology.HOST_NODE.kubelet_dir / "pods" / uid / "volumes").glob("*/*/mount/storage"))
     subprocess.run(
@@ -89,7 +104,7 @@ def write_random_data(cluster: Cluster) -> None:
             "if=/dev/urandom",
             f"of={folder}/noise",
             "bs=1M",
-            f"count={DATA_MIB}",
+            f"count={mib}",
             "conv=fsync",
             "status=none",
         ],

@@ -13,7 +13,7 @@ from ..cluster.model import Reason
 from ..compat import UTC
 from ..errors import Refused
 from ..reasons import get_rule
-from . import manifests
+from . import lineage, manifests
 from .key_files import LegacyKey
 from .manifests import SigningKeys, StoredBackup
 
@@ -278,13 +278,13 @@ def merge_backup_lists(
             or not is_finished_and_signed(existing, signing_keys)
         ):
             by_id[backup.id] = backup
-    return [by_id[backup_id] for backup_id in sorted(by_id, reverse=True)]
+    return lineage.sort_newest_first(list(by_id.values()))
 
 
 def warn_about_unused_repository(is_unused: bool) -> list[Reason]:
     """Return the warning that a repository is configured, but that backups do not go there."""
     text = (
-        "pc_backup_repository is set, but the backups are only VolumeSnapshots. To store them in the"
+        "pc_backup_repository is set, but the backup method is snapshot, which ignores it. To use the"
         " repository, set pc_backup_method=restic."
     )
     return [Reason("repository_unused", text)] if is_unused else []

@@ -10,19 +10,21 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster.pvc_findings import parse_pvc_bindings_annotation
 from ..context import ModuleContext
-from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
+from ..errors import Forbidden, Refused, TimedOut, raise_first, report_changed_on_error
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
 from ..operation.lease_rules import format_kubernetes_microtime
 from ..operation.run_context import RunContext
 from ..operation.stepwise import is_operation_confirmed
 from ..volumes.kept_reader import read_cluster_volumes
+from ..wait import describe_wait
 from . import catalog, listing, manifests
 from .manifests import BackupRef
 from .methods import METHODS
 from .steps import generate_backup_id
 from .store import BackupStore
 
+POLL_SECONDS = 1.0
 LIST_HINT = "For the names, run the ``backup`` playbook with ``pc_list_kept=true``."
 
 
@@ -45,6 +47,8 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
             storage.warnings.append(f"Not found, or already deleted: {', '.join(missing)}.")
         if storage.is_last_usable_backup_among(found):
             storage.warnings.append("No usable backup of this cluster is left after the deletion.")
+        if latest := [name for name in found if storage.is_latest_volume(name)]:
+            storage.warnings.append(f"These volumes may have the cluster's latest data: {', '.join(latest)}.")
         result["warnings"] = storage.warnings
         ctx.progress.log_changes([f"plan: {line}" for line in plan])
         if not found:
@@ -109,6 +113,16 @@ class _KeptStorage:
         usable = {row["id"] for row in rows if row["counts"]}
         return bool(usable) and usable <= set(item_names)
 
+    def is_latest_volume(self, name: str) -> bool:
+        """Return whether this is a kept volume whose PVC has no other volume in use."""
+        volume = self.volumes.get(name)
+        served_pvcs = {
+            each.pvc for each in self._all_volumes.values() if each.raw["status"]["phase"] == "Bound"
+        }
+        return bool(
+            volume and not volume.replaced_at and not volume.has_left_raft and volume.pvc not in served_pvcs
+        )
+
     def check_deletion(self, requested: t.Iterable[str]) -> t.Iterator[Refused]:
         """Yield an error for each item that is in use, or that is not certainly this cluster's."""
         annotations = (self._statefulset or {}).get("metadata", {}).get("annotations") or {}
@@ -122,7 +136,8 @@ class _KeptStorage:
                 text = f"Cannot delete backup {name}: a restore test is reading it, or was interrupted."
                 yield Refused("operation_running", text, "Let the ``drill`` playbook finish first.")
             elif volume and (
-                volume.raw["status"]["phase"] != "Released" or (name in recorded and not volume.has_left_raft)
+                volume.raw["status"]["phase"] not in ("Released", "Failed")
+                or (name in recorded and not volume.has_left_raft)
             ):
                 text = f"Cannot delete volume {name}: it has the current data of PVC {volume.pvc}."
                 yield Refused("bad_input", text, LIST_HINT)
@@ -145,8 +160,24 @@ class _KeptStorage:
         ref = BackupRef(ctx.namespace, ctx.name, generate_backup_id(now))
         for (method, repository), unwanted in by_destination.items():
             runner = replace(self._runner, mover=replace(self._runner.mover, repository=repository))
-            METHODS[method].prepare_storage(runner, ref)
+            METHODS[method].prepare_storage(runner, ref)  # removes stale locks
             for manifest in METHODS[method].delete_backups(
                 runner, ref, format_kubernetes_microtime(now), unwanted
             ):
                 self._store.delete_manifest(manifest["id"], self._keys)
+        self._wait_for_volumes([name for name in item_names if name in self.volumes])
+
+    def _wait_for_volumes(self, volume_names: t.Sequence[str]) -> None:
+        """Wait until Kubernetes has deleted the volumes, which it cannot do on every kind of storage."""
+        for _attempt in self._runner.waiter.poll(POLL_SECONDS):
+            left = [each for name in volume_names if (each := self._ctx.kube.get("PersistentVolume", name))]
+            if not left:
+                return
+            status = left[0]["status"]
+            text = f"Volume {left[0]['metadata']['name']} is not deleted yet. {status.get('message', '')}"
+            describe_wait(text)
+            if status["phase"] == "Failed":
+                break
+        raise TimedOut(
+            text, "Check the volume's Events. If it has no provisioner, delete it in your storage system."
+        )

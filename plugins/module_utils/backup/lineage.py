@@ -12,7 +12,9 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..untrusted import is_dict_with_value_types
 from . import manifests
+from .manifests import StoredBackup
 
 
 def get_sequence(manifest: Object) -> int:
@@ -23,6 +25,22 @@ def get_sequence(manifest: Object) -> int:
 def find_previous(signed: t.Iterable[Object]) -> Object | None:
     """Return the manifest that was written last, of any backup method; None if there is none."""
     return max(signed, key=lambda manifest: (get_sequence(manifest), manifest["id"]), default=None)
+
+
+def sort_newest_first(backups: t.Sequence[StoredBackup]) -> list[StoredBackup]:
+    """Return the backups by their time. Within a lineage, the order of the runs wins over the clock."""
+    by_time = sorted(backups, key=lambda backup: backup.id, reverse=True)
+    places: dict[str, list[int]] = {}
+    for index, backup in enumerate(by_time):
+        if is_dict_with_value_types(lineage := backup.manifest.get("lineage"), {"id": str, "sequence": int}):
+            places.setdefault(lineage["id"], []).append(index)
+    for indexes in places.values():
+        in_order = sorted(
+            (by_time[index] for index in indexes), key=lambda each: -get_sequence(each.manifest)
+        )
+        for index, backup in zip(indexes, in_order, strict=True):
+            by_time[index] = backup
+    return by_time
 
 
 def build_lineage(manifest: Object, previous: Object | None, has_previous_marker: bool = True) -> Object:

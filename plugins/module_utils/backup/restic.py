@@ -24,6 +24,8 @@ STORES_SEPARATE_COPY, NEEDS_SECRET = True, True
 LOCATION_SCHEMA: t.Mapping[str, type] = {"repository": str, "snapshot": str}
 # Timeout for the repository check before copying. restic itself would retry for 15 minutes.
 REPOSITORY_TIMEOUT_SECONDS = 60.0
+LOCKED_EXIT_CODE = 11
+LIVE_LOCK_WAIT = ("--retry-lock", "45s")  # less than that timeout
 
 
 def validate_params(params: Options) -> None:
@@ -59,7 +61,7 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
     # A killed prune never releases its lock. ``restic unlock`` removes locks not renewed for 30 minutes.
     if code == "repository_locked":
         runner.run_or_raise(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
-        code, message = _probe_repository(runner, ref.object_name("repo2"))
+        code, message = _probe_repository(runner, ref.object_name("repo2"), *LIVE_LOCK_WAIT)
     if code == "repository_missing":
         runner.run_or_raise(jobs.build_restic_task(ref.object_name("init"), "init"))
         runner.log("initialized a new restic repository, because none existed at the configured location")
@@ -68,14 +70,17 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
     return code == "repository_missing"
 
 
-def _probe_repository(runner: JobRunner, job_name: str) -> mover_output.MoverFailure:
+def _probe_repository(runner: JobRunner, job_name: str, *options: str) -> mover_output.MoverFailure:
     """Try to open the restic repository, and return a reason code and a message for the error.
 
     Both values are empty if the repository opens.
     """
+    # Kubernetes would retry a locked repository for ten minutes, although only ``unlock`` ends a stale lock.
+    task = jobs.build_restic_task(job_name, "cat", "config", *options)
     try:
         result = runner.run(
-            jobs.build_restic_task(job_name, "cat", "config"), timeout_seconds=REPOSITORY_TIMEOUT_SECONDS
+            task._replace(fatal_exit_codes=(*task.fatal_exit_codes, LOCKED_EXIT_CODE)),
+            timeout_seconds=REPOSITORY_TIMEOUT_SECONDS,
         )
     except Refused as exc:
         return mover_output.MoverFailure(exc.reason, str(exc))

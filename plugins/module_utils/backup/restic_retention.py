@@ -80,8 +80,8 @@ def list_snapshots(
 
     snapshots = mover_output.parse_snapshot_list(log)
     # A lost or truncated log must not make backups look removed.
-    if not snapshots and "[]" not in log.split():
-        raise Refused("listing_incomplete", f"The log of Job {task.name} contains no list of snapshots.")
+    if (not snapshots and "[]" not in log.split()) or "could not load snapshots" in log:
+        raise Refused("listing_incomplete", f"The log of Job {task.name} has no complete list of snapshots.")
     return snapshots
 
 

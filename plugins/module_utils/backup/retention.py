@@ -14,7 +14,7 @@ from .manifests import StoredBackup
 
 
 def select_expired_backups(
-    signed: t.Iterable[StoredBackup], latest: Object, policy: RetentionPolicy
+    signed: t.Sequence[StoredBackup], latest: Object, policy: RetentionPolicy
 ) -> tuple[list[Object], list[Reason]]:
     """Return the manifests of the expired backups, and any warning about backups of other lineages.
 
@@ -22,6 +22,7 @@ def select_expired_backups(
 
     :param signed: the backups with a valid signature, whose data has just been looked for.
     """
+    lost_ids = {backup.id for backup in signed if backup.is_data_lost}
     by_id, candidates, other_lineage_ids = {}, [], []
     for backup in signed if policy.is_enabled else ():
         manifest = backup.manifest
@@ -33,7 +34,7 @@ def select_expired_backups(
                 RetentionCandidate(
                     backup.id,
                     manifest["created"],
-                    manifest["level"] >= catalog.MIN_VERIFIED_LEVEL and not backup.is_data_lost,
+                    manifest["level"] >= catalog.MIN_VERIFIED_LEVEL,
                     manifests.restores_every_member(manifest),
                     lineage.get_sequence(manifest),
                 )
@@ -41,7 +42,10 @@ def select_expired_backups(
         elif not backup.is_data_lost:
             other_lineage_ids.append(backup.id)
 
-    expired = [by_id[backup_id] for backup_id in catalog.select_expired_backup_ids(candidates, policy)]
+    # A vanished backup displaces no other. It does not expire early either, because its data may reappear.
+    present = [each for each in candidates if each.id not in lost_ids]
+    expired_ids = [each for each in catalog.select_expired_backup_ids(candidates, policy) if each in lost_ids]
+    expired = [by_id[each] for each in (*expired_ids, *catalog.select_expired_backup_ids(present, policy))]
     text = (
         f"The retention rules were not applied to {catalog.format_backup_ids(other_lineage_ids)}, because the"
         " cluster seems to have been recreated or restored since. The new backup may not contain the earlier"

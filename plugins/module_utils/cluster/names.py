@@ -611,3 +611,11 @@ def detect_statefulset_profiles(statefulset: Object) -> dict[str, str]:
 
 # On every object that a restore creates, and on the volumes that it retains. The value is the backup id.
 RESTORE_LABEL = f"{KEY_PREFIX}restore"
+
+
+MONITORING_LABEL = f"{KEY_PREFIX}monitoring"  # on the monitoring objects; the value is the cluster's name
+
+
+def is_monitoring_object(obj: Object, name: str) -> bool:
+    """Return whether the object was created to monitor the cluster ``name``."""
+    return bool((obj["metadata"].get("labels") or {}).get(MONITORING_LABEL) == name)

@@ -92,7 +92,14 @@ def evaluate_group_health(
         reasons += _check_agreement_with_leader(group, raft_id, view, leader_id, leader_view, ordinals)
         reasons += _check_lag(group, raft_id, view, leader_view, limits, ordinals)
 
-    is_acknowledged = _has_recent_quorum_ack(leader_view, limits)
+    followers = {
+        raft_id
+        for raft_id, view in views.items()
+        if is_following_leader(raft_id, view, leader_id, leader_view)
+    }
+    is_acknowledged = _has_recent_quorum_ack(leader_view, limits) or _may_quorum_ack_be_frozen(
+        leader_view, views, followers
+    )
     if not is_acknowledged:
         age = "yet" if leader_view.quorum_ack_ms is None else f"for {leader_view.quorum_ack_ms} ms"
         text = (
@@ -101,11 +108,6 @@ def evaluate_group_health(
         )
         reasons.append(Reason("quorum_stale", text, group=group))
 
-    followers = {
-        raft_id
-        for raft_id, view in views.items()
-        if is_following_leader(raft_id, view, leader_id, leader_view)
-    }
     writes_possible = is_acknowledged and not split_brain and has_quorum(leader_view.voters, followers)
     voters = tuple(sorted(leader_view.voters[-1])) if leader_view.voters else ()
     return GroupHealth(group, leader_id, leader_view.term, voters, writes_possible, tuple(reasons))
@@ -201,6 +203,21 @@ def _find_deposed_leaders(
 
 def _has_recent_quorum_ack(leader_view: RaftGroupView, limits: HealthLimits) -> bool:
     return leader_view.quorum_ack_ms is not None and leader_view.quorum_ack_ms <= limits.max_quorum_ack_ms
+
+
+def _may_quorum_ack_be_frozen(leader_view: RaftGroupView, views: GroupViewsById, followers: set[int]) -> bool:
+    """Return whether the followers' answers must count instead of the leader's last acknowledgement.
+
+    With more than three voters, openraft 0.9 can stop updating that time once a voter is down, although
+    writes are still committed.
+    """
+    voters = frozenset().union(*leader_view.voters)
+    return (
+        leader_view.quorum_ack_ms is not None
+        and len(voters) > 3
+        and not voters <= views.keys()
+        and has_quorum(leader_view.voters, followers)
+    )
 
 
 def _check_split_brain(

@@ -331,7 +331,7 @@ class JobRunner:
         failure = mover_output.classify_failure(task.program, exit_code, log_tail)
         is_evicted = jobs.DISRUPTION_CONDITION in get_true_condition_types(pod)
         has_failed_permanently = (
-            exit_code in jobs.FATAL_EXIT_CODES or mover_output.is_permanent_failure(failure)
+            exit_code in task.fatal_exit_codes or mover_output.is_permanent_failure(failure)
         ) and not is_evicted
         cannot_run = kill_reason.startswith((OOM_KILLED, *START_FAILURE_REASONS)) and not any(
             text in kill_reason for text in RUNTIME_TIMEOUT_TEXTS

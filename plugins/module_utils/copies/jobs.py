@@ -94,6 +94,7 @@ class DataMoverTask(t.NamedTuple):
     owner_pod: Object | None = None  # the Job is garbage-collected with this pod
     command: tuple[str, ...] = ()  # overrides the image's entrypoint
     deadline_seconds: int = DAY_SECONDS  # the Job's activeDeadlineSeconds
+    fatal_exit_codes: tuple[int, ...] = FATAL_EXIT_CODES
 
 
 # The pattern is broad because a password may contain a slash, and a token has no user name before it.
@@ -177,7 +178,7 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         "activeDeadlineSeconds": task.deadline_seconds,
         "ttlSecondsAfterFinished": DAY_SECONDS,
         "backoffLimit": BACKOFF_LIMIT,
-        "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, _build_fatal_exit_code_rule(task.program)]},
+        "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, _build_fatal_exit_code_rule(task)]},
         "template": {"metadata": pod_metadata, "spec": pod_spec},
     }
     metadata: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
@@ -227,10 +228,14 @@ def _needs_custom_ca(mover: DataMoverConfig, task: DataMoverTask) -> bool:
     return bool(mover.ca_certificate) and task.program == "restic"
 
 
-def _build_fatal_exit_code_rule(program: str) -> Object:
+def _build_fatal_exit_code_rule(task: DataMoverTask) -> Object:
     return {
         "action": "FailJob",
-        "onExitCodes": {"containerName": program, "operator": "In", "values": list(FATAL_EXIT_CODES)},
+        "onExitCodes": {
+            "containerName": task.program,
+            "operator": "In",
+            "values": list(task.fatal_exit_codes),
+        },
     }
 
 

@@ -10,15 +10,16 @@ from dataclasses import replace
 from functools import partial
 
 from ..aliases import Object, Options
-from ..cluster import names, object_defaults
+from ..cluster import object_defaults
 from ..cluster.names import DECLARED_FIELDS_ANNOTATION, LEFTOVER_FIELDS_ANNOTATION, get_operation_lease_name
 from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.http.rest import FIELD_MANAGER
-from ..k8s.objects import build_merge_patch, get_owner_uids, replace_pod_template
+from ..k8s.objects import build_merge_patch, replace_pod_template
 from ..k8s.preconditions import write_unless_edited
 from . import field_ownership, template_fields
+from .destroy import find_orphaned_monitoring_policy
 from .plan import ObjectChange
 from .settings import ClusterSpec
 from .template_fields import format_path
@@ -186,18 +187,13 @@ def plan_deletion_of_disabled_objects(kube: Kube, cluster: ClusterSpec, sts_opti
         has_own_labels = cluster.labels.items() <= (obj["metadata"].get("labels") or {}).items()
         if managers == {FIELD_MANAGER} and has_own_labels:
             kube.delete(obj, dry_run=True)
-            objects += _find_monitoring_policy(kube, cluster) if kind == "NetworkPolicy" else []
+            objects += (
+                find_orphaned_monitoring_policy(kube, cluster.namespace, cluster.name)
+                if kind == "NetworkPolicy"
+                else []
+            )
             objects.append(obj)
     return objects
-
-
-def _find_monitoring_policy(kube: Kube, cluster: ClusterSpec) -> list[Object]:
-    """Return the scraper's NetworkPolicy, if Kubernetes would not delete it with the members' policy.
-
-    Tools such as Velero drop its owner reference. As the only policy, it would block raft and the brokers.
-    """
-    policy = kube.get("NetworkPolicy", f"{cluster.name}-{names.MONITORING_POLICY_SUFFIX}", cluster.namespace)
-    return [policy] if policy and not get_owner_uids(policy) else []
 
 
 def patch_object(kube: Kube, current: Object, planned: Object, dry_run: bool = False) -> None:

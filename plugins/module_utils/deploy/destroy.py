@@ -67,6 +67,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     objects += _list_config_maps(kube, namespace, name) + protection.find_policy_and_binding_if_permitted(
         kube, namespace, name
     )
+    objects += find_orphaned_monitoring_policy(kube, namespace, name)
     secrets = _list_admin_secrets(kube, namespace, name)
     objects += [obj for obj in secrets if names.is_per_revision_secret_or_config_map(obj, name)]
 
@@ -128,7 +129,6 @@ def _read_objects_by_name(kube: Kube, namespace: str, name: str) -> list[Object]
     """Return the cluster's objects that have a fixed name, if they exist."""
     kinds_and_names = [
         ("StatefulSet", name),
-        ("NetworkPolicy", f"{name}-{names.MONITORING_POLICY_SUFFIX}"),
         ("NetworkPolicy", name),
         ("NetworkPolicy", names.get_network_policy_name_for_copies(name)),
         ("PodDisruptionBudget", name),
@@ -141,6 +141,17 @@ def _read_objects_by_name(kube: Kube, namespace: str, name: str) -> list[Object]
         if obj:
             objects.append({**obj, "kind": kind})
     return objects
+
+
+def find_orphaned_monitoring_policy(kube: Kube, namespace: str, name: str) -> list[Object]:
+    """Return the scraper's NetworkPolicy, if Kubernetes would not delete it with the members' policy.
+
+    Tools such as Velero drop its owner reference. As the only policy, it would block raft and the brokers.
+    """
+    policy = kube.get("NetworkPolicy", f"{name}-{names.MONITORING_POLICY_SUFFIX}", namespace)
+    return (
+        [policy] if policy and names.is_monitoring_object(policy, name) and not get_owner_uids(policy) else []
+    )
 
 
 def _list_config_maps(kube: Kube, namespace: str, name: str) -> list[Object]:

@@ -413,17 +413,21 @@ def _record_pvcs_in_annotations(
         content=COMPARE_IF_LOG_PURGED,
         profile_of=ctx.choose_server_profile,
     )
-    options = ctx.params["statefulset"] or {}
-    discarded = parse_discard_messages_option(ctx, options.get("discard_messages", []))
+    discarded = parse_discard_messages_option(
+        ctx, (ctx.params["statefulset"] or {}).get("discard_messages", [])
+    )
+    if (
+        discarded
+        and not ctx.check_mode
+        and (broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name))
+    ):
+        planned = pvc_record_act.record_pvcs_on_statefulset(observer, False)
+        if any(each.code == "messages_at_risk" for each in planned.blockers):
+            lifecycle.request_restart(ctx.kube, broker)  # first, because the next write hides the loss
+            deploy_plan.warnings.append("broker_outdated: The broker caches offsets of the lost messages.")
     recorded = pvc_record_act.record_pvcs_on_statefulset(observer, ctx.check_mode, discarded)
     raise_first([each.to_error() for each in recorded.blockers if each.code == "messages_at_risk"])
-    if recorded.message_loss:
-        deploy_plan.warnings += shard_loss.format_message_loss_lines(recorded.message_loss, ctx.name)
-        if not ctx.check_mode and (broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name)):
-            lifecycle.request_restart(ctx.kube, broker)
-            deploy_plan.warnings.append(
-                "broker_outdated: The broker caches offsets of the lost messages, so it must restart."
-            )
+    deploy_plan.warnings += shard_loss.format_message_loss_lines(recorded.message_loss, ctx.name)
     return recorded, *data_annotations_act.annotate_member_pvcs(observer, ctx.check_mode)
 
 

@@ -7,12 +7,10 @@ from __future__ import annotations
 from ..aliases import Object
 from ..cluster import schedule_names
 from ..cluster.model import Reason
-from ..cluster.names import KEY_PREFIX
 from ..context import ModuleContext
 from ..errors import Forbidden
-
-# The CronJob's generation after ``destroy`` suspended it. A later change makes the suspension the user's.
-SUSPENDED_ANNOTATION = f"{KEY_PREFIX}suspended"
+from ..k8s.http.rest import FIELD_MANAGER
+from . import field_ownership
 
 
 def list_cronjobs(ctx: ModuleContext) -> list[Object]:
@@ -25,19 +23,17 @@ def list_cronjobs(ctx: ModuleContext) -> list[Object]:
 
 
 def is_suspended_by_destroy(cronjob: Object) -> bool:
-    """Return whether ``destroy`` made the last change to the CronJob's spec."""
-    metadata = cronjob["metadata"]
-    return (metadata.get("annotations") or {}).get(SUSPENDED_ANNOTATION) == str(metadata["generation"])
+    """Return whether this collection, and not a user, has set the CronJob's ``spec.suspend``."""
+    managers = {
+        manager for manager, _operation in field_ownership.list_field_owners(cronjob, ("spec", "suspend"))
+    }
+    return bool(cronjob["spec"].get("suspend")) and managers == {FIELD_MANAGER}
 
 
 def set_suspended(ctx: ModuleContext, cronjob: Object, is_suspended: bool) -> None:
     """Suspend or resume a CronJob. In check mode, send a dry run."""
     metadata = cronjob["metadata"]
-    annotations = {SUSPENDED_ANNOTATION: str(metadata["generation"] + 1) if is_suspended else None}
-    patch = {
-        "metadata": {"uid": metadata["uid"], "annotations": annotations},
-        "spec": {"suspend": is_suspended},
-    }
+    patch = {"metadata": {"uid": metadata["uid"]}, "spec": {"suspend": is_suspended}}
     ctx.kube.merge_patch("CronJob", ctx.namespace, metadata["name"], patch, ctx.check_mode)
 
 

@@ -16,6 +16,7 @@ import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
+from ..cluster import formats
 from ..cluster.history import drop_empty_fields, get_revision_template
 from ..cluster.model import Pvc, VolumeUsage
 from ..cluster.names import build_selector_labels, get_recreation_state_config_map_name
@@ -372,6 +373,7 @@ def build_recreation_configmap(statefulset: Object, desired: Object) -> Object:
             "labels": build_selector_labels(metadata["name"]),
         },
         "data": {
+            "format": json.dumps(formats.add_version({})),
             "uid": metadata["uid"],
             "set": json.dumps(desired),
             "managers": json.dumps(_list_field_managers(statefulset)),
@@ -394,6 +396,7 @@ def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Obj
         can edit the ConfigMap could use it to create arbitrary objects.
     """
     metadata = configmap["metadata"]
+    formats.raise_if_newer((configmap.get("data") or {}).get("format"), f"ConfigMap {metadata['name']}")
     try:
         data = configmap["data"]
         uid = data["uid"]

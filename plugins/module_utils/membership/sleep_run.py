@@ -17,6 +17,7 @@ from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..volumes.data_annotations_act import try_finish_new_pvcs
 from . import sleep
+from .restored_volumes import check_restored_volumes
 
 
 class HibernateOperation(StepwiseOperation):
@@ -78,7 +79,9 @@ class WakeOperation(StepwiseOperation):
         return lifecycle.finish_restart(self.ctx, result)
 
     def prepare_writes(self, state: StepState) -> None:
-        """Repair the members' DNS names, which are missing if another tool has restored the namespace."""
+        """Check the volumes and repair the DNS names, in case another tool has restored the namespace."""
+        if not state.sts.replicas and (restored := sleep.list_members_on_restored_volumes(state)):
+            check_restored_volumes(self.run_context, state, restored)
         ctx = self.ctx
         if hibernation := sleep.find_active_hibernation(state):
             repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, len(hibernation.ordinals), ctx.profile)

@@ -10,12 +10,12 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
+from ..cluster.names import MONITORING_LABEL
 from ..schedule.render import METRICS_LABEL
 from .dashboard import build_dashboard
 from .rules import MEMBERS_JOB, build_rule_groups
 from .target import Target
 
-OWNER_LABEL = f"{names.KEY_PREFIX}monitoring"  # on every object built here; the value is the cluster's name
 SCRAPE_INTERVAL = "30s"
 OPERATOR_KINDS = ("PodMonitor", "PrometheusRule")
 API_VERSION_BY_KIND = {
@@ -57,14 +57,9 @@ def build_reference(namespace: str, name: str, key: ObjectKey) -> Object:
     return {"apiVersion": API_VERSION_BY_KIND[key.kind], "kind": key.kind, "metadata": metadata}
 
 
-def is_monitoring_object(obj: Object, name: str) -> bool:
-    """Return whether the object was created to monitor the cluster ``name``."""
-    return bool((obj["metadata"].get("labels") or {}).get(OWNER_LABEL) == name)
-
-
 def _build_object(target: Target, key: ObjectKey, **fields: Object) -> Object:
     obj = build_reference(target.namespace, target.name, key)
-    obj["metadata"]["labels"] = {OWNER_LABEL: target.name}
+    obj["metadata"]["labels"] = {MONITORING_LABEL: target.name}
     return {**obj, **fields}
 
 

@@ -11,6 +11,7 @@ from ansible.module_utils.common.yaml import HAS_YAML, yaml_dump
 
 from ..aliases import Object
 from ..cluster import names
+from ..cluster.names import is_monitoring_object
 from ..context import ModuleContext
 from ..errors import BadInput, FieldConflict, Forbidden, MissingLibrary, PcError, Refused
 from ..k8s.client import require_statefulset
@@ -110,7 +111,7 @@ def _read_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:
 
 def _is_owned(ctx: ModuleContext, key: ObjectKey, obj: Object) -> bool:
     """Return whether the role may change the object. Any Lease qualifies: backups renew it by name."""
-    return key.kind == "Lease" or render.is_monitoring_object(obj, ctx.name)
+    return key.kind == "Lease" or is_monitoring_object(obj, ctx.name)
 
 
 def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> Target:

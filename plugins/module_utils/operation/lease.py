@@ -21,6 +21,7 @@ from ..cluster import formats, names
 from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
 from . import disruption_budget
+from .client_access import is_blocking_clients
 from .lease_rules import (
     LEASE_DURATION_SECONDS,
     MAX_LEASE_DURATION_SECONDS,
@@ -51,7 +52,9 @@ def check_for_unfinished_restore(kube: Kube, namespace: str, name: str, operatio
         return []
     formats.raise_if_newer((journal.get("data") or {}).get(names.JOURNAL_KEY), f"ConfigMap {journal_name}")
     if operation == "backup" and not names.has_restore_stopped_members(journal):
-        return []
+        policy = kube.get("NetworkPolicy", name, namespace)
+        if not (policy and is_blocking_clients(policy)):  # the backup would store the blocking policy
+            return []
     text = f"Cannot change the cluster: a restore from backup {backup_id} is unfinished."
     return [Refused("restore_unfinished", text)]
 

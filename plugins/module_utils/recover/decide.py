@@ -61,8 +61,8 @@ def decide_next_recovery_action(
             {},
             **sleep.build_ordinal_range_spec(damage.ordinals.start, 0),
         )
-    if action := next(filter(None, _list_steps_for_pvcs(state, damage)), None):
-        return action
+    if actions := [action for action in _list_steps_for_pvcs(state, damage) if action]:
+        return actions[0]
     if not damage.has_surviving_majority:
         return Done("Every surviving volume is bound to its PVC.")
     return (
@@ -107,11 +107,18 @@ def _is_running(state: StepState, ordinal: int) -> bool:
     )
 
 
-def _decide_how_to_reserve_volume(state: StepState, ordinal: int) -> Patch | None:
+def _decide_how_to_reserve_volume(state: StepState, ordinal: int) -> Action | None:
     """Return the patch after which the member's next PVC binds to the volume, whoever creates that PVC."""
     volume, pvc_name = find_last_known_good_volume(state, ordinal), state.sts.pvc_name(ordinal)
     if volume is None or not parse_persistent_volume(volume).pvc_uid:
         return None
+    view, pvc = parse_persistent_volume(volume), state.find_pvc(ordinal)
+    recorded = (pvc_findings.parse_pvc_bindings_annotation(state.sts.annotations) or {})[pvc_name]
+    # The volume was read after the PVCs, so the next PVC may have bound it in between.
+    if view.phase != "Released" and view.pvc_uid != (pvc["metadata"]["uid"] if pvc else recorded.uid):
+        return steps.decide_wait_or_stop(
+            state, Reason("claim_pending", f"PVC {pvc_name} is being recreated.", ordinal)
+        )
     description = f"reserving PersistentVolume {volume['metadata']['name']} for PVC {pvc_name}"
     return Patch(description, volume, build_pv_reservation_patch("", state.namespace, pvc_name))
 

@@ -10,6 +10,7 @@ from starting until the survivors have elected a leader.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import content, members, names, pvc_findings
@@ -22,6 +23,10 @@ from ..volumes import data_annotations, member_pvcs
 from ..volumes.model import parse_persistent_volume
 
 DAMAGED_VOLUME_CODES = ("wrong_id", "storage_error", "raft_stopped", "content_missing", "membership_differs")
+RESTORED_HINT = (
+    "Run the ``wake`` playbook, which checks the volumes that another tool has restored. If it rejects one,"
+    " restore that PVC from the right snapshot, or restore the backup that was taken before the hibernation."
+)
 REBIND_SECONDS = 60.0  # the downtime to assume for a member whose PVC is recreated
 
 
@@ -272,7 +277,7 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
     affected = {*damage.lost_members, *damage.released_volumes}
     for reason in members.check_unfinished_operations(state.sts.annotations):
         if reason.code != "asleep" or affected <= set(sleep.list_members_on_restored_volumes(state)):
-            yield reason
+            yield replace(reason, hint=RESTORED_HINT) if affected and reason.code == "asleep" else reason
     for ordinal in sorted(affected):
         pvc = state.find_pvc(ordinal)
         if pvc and read_pvc_phase(pvc) == "Pending" and data_annotations.was_created_with_data(pvc):

@@ -27,11 +27,14 @@ from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
 from ..deploy import settings
 from ..deploy.active_config import has_shard_failover
+from ..deploy.address_repair import AddressRepair
 from ..deploy.broker import lifecycle
 from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
 from ..expand import decide
 from ..k8s import option_validation
+from ..k8s.client import require_statefulset
 from ..k8s.namespaces import is_namespace_terminating
+from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..membership import peers, sleep
 from ..membership.gather_run import run_after_moving_leaders_if_needed
@@ -43,8 +46,10 @@ from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
 from ..upgrade import repair
 from ..volumes import member_count, pvc_record_act
+from ..volumes.data_annotations import was_created_with_data
 from ..volumes.data_annotations_act import try_finish_new_pvcs
 from ..volumes.observe import StorageObserver
+from ..wait import describe_wait_by_reasons
 from . import diagnosis, survivors, unrecorded_volumes, without_statefulset
 from .decide import decide_next_recovery_action
 from .diagnosis import VolumeLossAssessment
@@ -115,7 +120,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
 
 def _recover_with_statefulset(ctx: ModuleContext, may_copy: bool) -> Object:
     """Switch to the volumes that the user has named, if any, and then recover from the members' volumes."""
-    plan = switch_to_named_volumes(ctx)
+    plan = switch_to_named_volumes(ctx) + _repair_addresses(ctx)
     if plan and ctx.check_mode:
         return _build_result(plan)
     with report_changed_on_error(changed=bool(plan)):
@@ -123,7 +128,35 @@ def _recover_with_statefulset(ctx: ModuleContext, may_copy: bool) -> Object:
     if result["changed"] and not ctx.check_mode and not result.get("then"):
         failures = [each.message for each in try_finish_new_pvcs(ctx.create_observer())]
         result["concerns"] = [*result.get("concerns", ()), *failures]
-    return {**result, "plan": [*plan, *result["plan"]]}
+    return {**result, "plan": [*plan, *result["plan"]], "changed": result["changed"] or bool(plan)}
+
+
+def _repair_addresses(ctx: ModuleContext) -> list[str]:
+    """Let members on restored volumes reach each other: a tool such as Velero omits their DNS names."""
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    replicas = statefulset["spec"].get("replicas", 1)
+    repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, replicas, ctx.profile)
+    if not replicas or not repair.is_needed():
+        return []
+    recovery = Recovery(ctx)
+    state = recovery.observe(None)
+    ordinals = list(get_desired_ordinals(statefulset))
+    if not all(was_created_with_data(state.find_pvc(each)) for each in ordinals) or not any(
+        reason.code == "claim_unknown" for reason in state.health.reasons
+    ):
+        return []
+    plan = ["the members' DNS names are repaired, and restored volumes with matching records are accepted"]
+    with recovery.run_context as run:
+        if lifecycle.announce_plan(run, plan):
+            repair.apply(statefulset, run.log)
+            for _attempt in run.waiter.poll(1.0):
+                reasons = [
+                    each for each in recovery.observe(None).health.reasons if each.code != "claim_unknown"
+                ]
+                if not reasons:
+                    break
+                describe_wait_by_reasons(reasons)
+    return plan
 
 
 def _log_plan_and_build_result(

@@ -10,15 +10,19 @@ from __future__ import annotations
 
 import json
 import time
+import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
 from ..backup.manifests import STATEFULSET_LABEL
 from ..cluster import members, names, pvc_findings, views
+from ..cluster.evaluation import evaluate_health
 from ..cluster.managed_broker import find_managed_broker
+from ..cluster.model import Reason
 from ..cluster.names import WHEN_SCALED_IN
 from ..context import ModuleContext
 from ..deploy.broker import lifecycle
-from ..errors import raise_first, report_changed_on_error
+from ..errors import raise_first, report_changed_on_error, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check, reserve_volume_again
@@ -74,13 +78,13 @@ class _VolumeSwitch:
         named_volumes.check_one_history(chosen, recorded, self._members)
         self._pending = {pvc: each for pvc, each in chosen.items() if self._is_pending(each)}
         if self._pending:
-            self._check_preconditions()
+            self._check_preconditions(chosen)
 
     def _is_pending(self, volume: ClusterVolume) -> bool:
         needs_pvc = bool(self._broker) and volume.pvc not in self._members and volume.pvc not in self._pvcs
         return volume.is_kept or needs_pvc
 
-    def _check_preconditions(self) -> None:
+    def _check_preconditions(self, chosen: t.Container[str]) -> None:
         reasons = [
             *(
                 each
@@ -91,9 +95,28 @@ class _VolumeSwitch:
         ]
         if replacement := names.read_unfinished_replacement(self._sts.annotations):
             reasons.append(pvc_findings.build_unfinished_replacement_finding(replacement))
+        reasons += self._check_members(chosen)
         raise_first([reason.to_error() for reason in reasons])
         for pvc in self._list_old_pvcs():
             pvc_writes.delete_pvc(self._run.kube, pvc, dry_run=True)
+
+    def _check_members(self, chosen: t.Container[str]) -> t.Iterator[Reason]:
+        """Yield a reason if a pod cannot be stopped, or a member that keeps its volume is not dependable."""
+        ctx = self._ctx
+        health = evaluate_health(
+            self._run.observer.observe(), replace(ctx.build_health_limits(), min_free_percent=0)
+        )
+        yield from (reason for reason in health.reasons if reason.code == "node_not_ready")
+        for ordinal, name in enumerate(self._members, ctx.profile.first_ordinal):
+            if name in chosen:
+                continue
+            if name not in self._pvcs:
+                yield pvc_findings.build_missing_pvc_finding(name, ordinal)
+                continue
+            yield from pvc_findings.check_pvc_volume_unchanged(
+                views.parse_pvc(self._pvcs[name], ordinal), self._sts.annotations
+            )
+            yield from (reason for reason in health.reasons if reason.member == ordinal)
 
     def _list_old_pvcs(self) -> list[Object]:
         return [self._pvcs[name] for name in self._pending if name in self._pvcs]
@@ -119,10 +142,12 @@ class _VolumeSwitch:
     def carry_out(self) -> None:
         """Keep the current volumes, stop the pods, delete the PVCs and reserve the named volumes."""
         ctx, kube = self._ctx, self._run.kube
-        self._keep_old_volumes()
+        for volume in self._list_old_volumes():
+            self._patch_volume(volume, build_reclaim_policy_patch("Retain"))
         if self._broker:
             lifecycle.stop(kube, self._broker, self._run.waiter)
         self._stop_members()
+        self._mark_old_volumes()
         # Otherwise a later restore of the same backup would count as done.
         if journal := kube.get(
             "ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace
@@ -140,17 +165,17 @@ class _VolumeSwitch:
                     member_pvcs.build_from_statefulset(self._broker.statefulset, pvc_name, (), volume.raw)
                 )
 
-    def _keep_old_volumes(self) -> None:
+    def _patch_volume(self, volume: ClusterVolume, patch: Object) -> None:
+        is_own_pvc = get_claim_ref(volume.raw).__eq__
+        retry_on_conflict(lambda: patch_pv_after_owner_check(self._run.kube, volume.name, patch, is_own_pvc))
+
+    def _mark_old_volumes(self) -> None:
         ctx, volumes = self._ctx, self._list_old_volumes()
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(ctx.kube.now()))
         since = next((each.replaced_at for each in volumes if each.replaced_at), now)  # a killed run's time
         for volume in volumes:
             mark = json.dumps({"since": since, "claim": f"{ctx.namespace}/{volume.pvc}"})
-            patch = {
-                "metadata": {"annotations": {names.RETAINED_ANNOTATION: mark}},
-                **build_reclaim_policy_patch("Retain"),
-            }
-            patch_pv_after_owner_check(ctx.kube, volume.name, patch, get_claim_ref(volume.raw).__eq__)
+            self._patch_volume(volume, {"metadata": {"annotations": {names.RETAINED_ANNOTATION: mark}}})
 
     def _stop_members(self) -> None:
         """Scale to zero, and record the named volumes as the members' own in the same write."""
@@ -160,8 +185,11 @@ class _VolumeSwitch:
             for pvc, volume in self._pending.items()
             if pvc in self._members
         }
+        # Once the PVCs are gone, only this record shows the number of members.
+        recorded = pvc_findings.parse_pvc_bindings_annotation(self._sts.annotations) or {}
+        bindings = {pvc: each for pvc, each in (recorded | bindings).items() if pvc in self._members}
         annotations: Object = {
-            **pvc_findings.build_pvc_bindings_annotation(self._sts.annotations, bindings),
+            **pvc_findings.build_pvc_bindings_annotation({}, bindings),
             names.HIBERNATION_ANNOTATION: None,
         }
         if member_pvcs.is_guard_requested(self._statefulset, self._pvcs.values()):

@@ -108,13 +108,17 @@ def prepare_volumes_for_deployment(
 
 
 def _read_named_volumes(
-    ctx: ModuleContext, spec: settings.ClusterSpec, pvcs: t.Container[str]
+    ctx: ModuleContext, spec: settings.ClusterSpec, pvcs: t.Collection[str]
 ) -> dict[str, ClusterVolume]:
     if not ctx.params["volumes"]:
         return {}
-    chosen = named_volumes.select_named_volumes(
-        ctx.params["volumes"], read_cluster_volumes(ctx, None), spec.pvcs
-    )
+    volumes = read_cluster_volumes(ctx, None)
+    chosen = named_volumes.select_named_volumes(ctx.params["volumes"], volumes, spec.pvcs)
+    given_up = {pvc for pvc, volume in chosen.items() if pvc in spec.pvcs and _is_given_up(volume.raw)}
+    if given_up and any(pvc not in given_up for pvc in spec.pvcs if pvc in pvcs or pvc in chosen):
+        text = "Cannot use pc_volumes: it would mix the volumes of a destroyed cluster with later volumes."
+        raise Refused("bad_input", text, named_volumes.LIST_HINT)
+    pvcs = {*pvcs, *(each.pvc for each in volumes.values() if not get_claim_ref(each.raw).uid)}
     if taken := [pvc for pvc, volume in chosen.items() if pvc in pvcs and volume.is_kept]:
         hint = "Recover without ``pc_volumes`` first, which starts the cluster. Then switch the volumes."
         raise Refused("claim_taken", f"Cannot use pc_volumes yet: PVC {taken[0]} has another volume.", hint)
@@ -228,7 +232,7 @@ def _describe_deletions(
 
 
 def check_for_unused_volumes(
-    spec: settings.ClusterSpec, pvc_names_with_volume: t.Container[str], volumes: t.Iterable[Object]
+    spec: settings.ClusterSpec, pvc_names_with_volume: t.Container[str], volumes: t.Sequence[Object]
 ) -> list[Refused]:
     """Return an error if volumes of deleted PVCs still exist that a recovery does not use by itself.
 
@@ -238,7 +242,9 @@ def check_for_unused_volumes(
         spec, pvc_names_with_volume, volumes, include_given_up=True
     )
     released = {name: volume.pv_name for name, volume in sorted(unused.items()) if not volume.awaits_new_pvc}
-    if not released:
+    outdated = {each["metadata"]["name"] for each in volumes if _is_given_up(each)}
+    is_mixture = len(released) < spec.replicas and not outdated.isdisjoint(released.values())
+    if not released or is_mixture:
         return []
     listing = ", ".join(f"{volume} (PVC {name})" for name, volume in released.items())
     message = (

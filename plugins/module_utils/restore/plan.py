@@ -125,7 +125,7 @@ def check_preconditions(
     return [
         *_check_backup_belongs_to_cluster(manifest, target, options),
         *_check_statefulset_can_be_restored(manifest, target, options),
-        *_check_storage_class_and_quota(manifest, target),
+        *check_storage_class_and_quota(manifest, target),
         *_check_backup_readable(target),
     ]
 
@@ -218,9 +218,10 @@ def _check_statefulset_can_be_restored(
     yield from versions.check_image_can_read_data(options.profile, cluster["image"], image)
 
 
-def _check_storage_class_and_quota(
+def check_storage_class_and_quota(
     manifest: t.Mapping[str, t.Any], target: TargetClusterState
 ) -> t.Iterator[Refused]:
+    """Yield an error if the new PVCs cannot be created from this backup."""
     statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
     if statefulset is None or not statefulset["spec"].get("volumeClaimTemplates"):
         return

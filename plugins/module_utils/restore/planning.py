@@ -33,6 +33,7 @@ from . import plan as restore_plan
 from .journal import DONE, JournalSigner, RestoreJournal
 from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
 from .observe import RestoreObserver, read_template_after_update
+from .plan import TargetClusterState
 
 
 @dataclass(frozen=True)
@@ -156,7 +157,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         raise_first(refusals)
 
     journal = unfinished_journal or build_new_journal(ctx, manifest, statefulset or {})
-    refusals = class_change.check_class_can_be_used(journal, params["storage_class"]) + refusals
+    refusals = _check_requested_class(ctx, manifest, journal, target) + refusals
     cluster_spec = settings.ClusterSpec(ctx.namespace, ctx.name, journal.replicas, "cluster.local", profile)
     if not refusals:
         manifest_with_services = manifest_objects.add_missing_services(manifest, cluster_spec)
@@ -184,6 +185,18 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     return replace(
         plan, confirmed=_has_user_confirmed(ctx, backup.id), warnings=warnings, abandoned=abandoned
     )
+
+
+def _check_requested_class(
+    ctx: ModuleContext, manifest: Object, journal: RestoreJournal, target: TargetClusterState
+) -> list[Refused]:
+    """Return why the class cannot be used. Defects of the class come before the advice to destroy."""
+    name = ctx.params["storage_class"]
+    refusals = class_change.check_class_can_be_used(journal, name)
+    if not refusals or journal.stopped:
+        return refusals
+    afterwards = replace(target, statefulset=None, storage_class=ctx.kube.get("StorageClass", name))
+    return [*restore_plan.check_storage_class_and_quota(manifest, afterwards), *refusals]
 
 
 def _choose_backup_id(params: Options, unfinished: RestoreJournal | None) -> str:

@@ -55,8 +55,6 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
 
     kept = {key: obj for key, obj in existing.items() if key[0] == "CronJob" and key in desired_keys}
     resumed = list(filter(is_suspended_by_destroy, kept.values()))
-    for cronjob in resumed:
-        set_suspended(ctx, cronjob, is_suspended=False)
     if not ctx.check_mode:
         with report_changed_on_error(True):
             for obj in to_delete:
@@ -65,6 +63,8 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
                 ctx.kube.apply(obj, force=True)
             for obj in blocked_jobs:
                 ctx.kube.delete(obj)
+            for cronjob in resumed:  # last, because a missed run starts at once
+                set_suspended(ctx, cronjob, is_suspended=False)
     cronjobs = [obj for obj in desired if obj["kind"] == "CronJob"]
     for cronjob in cronjobs:
         if (current := kept.get(_get_key(cronjob))) and current not in resumed:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..backup import catalog, manifests
+from ..backup import catalog, lineage, manifests
 from ..backup.catalog import warn_about_unused_repository
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster.model import Health, Observation, Reason
@@ -31,7 +31,7 @@ class LastSuccesses(t.NamedTuple):
 def find_last_successes(backups: t.Sequence[StoredBackup], keys: SigningKeys | None) -> LastSuccesses:
     """Return the newest usable backup and restore test. Without keys, signatures are not checked."""
     usable = [backup for backup in backups if _is_usable(backup, keys)]
-    newest = max(usable, key=_get_creation_time, default=None)
+    newest = next(iter(lineage.sort_newest_first(usable)), None)
     restore_test_time = max((_get_restore_test_time(backup, keys) for backup in backups), default=0)
     return LastSuccesses(newest, _get_creation_time(newest) if newest else 0, restore_test_time)
 
@@ -68,13 +68,13 @@ def summarize_protection(
 def check_repository_used(
     backups: t.Sequence[StoredBackup], keys: SigningKeys | None, is_set: bool
 ) -> list[Reason]:
-    """Return a warning if this run or the newest backup was given a repository that has no usable backup."""
+    """Return a warning if the newest backup ignored a repository, or if the user's has no backup."""
     newest = find_last_successes(backups, keys).backup
     has_backup = any(
         manifests.read_method_and_repository(each.manifest)[1] for each in backups if _is_usable(each, keys)
     )
     return warn_about_unused_repository(
-        bool(newest and (is_set or "repository_unused" in newest.manifest)) and not has_backup
+        bool(newest and ("repository_unused" in newest.manifest or (is_set and not has_backup)))
     )
 
 

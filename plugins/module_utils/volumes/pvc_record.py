@@ -100,7 +100,7 @@ def check_empty_volumes_accepted(
     volumes = ",".join(recorded[sts.pvc_name(ordinal)].volume for ordinal in loss.ordinals)
     pods = shard_loss.format_pod_names(sts.name, loss.ordinals)
     topics = "unknown topics" if loss.unknown else format_topics(loss.topics)
-    text = f"{pods} started on an empty volume. The earlier volume {volumes} had the messages of {topics}."
+    text = f"{pods} started on a new volume. The earlier volume {volumes} had the messages of {topics}."
     hint = (
         f"If the earlier volume still exists, run the ``recover`` playbook with ``pc_volumes={volumes}``. To"
         f" accept the loss instead, deploy with pc_discard_messages={pods}."

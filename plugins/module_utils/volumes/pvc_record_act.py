@@ -19,7 +19,6 @@ from ..server.profiles import PROFILES
 from ..server.shards import has_message_storage
 from ..wait import describe_wait, wait_scope
 from . import pvc_record
-from .data_annotations import was_created_with_data
 from .observe import parse_statefulset_pvcs, parse_statefulset_storage
 from .pvc_record import PvcRecordUpdateResult
 
@@ -86,11 +85,10 @@ def _try_to_record_pvcs_once(
     should_wait = not check_mode and pvc_record.has_replaced_pvc(member_pvcs, sts.annotations)
     if any(pvc_name not in current_bindings for pvc_name in expected_names):
         return PvcRecordUpdateResult(unrecorded_pvcs=unrecorded_names), should_wait
-    restored = {pvc["metadata"]["name"] for pvc in raw_pvcs if is_vouched_for or was_created_with_data(pvc)}
     emptied = [
         pvc.ordinal
         for pvc in member_pvcs
-        if pvc.name not in restored and any(pvc_findings.check_pvc_volume_unchanged(pvc, sts.annotations))
+        if not is_vouched_for and any(pvc_findings.check_pvc_volume_unchanged(pvc, sts.annotations))
     ]
     observation = call_or_return_failure(Reason, observer.observe)
     blockers = (
@@ -112,7 +110,7 @@ def _try_to_record_pvcs_once(
 
 
 def _find_message_loss(observer: Observer, observation: Observation, emptied: t.Sequence[int]) -> MessageLoss:
-    """Return the messages that were on the earlier volumes of members that have started empty."""
+    """Return the messages that were on the earlier volumes of members that have started on other volumes."""
     nodes = {member.id: member.ordinal for member in observation.members if member.ordinal in emptied}
     if not nodes or not has_message_storage(PROFILES[observation.profile]):
         return MessageLoss()

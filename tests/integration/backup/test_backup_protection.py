@@ -53,6 +53,8 @@ def test_vanished_backups_are_reported_and_a_stale_restore_blocks_nothing(cluste
     assert "snapshot_gone" in list_codes(second)
     assert [row["reason"] for row in one.run_module("pc_backup_info")["backups"]] == ["", "snapshot_gone", ""]
 
+    s3.leave_stale_lock()
+    assert s3.run_restic("cat", "config") == 11
     restore(one, second["id"])
     assert one.list_values(0, "before") == ["kept"]
     assert list_restore_leftovers(one) == [f"configmap/{NAME}-restore"]

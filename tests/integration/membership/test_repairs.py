@@ -20,7 +20,7 @@ from tests.integration.membership.support import (
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults, login
-from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.backup_runs import create_backup, create_pvc, read_verified_manifest
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX
@@ -39,6 +39,19 @@ def test_wake_accepts_restored_volumes_after_a_confirmation(cluster):
         run_successfully(three, "wake", pc_confirm=NAME)
     status = run_status(three)
     assert status["healthy"] and "claim_unknown" not in status["codes"]
+
+
+def test_wake_starts_no_member_if_one_restored_volume_is_older(cluster):
+    three = deploy_generation(cluster, "contract")
+    backup = create_backup(three, pc_ordinal=2)
+    three.write_key("after the snapshot")
+    run_successfully(three, "hibernate", pc_backup_first=False)
+    delete_member_volumes(three, 2)
+    snapshot = read_verified_manifest(three, backup["id"])["data"]["snapshot"]["name"]
+    source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": snapshot}
+    create_pvc(three, f"data-{NAME}-2", "1Gi", dataSource=source)
+    assert three.play("wake", quick=False, pc_confirm=NAME).failure()["reason"] == "woke_behind"
+    assert not three.get("pods")["items"] and len(three.get("pvc")["items"]) == 3
 
 
 @pytest.mark.parametrize("fault", ["scaled by hand", "crashes"])

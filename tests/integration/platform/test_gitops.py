@@ -11,11 +11,16 @@ import shlex
 import pytest
 
 from tests.documented import read_console_blocks
+from tests.integration.membership.support import deploy_generation
 from tests.integration.support import gitops
 from tests.integration.support.cluster import NAME, XFS, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import (
+    probe_health,
+    reason_codes,
+    reason_codes_with_members,
+)
 from tests.integration.support.playbooks.upgrade_runs import STEP_TIMEOUTS, read_pod_uid
 
 OLD, NEW = "ghcr.io/robustmq/robustmq:v0.4.11", "ghcr.io/robustmq/robustmq:v0.4.12"
@@ -183,12 +188,20 @@ def test_the_velero_procedure_ends_with_a_healthy_cluster_and_its_data(cluster: 
     )
     pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
 
-    command = read_console_blocks("gitops")[-1][0].replace("-n robustmq", f"-n {cluster.namespace}")
-    kubectl(*shlex.split(command)[1:])
-    accepted = cluster.play("deploy")
+    accepted = cluster.play("recover", *shlex.split(read_console_blocks("gitops")[-1][0])[2:])
     assert accepted.exit_code == 0, accepted.output
     wait_healthy(cluster)
     assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == pod_uids
     assert writer.find_lost_writes() == []
     backup = cluster.play("backup")
     assert backup.exit_code == 0, backup.output
+
+
+@pytest.mark.long
+def test_recover_repairs_the_dns_names_that_velero_omits(cluster):
+    three = deploy_generation(cluster, "v0_4")
+    three.write_key("before", "kept")
+    restore_like_velero(three)
+    wait_until(lambda: "claim_unknown" in reason_codes(three.probe_health()), seconds=120)
+    assert "DNS names are repaired" in three.play_successfully("recover", pc_confirm=NAME).output
+    assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]

@@ -4,20 +4,31 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
+import hashlib
 import http.client
 import json
+import os
 import pathlib
+import signal
 import subprocess
 import threading
 import typing as t
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+from cryptography.hazmat.primitives import ciphers, poly1305
+
 from tests.integration.support.cluster import NAME as CLUSTER_NAME
 from tests.integration.support.cluster import Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import reset_port_connections
-from tests.integration.support.members.member_processes import find_volume_mount, read_node_ip
+from tests.integration.support.members.member_processes import (
+    find_volume_mount,
+    list_pod_pids,
+    read_node_ip,
+    read_start_time,
+)
 from tests.integration.support.playbooks.backup_runs import PASSWORD, apply_restic_secret
 from tests.integration.support.services.s3_gateway import Gateway
 
@@ -158,7 +169,34 @@ class S3:
             lambda: self.cluster.get("pod", name)["status"],
             lambda status: status["phase"] in ("Succeeded", "Failed"),
         )
+        self.restic_output = kubectl("logs", name, "-n", self.cluster.namespace)
         return int(status["containerStatuses"][0]["state"]["terminated"]["exitCode"])
+
+    def leave_stale_lock(self) -> None:
+        """Store an exclusive lock from 2020, in restic's format: nonce, AES-CTR text and Poly1305-AES tag."""
+        assert self.run_restic("--quiet", "cat", "masterkey") == 0
+        master = json.loads(self.restic_output)
+
+        def encrypt(key: str, mode: t.Any, text: bytes) -> bytes:
+            cipher = ciphers.Cipher(ciphers.algorithms.AES(base64.b64decode(key)), mode)
+            return bytes(cipher.encryptor().update(text))
+
+        nonce, fields = bytes(range(16)), b'{"time": "2020-01-01T00:00:00Z", "exclusive": true}'
+        text = encrypt(master["encrypt"], ciphers.modes.CTR(nonce), fields)
+        tag = poly1305.Poly1305(
+            base64.b64decode(master["mac"]["r"]) + encrypt(master["mac"]["k"], ciphers.modes.ECB(), nonce)
+        )
+        tag.update(text)
+        content = nonce + text + tag.finalize()
+        folder = find_volume_mount(self.cluster, NAME) / "bucket/pc/locks"
+        folder.mkdir(exist_ok=True)
+        folder.chmod(0o777)
+        (folder / hashlib.sha256(content).hexdigest()).write_bytes(content)
+        self.reread_files()
+
+    def reread_files(self) -> None:
+        """Make the server drop its cached listings, after a test has changed its volume."""
+        os.kill(max(list_pod_pids(self.cluster, NAME), key=read_start_time), signal.SIGHUP)
 
     def _set_endpoints(
         self, addresses: list[str], port: int, is_expected_status: t.Callable[[int], bool]

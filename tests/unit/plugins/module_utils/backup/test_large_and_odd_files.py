@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
@@ -63,6 +64,6 @@ def test_a_shortened_manifest_still_shows_every_difference():
         == manifests.list_file_differences(second, files[:2])
         == []
     )
-    changed = files[-1]._replace(sha256="other")
-    for damaged in (files[1:], files[:-1], [*files[:-1], changed], [*files, changed._replace(path="new")]):
+    changed = replace(files[-1], sha256="other")
+    for damaged in (files[1:], files[:-1], [*files[:-1], changed], [*files, replace(changed, path="new")]):
         assert manifests.list_file_differences(main, damaged)

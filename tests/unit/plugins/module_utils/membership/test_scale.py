@@ -188,3 +188,13 @@ def test_a_note_with_a_value_of_another_kind_is_not_followed(field: str, value: 
         Refused, check=lambda error: error.reason == "note_damaged", match=names.SCALING_ANNOTATION
     ):
         scale.decide_next_scaling_action(look(noted={names.SCALING_ANNOTATION: text}), joins.ScaleOptions(3))
+
+
+@pytest.mark.parametrize(
+    "running, voters, can_write", [(3, 5, True), (2, 5, False), (5, 5, False), (2, 3, False)]
+)
+def test_a_frozen_acknowledgement_time_is_ignored_only_while_one_of_many_voters_is_down(
+    running, voters, can_write
+):
+    leader = well(1, voters=voters, quorum_ack_ms=20000)
+    assert look(running, voters=voters, instead=[leader]).can_accept_writes == can_write
