@@ -234,7 +234,7 @@ def _build_fatal_exit_code_rule(task: DataMoverTask) -> Object:
         "onExitCodes": {
             "containerName": task.program,
             "operator": "In",
-            "values": list(task.fatal_exit_codes),
+            "values": sorted(task.fatal_exit_codes),
         },
     }
 
