@@ -540,6 +540,7 @@ recover_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placeme
 recover_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 recover_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 recover_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
+recover_image: "{{ pc_image | default('') | robustmq.placement_center.given(omit) }}"
 recover_volumes: "{{ pc_volumes | default('') | robustmq.placement_center.structured(omit) }}"
 recover_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 recover_receipt_dest: "{{ pc_shared_receipt_dest }}"

@@ -58,6 +58,10 @@ options:
   size:
     description: Size to which the PVCs should be expanded if they are full, as a Kubernetes quantity.
     type: str
+  image:
+    description: The image that the cluster last ran. Needed only if the StatefulSet is gone.
+    type: str
+    version_added: "0.3.0"
   volumes:
     description: Names of the PersistentVolumes that the members and the broker should use, such as
       those from before a restore. The current volumes are kept.
@@ -142,6 +146,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.
 SPEC: dict[str, t.Any] = {
     "volumes": {"type": "list", "elements": "str", "default": []},
     "lost": {"type": "list", "elements": "int", "default": []},
+    "image": {"type": "str"},
     "survivor": {"type": "int"},
     "replicas": {"type": "int"},
     "size": {"type": "str"},

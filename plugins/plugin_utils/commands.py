@@ -42,6 +42,8 @@ DEPLOY_VARIABLES_PLACEHOLDER = "@YOUR_DEPLOY_VARIABLES.yml"
 # These playbooks get the variables files of the current run, which may set the signing key, a repository or
 # health thresholds. Other playbooks do not, because a file could confirm a destructive step with pc_confirm.
 NEED_VARIABLES_FILES = ("backup", "drill", "evidence", "status")
+# Without these, another playbook would not find or trust the backups that this run has used.
+BACKUP_ACCESS_VARIABLES = ("pc_backup_signing_key_file", "pc_backup_repository", "pc_backup_secret")
 STATUS_VARIABLES = frozenset({"pc_min_free_percent", "pc_profile"})  # all that hints set and status reads
 PLAIN_VALUE = re.compile(r"[\w.,:/@+%-]*", re.ASCII)
 PLAYBOOK_NAME = re.compile(rf"(?<![\w=./-])({'|'.join(PLAYBOOKS)})(?![\w=/-])(?! (?:option|role|key|value))")
@@ -128,10 +130,12 @@ def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) ->
                 if isinstance(value, str)
                 else json.dumps({name: value}, default=str)
             )
+            # These variables name a file or a Secret, although the redactor takes them for credentials.
+            shown = str(value) if name in BACKUP_ACCESS_VARIABLES else text
             if (
                 not name.startswith("pc_")
                 or name in SENSITIVE_VARIABLES
-                or Redactor().redact_text(text) != text
+                or Redactor().redact_text(shown) != shown
             ):
                 return None
             words += ["-e", text]
@@ -180,6 +184,11 @@ def build_follow_up_command(target: ClusterArguments, playbook: str, settings: t
     if playbook in NEED_VARIABLES_FILES:
         files = [argument for argument in target.rerun_arguments or () if argument.startswith("@")]
         extra = [word for file in files for word in ("-e", file)]
+    if playbook in ("backup", "drill", "restore"):
+        typed = [
+            each for each in target.rerun_arguments or () if each.partition("=")[0] in BACKUP_ACCESS_VARIABLES
+        ]
+        extra += [word for argument in typed for word in ("-e", argument)]
     return build_playbook_command(target, playbook, {**placeholders, **settings}, extra)
 
 

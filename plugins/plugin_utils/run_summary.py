@@ -294,9 +294,9 @@ def _suggest_next_step_after_success(
 
 def _suggest_step_after_backup(result: Result) -> str:
     if "listed" in result:
-        return "To delete some of these, set pc_delete_kept to their names, separated by commas."
+        return "Name items in pc_delete_kept to delete them, or volumes in pc_volumes to recover from them."
     if "plan" in result:  # a deletion
-        return "No action is needed."
+        return "Review the warnings." if result.get("warnings") else "No action is needed."
     if result.get("level") == 0:
         return "Run the backup playbook with pc_backup_verify=true to create a usable backup."
     return "To test that the backup can be restored, run the drill playbook."

@@ -48,7 +48,9 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
         if storage.is_last_usable_backup_among(found):
             storage.warnings.append("No usable backup of this cluster is left after the deletion.")
         if latest := [name for name in found if storage.is_latest_volume(name)]:
-            storage.warnings.append(f"These volumes may have the cluster's latest data: {', '.join(latest)}.")
+            storage.warnings.append(
+                f"The cluster's latest data may be lost with these volumes: {', '.join(latest)}."
+            )
         result["warnings"] = storage.warnings
         ctx.progress.log_changes([f"plan: {line}" for line in plan])
         if not found:
@@ -93,6 +95,8 @@ class _KeptStorage:
         """Print the list, and return its keys of the module's result."""
         lines = list(map(self.describe_item, [*self.backups, *self.volumes]))
         self._ctx.progress.log_changes(lines)
+        if self.backups and not self._keys:
+            self.warnings.append("No backup can be verified without its key. Set pc_backup_signing_key_file.")
         summary = f"The cluster has {len(self.backups)} backup(s) and {len(self.volumes)} kept volume(s)."
         return {"state": "done", "listed": lines, "summary": summary, "warnings": self.warnings}
 

@@ -133,7 +133,8 @@ def warn_about_text_lines(keys: t.Sequence[bytes]) -> list[Reason]:
     if any(isinstance(key, LegacyKey) and key.flaw == TITLE_FLAW for key in keys):
         text = (
             "The signing key file starts with a line of text. New backups are signed with the key below that"
-            " line, but the line still verifies backups. Remove the line once the older backups have expired."
+            " line. Anyone who guesses the line can still forge a backup, so remove it unless an earlier"
+            " release signed backups with it that you need."
             " If that line was meant to be the key, put a generated key above it."
         )
     elif keys and keys[0].isascii() and b" " in keys[0] and PEM_HEADER.encode() not in keys[0]:

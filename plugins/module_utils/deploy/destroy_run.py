@@ -32,7 +32,7 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
             "confirm",
             ctx.params["confirm"],
             f"it must be the name of the cluster, {ctx.name}.",
-            "To destroy the cluster, set ``pc_confirm`` to its name.",
+            "To destroy the cluster, set ``pc_confirm`` to its name. Add --check to see only the plan.",
             "not_confirmed",
         )
     with RunContext(ctx, "destroy") as run:

@@ -434,10 +434,14 @@ def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[st
         for ordinal, volume in damage.released_volumes.items()
     ]
     if needs_all_members_stopped(state, damage):
+        is_switched = any(
+            (pvc := state.find_pvc(ordinal)) and pvc["spec"].get("volumeName") != volume["metadata"]["name"]
+            for ordinal, volume in damage.released_volumes.items()
+        )
+        dropped = "; data that was written to any other volume will be dropped" if is_switched else ""
         lines.insert(
             0,
-            "all members will be stopped and switched back to their last known good volumes; data that was"
-            " written to any other volume will be dropped",
+            "all members will be stopped, and start again on their last known good volumes" + dropped,
         )
     if damage.keeps_serving and lines:
         lines.append("these members restart one at a time, while the others keep serving")

@@ -120,11 +120,18 @@ def recover_cluster(ctx: ModuleContext) -> Object:
 
 def _recover_with_statefulset(ctx: ModuleContext, may_copy: bool) -> Object:
     """Switch to the volumes that the user has named, if any, and then recover from the members' volumes."""
-    plan = switch_to_named_volumes(ctx) + _repair_addresses(ctx)
+    switch_plan = switch_to_named_volumes(ctx)
+    plan = switch_plan + _repair_addresses(ctx)
     if plan and ctx.check_mode:
         return _build_result(plan)
     with report_changed_on_error(changed=bool(plan)):
         result = Recovery(ctx).recover(may_copy)
+    if switch_plan:
+        result["summary"] = (
+            "The cluster has returned to the named volumes, and the replaced volumes are kept."
+            " If you run your"
+            " own broker, restart it."
+        )
     if result["changed"] and not ctx.check_mode and not result.get("then"):
         failures = [each.message for each in try_finish_new_pvcs(ctx.create_observer())]
         result["concerns"] = [*result.get("concerns", ()), *failures]

@@ -20,6 +20,8 @@ from ..k8s.storage.volumes import (
     get_claim_ref,
 )
 from ..operation.steps import PV_KIND, PVC_KIND
+from ..server import versions
+from ..server.profiles import PROFILES, Profile
 from ..server.shards import has_message_storage
 from ..volumes import data_annotations
 from ..volumes.kept import ClusterVolume
@@ -42,8 +44,10 @@ def prepare_volumes_for_deployment(
     member_count = ctx.params["replicas"] or data_annotations.infer_member_count(
         ctx.name, None, pvcs.values()
     )
+    all_volumes = ctx.kube.list_objects(PV_KIND).items
+    profile = _choose_profile(ctx, pvcs.values(), all_volumes)
     spec = settings.ClusterSpec(
-        ctx.namespace, ctx.name, member_count or settings.DEFAULT_REPLICAS, "", ctx.profile
+        ctx.namespace, ctx.name, member_count or settings.DEFAULT_REPLICAS, "", profile
     )
     terminating_pvcs = [
         pvcs.pop(name)
@@ -52,7 +56,6 @@ def prepare_volumes_for_deployment(
     ]
     if terminating_pvcs and not is_namespace_terminating:
         _raise_if_members_still_run(ctx)
-    all_volumes = ctx.kube.list_objects(PV_KIND).items
     chosen = _read_named_volumes(ctx, spec, pvcs)
     volumes = select_candidates(
         spec, pvcs, _predict_volumes_after_deletion(all_volumes, terminating_pvcs), chosen
@@ -87,11 +90,9 @@ def prepare_volumes_for_deployment(
     plan += _describe_deletions(ctx.namespace, terminating_pvcs, is_namespace_terminating)
     plan += [f"PVC {name} gets its PersistentVolume {volume} back" for name, volume in to_reserve.items()]
     lost_ordinals = tuple(
-        ctx.profile.first_ordinal + index
-        for index, name in enumerate(spec.pvcs)
-        if name not in bound_pvc_names
+        profile.first_ordinal + index for index, name in enumerate(spec.pvcs) if name not in bound_pvc_names
     )
-    if lost_ordinals and has_message_storage(ctx.profile):
+    if lost_ordinals and has_message_storage(profile):
         plan += shard_loss.format_message_loss_lines(
             shard_loss.MessageLoss(lost_ordinals, unknown=True), ctx.name
         )
@@ -105,6 +106,30 @@ def prepare_volumes_for_deployment(
     for pvc_name, volume_name in to_reserve.items():
         reserve_kept_volume(ctx, volume_name, pvc_name)
     return plan, bool(to_reserve or terminating_pvcs), size if pvcs.keys().isdisjoint(spec.pvcs) else ""
+
+
+def _choose_profile(ctx: ModuleContext, pvcs: t.Iterable[Object], volumes: t.Iterable[Object]) -> Profile:
+    """Return the profile that the deployment will use, which determines the members' ordinals.
+
+    :raises Refused: nothing names the server, and the volumes do not have the default profile's ordinals.
+    """
+    if ctx.params["profile"] != names.AUTO_PROFILE:
+        return ctx.profile
+    own_pvcs = names.filter_cluster_pvcs(pvcs, ctx.name, None, ())
+    recorded = [each.image for each in map(data_annotations.read_data_annotation, own_pvcs) if each]
+    for image in filter(None, (ctx.params["image"], *recorded)):
+        if name := versions.detect_profile_from_image(image):
+            return PROFILES[name]
+    refs = [ref for ref in map(get_claim_ref, volumes) if ref.namespace == ctx.namespace]
+    ordinals = {names.parse_pvc_ordinal(ref.name, ctx.name, names.DEFAULT_PVC_TEMPLATE) for ref in refs} - {
+        None
+    }
+    if ordinals and ctx.profile.first_ordinal not in ordinals:
+        hint = "Repeat the run with the variables that you deployed with, above all ``pc_image``."
+        raise Refused(
+            "profile_unknown", "Cannot tell which server version wrote the remaining volumes.", hint
+        )
+    return ctx.profile
 
 
 def _read_named_volumes(

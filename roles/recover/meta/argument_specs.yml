@@ -78,6 +78,10 @@ argument_specs:
           Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if an autoscaler adds
           nodes.
         type: raw
+      recover_image:
+        description: The image that the cluster last ran. Needed only if the StatefulSet is gone.
+        type: str
+        version_added: "0.3.0"
       recover_volumes:
         description: Names of the PersistentVolumes that the members and the broker should use, such as
           those from before a restore. The current volumes are kept.

@@ -15,6 +15,7 @@
         namespace: "{{ recover_namespace }}"
         name: "{{ recover_name }}"
         profile: "{{ recover_profile }}"
+        image: "{{ recover_image | default(omit) }}"
         volumes: "{{ recover_volumes | default(omit) }}"
         confirm: "{{ recover_confirm | default(omit) }}"
         lost: "{{ recover_lost | default(omit) }}"

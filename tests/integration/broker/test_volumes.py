@@ -124,3 +124,13 @@ def test_a_running_cluster_moves_to_another_storage_class(members):
     assert read_data_pvcs(members, "storageClassName") == ["fast"] * 4
     assert_messages_kept(broker)
     members.play_successfully("deploy", **new_class)
+
+
+def test_the_messages_come_back_after_destroy_has_deleted_the_pvcs(members):
+    broker, volumes = deploy_with_messages(members), read_data_pvcs(members, "volumeName")
+    members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    assert run_expecting_refusal(members, "recover", pc_confirm=NAME, pc_profile="") == "profile_unknown"
+    members.play_successfully("recover", pc_confirm=NAME, pc_profile="", pc_image=members.server.image)
+    members.play_successfully("broker")
+    assert read_data_pvcs(members, "volumeName") == volumes
+    assert_messages_kept(broker)

@@ -95,6 +95,7 @@ def typed(cluster: Cluster) -> list[str]:
 def test_most_members_on_unknown_volumes_are_accepted_only_by_a_person(cluster: Cluster) -> None:
     """As after the whole cluster's objects were brought back from elsewhere, with volumes of other names."""
     assert cluster.play("deploy").exit_code == 0
+    wait_healthy(cluster)  # until the kubelet has measured the volumes
     mine = recorded(cluster)
     others = {name: [uid, f"{volume}-before"] for name, (uid, volume) in mine.items()}
     record = f"placement-center.robustmq.io/claims={json.dumps(others)}"

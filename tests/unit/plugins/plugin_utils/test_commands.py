@@ -113,3 +113,10 @@ def test_only_playbooks_without_a_confirmation_get_the_variables_files_of_the_ru
     for playbook in ("backup", "drill", "evidence", "status"):
         assert derive(f"Run the {playbook} playbook.", target) == [f"{playbook} -e @vars.yml"]
     assert derive("Run the recover playbook.", target) == ["recover"]
+
+
+def test_the_offered_drill_keeps_the_key_file_but_no_password():
+    arguments = commands.list_rerun_arguments([{"pc_backup_signing_key_file": "/keys/pc.key"}])
+    target = commands.ClusterArguments({}, rerun_arguments=arguments)
+    assert commands.build_follow_up_command(target, "drill", {}).endswith("signing_key_file=/keys/pc.key")
+    assert commands.list_rerun_arguments([{"pc_backup_repository": "rest:http://me:password@host/"}]) is None
