@@ -125,7 +125,7 @@ def _choose_profile(ctx: ModuleContext, pvcs: t.Iterable[Object], volumes: t.Ite
         None
     }
     if ordinals and ctx.profile.first_ordinal not in ordinals:
-        hint = "Repeat the run with the variables that you deployed with, above all ``pc_image``."
+        hint = "Use the variables that you deployed with, above all ``pc_image`` and any ``pc_profile``."
         raise Refused(
             "profile_unknown", "Cannot tell which server version wrote the remaining volumes.", hint
         )

@@ -17,6 +17,7 @@ from tests.integration.broker.support import (
 )
 from tests.integration.membership.support import (
     KILLED_RUN_OPTIONS,
+    REAL_SERVER,
     expect_no_lost_writes,
     list_pv_names,
     open_runbook,
@@ -130,7 +131,8 @@ def test_the_messages_come_back_after_destroy_has_deleted_the_pvcs(members):
     broker, volumes = deploy_with_messages(members), read_data_pvcs(members, "volumeName")
     members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
     assert run_expecting_refusal(members, "recover", pc_confirm=NAME, pc_profile="") == "profile_unknown"
-    members.play_successfully("recover", pc_confirm=NAME, pc_profile="", pc_image=members.server.image)
+    profile = members.profile if REAL_SERVER else ""  # the name of a locally built image shows no version
+    members.play_successfully("recover", pc_confirm=NAME, pc_profile=profile, pc_image=members.server.image)
     members.play_successfully("broker")
     assert read_data_pvcs(members, "volumeName") == volumes
     assert_messages_kept(broker)
