@@ -20,7 +20,7 @@ from tests.integration.broker.support import (
     read_data_pvcs,
     restore,
 )
-from tests.integration.support.cluster import kubectl
+from tests.integration.support.cluster import connect_to_api_server, kubectl
 from tests.integration.support.members.member_processes import find_volume_mount
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.restore_runs import run_restore
@@ -40,6 +40,7 @@ def open_cluster(namespace):
 
 def run_testbed(*words):
     subprocess.run([sys.executable, "-m", "testbed", *words], check=True)
+    connect_to_api_server.cache_clear()  # a new cluster has new certificates
 
 
 @pytest.fixture
@@ -77,5 +78,5 @@ def test_the_messages_come_back_on_another_storage_class(nodes, tmp_path):
     assert_messages_kept(ManagedBroker(members))
 
     earlier = s3.list_repository_files("snapshots")
-    assert create_backup(members, pc_keep_last=1, **settings)["removed"] == []
+    assert create_backup(members, pc_keep_last=1, pc_backup_source="cold", **settings)["removed"] == []
     assert earlier < s3.list_repository_files("snapshots")

@@ -81,7 +81,7 @@ API_PATHS = {
 
 
 @functools.cache
-def _connect_to_api_server() -> tuple[str, urllib3.PoolManager]:
+def connect_to_api_server() -> tuple[str, urllib3.PoolManager]:
     """Return the API server's URL and a connection pool that uses kubectl's client certificate."""
     config = json.loads(kubectl("config", "view", "--raw", "--minify", "-o", "json"))
     server, user = config["clusters"][0]["cluster"], config["users"][0]["user"]
@@ -96,7 +96,7 @@ def _connect_to_api_server() -> tuple[str, urllib3.PoolManager]:
 
 def _request(method: str, path: str, patch: Object | None = None) -> Object:
     """Return what kubectl would print; empty if the object does not exist."""
-    address, pool = _connect_to_api_server()
+    address, pool = connect_to_api_server()
     headers = {"Content-Type": "application/merge-patch+json"} if patch else {}
     reply = pool.request(method, address + path, body=patch and json.dumps(patch), headers=headers)
     assert reply.status in (200, 404), reply.data
