@@ -38,6 +38,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ..cluster.test_evaluation import member, observation, recorded
 
 PROFILE = PROFILES["v0_4"]
+SIZE = {"storage": "20Gi"}
 HEALTHY_RAFT_VIEW = t.cast(dict[str, RaftGroupView], recorded("whole").members[0].raft)["metadata_0"]
 
 
@@ -94,7 +95,9 @@ def objects(ordinal: int) -> list[Object]:
             status={"phase": "Bound"},
         ),
         thing(
-            PV_KIND, f"pv-{ordinal}", spec={"claimRef": claim_ref, "persistentVolumeReclaimPolicy": "Retain"}
+            PV_KIND,
+            f"pv-{ordinal}",
+            spec={"claimRef": claim_ref, "persistentVolumeReclaimPolicy": "Retain", "capacity": SIZE},
         ),
     ]
 
@@ -152,7 +155,8 @@ def look(
         if obj["metadata"]["name"] not in gone
     }
     template = {"spec": {"containers": [{"name": names.MEMBER_CONTAINER}]}}
-    spec = {"replicas": count, "template": template, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}
+    pvc_template = {"metadata": {"name": "data"}, "spec": {"resources": {"requests": SIZE}}}
+    spec = {"replicas": count, "template": template, "volumeClaimTemplates": [pvc_template]}
     spec["ordinals"] = {"start": PROFILE.first_ordinal}
 
     unhealthy_ordinals = {reason.member for reason in health.reasons}
