@@ -22,9 +22,12 @@ def select_expired_backups(
 
     :param signed: the backups with a valid signature, whose data has just been looked for.
     """
+    if not policy.is_enabled:
+        return [], []
+
     lost_ids = {backup.id for backup in signed if backup.is_data_lost}
     by_id, candidates, other_lineage_ids = {}, [], []
-    for backup in signed if policy.is_enabled else ():
+    for backup in signed:
         manifest = backup.manifest
         if manifests.read_method_and_repository(manifest) != manifests.read_method_and_repository(latest):
             continue

@@ -187,11 +187,8 @@ def plan_deletion_of_disabled_objects(kube: Kube, cluster: ClusterSpec, sts_opti
         has_own_labels = cluster.labels.items() <= (obj["metadata"].get("labels") or {}).items()
         if managers == {FIELD_MANAGER} and has_own_labels:
             kube.delete(obj, dry_run=True)
-            objects += (
-                find_orphaned_monitoring_policy(kube, cluster.namespace, cluster.name)
-                if kind == "NetworkPolicy"
-                else []
-            )
+            if kind == "NetworkPolicy":
+                objects += find_orphaned_monitoring_policy(kube, cluster.namespace, cluster.name)
             objects.append(obj)
     return objects
 
