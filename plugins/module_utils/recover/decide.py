@@ -108,7 +108,7 @@ def _is_running(state: StepState, ordinal: int) -> bool:
 
 
 def _decide_how_to_reserve_volume(state: StepState, ordinal: int) -> Action | None:
-    """Return the patch after which the member's next PVC binds to the volume, whoever creates that PVC."""
+    """Return the action that reserves the volume for the member's next PVC; None if none is needed."""
     volume, pvc_name = find_last_known_good_volume(state, ordinal), state.sts.pvc_name(ordinal)
     if volume is None or not parse_persistent_volume(volume).pvc_uid:
         return None

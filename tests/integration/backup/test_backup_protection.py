@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backups stay usable, and are reported truthfully, after failures that nobody cleaned up."""
+"""Backup, restore and status work correctly after an earlier failure, without manual cleanup."""
 
 from __future__ import annotations
 

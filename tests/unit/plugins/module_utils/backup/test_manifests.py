@@ -24,7 +24,7 @@ from tests.messages import are_distinct, mentions
 
 KEY, OTHER = b"sixteen bytes...", b"another sixteen."
 ID = "20261125-070501-4f3a"
-PAPER: dict[str, t.Any] = {
+MANIFEST: dict[str, t.Any] = {
     "schema": 1,
     "id": ID,
     "level": 2,
@@ -32,7 +32,7 @@ PAPER: dict[str, t.Any] = {
     "fence": {"metadata_0": 812},
     "note": "ü",
 }
-SEAL = manifests.sign_manifest(PAPER, KEY)
+SEAL = manifests.sign_manifest(MANIFEST, KEY)
 JSON = st.recursive(
     st.one_of(st.none(), st.booleans(), st.integers(), st.text(max_size=8)),
     lambda inner: st.one_of(
@@ -40,14 +40,14 @@ JSON = st.recursive(
     ),
     max_leaves=12,
 )
-PAPERS = st.dictionaries(st.text(max_size=6), JSON, max_size=5).map(
+MANIFESTS = st.dictionaries(st.text(max_size=6), JSON, max_size=5).map(
     lambda more: {**more, "schema": 1, "id": ID}
 )
 
 # The seal
 
 
-@given(PAPERS)
+@given(MANIFESTS)
 def test_a_paper_is_whole_under_its_own_key_alone(paper: dict[str, t.Any]) -> None:
     seal = manifests.sign_manifest(paper, KEY)
     assert [manifests.find_signature_problem(paper, seal, key) for key in ((KEY,), (OTHER,), None)] == [
@@ -59,19 +59,22 @@ def test_a_paper_is_whole_under_its_own_key_alone(paper: dict[str, t.Any]) -> No
 
 @given(st.data())
 def test_any_changed_byte_of_the_text_is_noticed(data: st.DataObject) -> None:
-    text = manifests.to_canonical_json(PAPER)
+    text = manifests.to_canonical_json(MANIFEST)
     at = data.draw(st.integers(0, len(text) - 1))
     other = data.draw(st.characters(codec="ascii"))
     assume(other != text[at])
-    texts = {**manifests.serialize_manifest(PAPER, SEAL), "manifest.json": text[:at] + other + text[at + 1 :]}
+    texts = {
+        **manifests.serialize_manifest(MANIFEST, SEAL),
+        "manifest.json": text[:at] + other + text[at + 1 :],
+    }
     try:
         paper, seal = manifests.parse_manifest(texts)
     except ValueError:
         return  # it is no paper any more: noticed
-    assert paper == PAPER or manifests.find_signature_problem(paper, seal, (KEY,)) == "manifest_damaged"
+    assert paper == MANIFEST or manifests.find_signature_problem(paper, seal, (KEY,)) == "manifest_damaged"
 
 
-@given(PAPERS, PAPERS)
+@given(MANIFESTS, MANIFESTS)
 def test_a_seal_fits_one_paper(one: dict[str, t.Any], two: dict[str, t.Any]) -> None:
     assume(manifests.to_canonical_json(one) != manifests.to_canonical_json(two))
     assert (
@@ -80,7 +83,7 @@ def test_a_seal_fits_one_paper(one: dict[str, t.Any], two: dict[str, t.Any]) -> 
 
 
 def test_who_changes_the_paper_and_its_hash_still_lacks_the_key() -> None:
-    better = {**PAPER, "level": 3}
+    better = {**MANIFEST, "level": 3}
     assert (
         manifests.find_signature_problem(
             better, Signature(manifests.sign_manifest(better, OTHER).sha256, SEAL.hmac), (KEY,)
@@ -94,12 +97,12 @@ def test_who_changes_the_paper_and_its_hash_still_lacks_the_key() -> None:
 
 
 def test_a_paper_of_a_newer_schema_is_not_guessed_at() -> None:
-    newer = {**PAPER, "schema": 5}
+    newer = {**MANIFEST, "schema": 5}
     assert (
         manifests.find_signature_problem(newer, manifests.sign_manifest(newer, KEY), (KEY,))
         == "manifest_unknown_schema"
     )
-    older = {k: v for k, v in PAPER.items() if k != "schema"}
+    older = {k: v for k, v in MANIFEST.items() if k != "schema"}
     assert (
         manifests.find_signature_problem(older, manifests.sign_manifest(older, KEY), (KEY,))
         == "manifest_unknown_schema"
@@ -107,7 +110,7 @@ def test_a_paper_of_a_newer_schema_is_not_guessed_at() -> None:
 
 
 def test_the_order_of_keys_makes_no_difference() -> None:
-    assert manifests.sign_manifest(dict(reversed(PAPER.items())), KEY) == SEAL
+    assert manifests.sign_manifest(dict(reversed(MANIFEST.items())), KEY) == SEAL
 
 
 # The proof of a restore
@@ -133,7 +136,7 @@ def test_other_words_prove_nothing(text: str) -> None:
 # There and back
 
 
-@given(PAPERS)
+@given(MANIFESTS)
 def test_what_is_written_is_read_back(paper: dict[str, t.Any]) -> None:
     seal = manifests.sign_manifest(paper, KEY)
     assert manifests.parse_manifest(manifests.serialize_manifest(paper, seal)) == (paper, seal)
@@ -161,10 +164,10 @@ def test_what_is_no_paper_is_told_from_one(texts: dict[str, str]) -> None:
 
 def test_a_seal_that_lacks_a_part_is_none() -> None:
     with pytest.raises(KeyError):
-        manifests.parse_manifest({"manifest.json": json.dumps(PAPER), "seal.json": "{}"})
+        manifests.parse_manifest({"manifest.json": json.dumps(MANIFEST), "seal.json": "{}"})
 
 
-PACKED = manifests.compress_for_annotation(manifests.serialize_manifest(PAPER, SEAL))
+PACKED = manifests.compress_for_annotation(manifests.serialize_manifest(MANIFEST, SEAL))
 BROKEN = {
     "no base64": "?",
     "not packed": base64.b64encode(b"{}").decode(),
@@ -197,12 +200,12 @@ def test_a_changed_byte_makes_no_other_paper_of_a_packed_one(at: int, by: int) -
         found = manifests.decompress_annotation(base64.b64encode(blob).decode())
     except ValueError:
         return
-    assert found == manifests.serialize_manifest(PAPER, SEAL)  # a byte of gzip's head that says nothing
+    assert found == manifests.serialize_manifest(MANIFEST, SEAL)  # a byte of gzip's head that says nothing
 
 
 def test_a_thousand_files_fit_beside_a_snapshot() -> None:
     paper = {
-        **PAPER,
+        **MANIFEST,
         "files": manifests.build_manifest_file_entries(
             [
                 HashedFile(f"storage/kv/{n:06}.sst", 1 << 26, "0644", f"{n * 2**240 // 7:064x}"[-64:])

@@ -18,7 +18,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 
 ID = "20261125-070501-4f3a"
-BEGUN = journal.RestoreJournal(ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {})
+UNFINISHED_JOURNAL = journal.RestoreJournal(
+    ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {}
+)
 
 
 class Cluster:
@@ -60,14 +62,14 @@ def begin(cluster: Cluster, operation: str) -> None:
 
 
 def test_backups_continue_until_the_restore_stops_members():
-    begin(Cluster(journal.build_unsigned_config_map(BEGUN)), "backup")
+    begin(Cluster(journal.build_unsigned_config_map(UNFINISHED_JOURNAL)), "backup")
     with pytest.raises(Refused, match=ID):
-        begin(Cluster(journal.build_unsigned_config_map(replace(BEGUN, stopped=True))), "backup")
+        begin(Cluster(journal.build_unsigned_config_map(replace(UNFINISHED_JOURNAL, stopped=True))), "backup")
 
 
 @pytest.mark.parametrize("operation", ["expand", "replace_member", "upgrade"])
 def test_nothing_else_begins_while_a_restore_is_unfinished(operation: str) -> None:
-    cluster = Cluster(journal.build_unsigned_config_map(BEGUN))
+    cluster = Cluster(journal.build_unsigned_config_map(UNFINISHED_JOURNAL))
     with pytest.raises(Refused) as refused:
         begin(cluster, operation)
     assert refused.value.reason == "restore_unfinished"
@@ -75,4 +77,4 @@ def test_nothing_else_begins_while_a_restore_is_unfinished(operation: str) -> No
 
 
 def test_the_restore_itself_goes_on() -> None:
-    begin(Cluster(journal.build_unsigned_config_map(BEGUN)), "restore")
+    begin(Cluster(journal.build_unsigned_config_map(UNFINISHED_JOURNAL)), "restore")
