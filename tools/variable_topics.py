@@ -51,7 +51,7 @@ TOPICS = {
     "Status, monitoring and schedules": (
         "status_probe"
         " status_format must_pass what_if metrics_dest monitoring monitoring_dest runbook_url schedules"
-        " schedule_image time_zone pushgateway_image"
+        " monitoring_labels schedule_image time_zone pushgateway_image"
     ),
     "Records, reports and support bundles": (
         "history_format receipt_dest receipts receipt_files report_backups report_dest evidence"

@@ -184,6 +184,7 @@ monitoring_dest: "{{ [pc_shared_here, pc_monitoring_dest | expanduser] | path_jo
 monitoring_http_clients: "{{ pc_http_clients | default('') | robustmq.placement_center.structured([]) }}"
 monitoring_backup_max_age: "{{ pc_backup_max_age | default('') | robustmq.placement_center.given(omit) }}"
 monitoring_proof_max_age: "{{ pc_proof_max_age | default('') | robustmq.placement_center.given(omit) }}"
+monitoring_selector_labels: "{{ pc_monitoring_labels | default('') | robustmq.placement_center.structured(omit) }}"
 monitoring_runbook_url: "{{ pc_runbook_url | default('') | robustmq.placement_center.given(omit) }}"
 monitoring_signing_key_file: "{{ pc_shared_signing_key_file }}"
 

@@ -23,7 +23,14 @@ BOOLEAN_VARIABLE = re.compile(
     rf"({PREFIX}\w+) \| default\(''\) \| robustmq\.placement_center\.given\((?:true|false)\)"
 )
 # Dictionaries whose values Kubernetes requires to be strings.
-STRING_MAPS = ("pc_annotations", "pc_env", "pc_labels", "pc_node_selector", "pc_storage_parameters")
+STRING_MAPS = (
+    "pc_annotations",
+    "pc_env",
+    "pc_labels",
+    "pc_monitoring_labels",
+    "pc_node_selector",
+    "pc_storage_parameters",
+)
 VARIABLES_WITH_CHOICE_OFF = ("pc_content",)  # YAML reads an unquoted off as false
 
 DEFAULT_HINT = "Correct the value, or remove the variable."

@@ -42,6 +42,12 @@ argument_specs:
       monitoring_proof_max_age:
         description: Age of the last successful restore test at which an alert fires, in days. C(0) omits the alert.
         type: raw
+      monitoring_selector_labels:
+        version_added: "0.3.0"
+        description: >-
+          Labels by which Prometheus selects the rule and the PodMonitors. If unset, the role keeps the current labels, and adds those that the
+          cluster's Prometheus requires.
+        type: dict
       monitoring_runbook_url:
         description: Address at which you serve the manual's page of alerts. Each alert then links to its section in the annotation C(runbook_url).
         type: str
