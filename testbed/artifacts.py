@@ -53,7 +53,7 @@ _OPERATOR_CRDS_SCRIPT = """
 module=github.com/prometheus-operator/prometheus-operator
 folder=$(go mod download -json "$module" | sed -n 's/^.*"Dir": "\\(.*\\)",$/\\1/p')
 cd "$folder/example/prometheus-operator-crd"
-cat monitoring.coreos.com_podmonitors.yaml monitoring.coreos.com_prometheusrules.yaml > "$1"
+cat monitoring.coreos.com_*.yaml > "$1"
 """
 
 
@@ -169,17 +169,25 @@ MULTI_NODE_ARTIFACTS = (
         _go_build_command("github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher"),
     ),
 )
-# Only the monitoring tests need these two, and build them on demand.
+# Only the monitoring tests need these three, and build them on demand.
 KUBE_STATE_METRICS = Artifact(
     "kube-state-metrics",
     "kube-state-metrics (once, about 4 min)",
     "builds/kube-state-metrics",
     _go_build_command("k8s.io/kube-state-metrics/v2"),
 )
+PROMETHEUS_OPERATOR = Artifact(
+    "prometheus-operator",
+    "the Prometheus Operator, unoptimized (once, about 8 min)",
+    "builds/prometheus-operator",
+    _go_build_command(
+        "github.com/prometheus-operator/prometheus-operator/cmd/operator", "-gcflags=all=-N -l -dwarf=false"
+    ),
+)
 OPERATOR_CRDS = Artifact(
     "operator-crds",
     "the Prometheus Operator's CRDs",
-    "builds/operator-crds",
+    "builds/prometheus-operator",
     ("sh", "-euc", _OPERATOR_CRDS_SCRIPT, "sh", "@OUT@"),
 )
 _CARGO_TARGET = paths.CACHE_DIR / "cargo-target"
