@@ -83,6 +83,7 @@ IO_FILES = {
     "cluster.observe",
     "cluster.policy_reader",
     "cluster.related_objects",
+    "cluster.scrapers",
     "cluster.shard_survey",
     "connection",
     "context",

@@ -323,6 +323,12 @@ DEFAULT_SCRAPER_PEER: Object = {
     "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "monitoring"}},
     "podSelector": {"matchLabels": {"app.kubernetes.io/name": "prometheus"}},
 }
+OPENSHIFT_SCRAPER_PEER: Object = {
+    **DEFAULT_SCRAPER_PEER,
+    "namespaceSelector": {
+        "matchLabels": {"kubernetes.io/metadata.name": "openshift-user-workload-monitoring"}
+    },
+}
 
 
 # On every object that is created to clone one member's volume for another member (a seed). The value is the

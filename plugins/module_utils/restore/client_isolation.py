@@ -10,6 +10,7 @@ from ..aliases import Object
 from ..cluster.names import (
     DEFAULT_SCRAPER_PEER,
     MONITORING_POLICY_SUFFIX,
+    OPENSHIFT_SCRAPER_PEER,
     get_restore_journal_config_map_name,
 )
 from ..k8s.api_server_peers import (
@@ -78,7 +79,8 @@ def describe_other_ingress_policies(
             "ingress"
         ):
             continue
-        admits_only_prometheus = all(rule.get("from") == [DEFAULT_SCRAPER_PEER] for rule in spec["ingress"])
+        default_peers = ([DEFAULT_SCRAPER_PEER], [DEFAULT_SCRAPER_PEER, OPENSHIFT_SCRAPER_PEER])
+        admits_only_prometheus = all(rule.get("from") in default_peers for rule in spec["ingress"])
         if name == f"{cluster_name}-{MONITORING_POLICY_SUFFIX}" and admits_only_prometheus:
             continue  # a scraper writes nothing
         if matches_selector(spec.get("podSelector") or {}, member_labels):
