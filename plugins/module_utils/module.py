@@ -17,11 +17,11 @@ from .connection import AUTH_SPEC
 from .context import CLUSTER_SPEC, ModuleContext
 from .errors import BadInput, PcError, Refused
 from .k8s.login import auth, credentials
+from .k8s.login.kubeconfig import CONTENT_PLACEHOLDER, is_content
 from .redact import Redactor, sanitize_line, sanitize_result
 from .spelling.options import normalize_options
 from .wait_reminder import remind_while_silent
 
-KUBECONFIG_PLACEHOLDER = "the content of a kubeconfig"  # Ansible sees this instead of the content
 # A later task writes ``template`` and ``to_apply`` to the cluster unchanged. ``run_in_process`` has already
 # sanitized ``clusters``.
 VERBATIM_KEYS = {"template", "to_apply", "clusters"}
@@ -48,9 +48,9 @@ class Kubeconfig(str):
         """Return a path unchanged, or the placeholder for a kubeconfig's content."""
         if not isinstance(value, str):
             self.content = value
-        elif "\n" not in value and Redactor().redact_text(value) == value:
+        elif not is_content(value):
             return value
-        return KUBECONFIG_PLACEHOLDER
+        return CONTENT_PLACEHOLDER
 
 
 class Unlogged(Kubeconfig):

@@ -328,6 +328,10 @@ SAME: dict[str, tuple[Prepare, Outcome]] = {
     ),
     # TLS
     "verification turned off": (lambda s: s.use(untrusted(s, True)), USUAL),
+    "a CA, and verification turned off": (
+        lambda s: s.use(s.build(cluster={"insecure-skip-tls-verify": True})),
+        REFUSES,
+    ),
     "an unknown CA": (lambda s: s.use(untrusted(s, False)), REFUSES),
     "a quoted false": (lambda s: s.use(untrusted(s, "false")), REFUSES),
     "a quoted true": (lambda s: s.use(untrusted(s, "true")), REFUSES),
@@ -382,6 +386,14 @@ DIFFERENT: dict[str, tuple[Prepare, Outcome, Outcome, str]] = {
     ),
     "two current contexts": (lambda s: s.use(s.build(), s.build("b")), USUAL, REFUSES, "pc_context=a"),
     # These have only one meaning.
+    "a CA, and verification turned off by K8S_AUTH_VERIFY_SSL too": (
+        lambda s: s.use(s.build(cluster={"insecure-skip-tls-verify": True})).with_env(
+            K8S_AUTH_VERIFY_SSL="false"
+        ),
+        REFUSES,
+        USUAL,
+        "",
+    ),
     "a token with a line end": (lambda s: s.use(s.build(user={"token": f"{TOKEN}\n"})), REFUSES, USUAL, ""),
     "api_key with a carriage return": (lambda s: s.use(s.build(), api_key=f"{TOKEN}\r"), REFUSES, USUAL, ""),
     "a plugin's token with a line end": (

@@ -151,7 +151,8 @@ def read_connection_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> Connec
     _check_cluster_options(options, env)
     context = _select_context(options, env)
     cluster, user = context.cluster, context.user
-    host = _parse_server_url(get_text("host") or cluster.get_text("server"))
+    address = get_text("host") or cluster.get_text("server")
+    host = _parse_server_url(address)
     # A plain HTTP connection has no use for the kubeconfig's certificates, so they need not exist.
     tls_cluster, tls_user = (cluster, user) if host.startswith("https") else (Entry(), Entry())
     verify = get_boolean_option(options, env, "validate_certs")
@@ -168,7 +169,27 @@ def read_connection_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> Connec
         ),
         proxy_headers=_read_proxy_headers(options, env),
     )
-    return _add_credentials(settings, options, env, context)
+    if verify is None and not settings.verify and _has_authority(tls_cluster):
+        raise build_settings_error(
+            f"Kubeconfig {cluster.document.label} has both a certificate authority and"
+            " insecure-skip-tls-verify, so the API server's certificate would not be checked.",
+            "Remove insecure-skip-tls-verify from the kubeconfig. To connect without the check, set"
+            " ``K8S_AUTH_VERIFY_SSL=false``.",
+        )
+    settings = _add_credentials(settings, options, env, context)
+    has_credentials = settings.token or settings.basic_auth or settings.plugin_context
+    if "://" not in address and (has_credentials or _has_authority(cluster)):
+        address = host.removeprefix("http://")
+        raise build_settings_error(
+            f"The API server's address {address} has no scheme, so the requests and their credentials would"
+            " not be encrypted.",
+            f"Set the server in the kubeconfig, or K8S_AUTH_HOST, to https://{address}.",
+        )
+    return settings
+
+
+def _has_authority(cluster: Entry) -> bool:
+    return any(map(cluster.get_text, ("certificate-authority", "certificate-authority-data")))
 
 
 def clean_token(token: str, origin: str) -> str:

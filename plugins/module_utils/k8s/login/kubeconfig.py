@@ -18,9 +18,12 @@ import typing as t
 from ... import compat
 from ...aliases import ReadOnlyDict
 from ...errors import Refused, Unreachable, end_sentence
+from ...redact import Redactor
 
 DEFAULT_PATH = "~/.kube/config"
 MAX_FILE_BYTES = 16 << 20
+MAX_SHOWN_PATH_LENGTH = 200  # a kubeconfig in base64 is longer
+CONTENT_PLACEHOLDER = "the content of a kubeconfig"  # is logged instead of the content
 OTHER_KUBECONFIG_HINT = "To use a different kubeconfig, pass ``-e pc_kubeconfig=PATH``."
 REFETCH_KUBECONFIG_HINT = "Download the kubeconfig from the cluster again."
 
@@ -202,6 +205,13 @@ def split_paths(paths: str) -> list[str]:
     return list(dict.fromkeys(os.path.expanduser(part) for part in parts if part))
 
 
+def is_content(text: str) -> bool:
+    """Return whether text that should name kubeconfig files may be a kubeconfig itself, and so is secret."""
+    if any(map(os.path.isfile, split_paths(text))):
+        return False
+    return len(text) > MAX_SHOWN_PATH_LENGTH or "\n" in text or Redactor().redact_text(text) != text
+
+
 def read_documents(kubeconfig: object, origin: str, missing_ok: bool = False) -> list[Document]:
     """Return the kubeconfigs in a list of paths, or the one that is given as content.
 
@@ -225,6 +235,13 @@ def read_documents(kubeconfig: object, origin: str, missing_ok: bool = False) ->
             documents.append(Document(content, path))
     if documents or missing_ok:
         return documents
+    if kubeconfig == CONTENT_PLACEHOLDER or is_content(kubeconfig):
+        raise build_settings_error(
+            f"The value of {origin} names no file. The value is not shown, because it looks like the content"
+            " of a kubeconfig, possibly in base64.",
+            "Save the kubeconfig in a file, and pass ``-e pc_kubeconfig=PATH``. Decode base64 first, with"
+            " ``base64 --decode``.",
+        )
     description = f"Kubeconfig {os.path.expanduser(kubeconfig)} (from {origin})"
     if existing:
         raise build_settings_error(

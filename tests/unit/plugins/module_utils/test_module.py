@@ -32,7 +32,9 @@ def run_module(
     return t.cast(Object, json.loads(capsys.readouterr().out))
 
 
-@pytest.mark.parametrize("given", [CONFIG, json.dumps(CONFIG), json.dumps(CONFIG, indent=1), "swordfish\nb"])
+@pytest.mark.parametrize(
+    "given", [CONFIG, json.dumps(CONFIG), json.dumps(CONFIG, indent=1), "swordfish\nb", "c3dvcmRmaXNo" * 30]
+)
 def test_kubeconfig_content_is_neither_logged_nor_returned(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], given: t.Any
 ) -> None:
@@ -41,7 +43,7 @@ def test_kubeconfig_content_is_neither_logged_nor_returned(
         AnsibleModule, "log", lambda _self, *result, **more: logged.append(f"{result} {more}")
     )
     result = run_module(capsys, lambda ctx: {"same": ctx.params["kubeconfig"] == given}, kubeconfig=given)
-    assert logged and module.KUBECONFIG_PLACEHOLDER in str(logged)
+    assert logged and module.CONTENT_PLACEHOLDER in str(logged)
     for secret in ("swordfish", "marlin77", "c3dvcmRmaXNo"):
         assert secret not in f"{logged} {result}"
     assert result["same"] is isinstance(given, dict)

@@ -185,7 +185,7 @@ def test_variables_from_a_windows_file_lose_their_carriage_returns() -> None:
 
 def test_a_templated_true_in_an_inline_kubeconfig_turns_verification_off() -> None:
     config = copy.deepcopy(KUBECONFIG)
-    config["clusters"][0]["cluster"]["insecure-skip-tls-verify"] = "True"
+    config["clusters"][0]["cluster"] = {"server": "https://api", "insecure-skip-tls-verify": "True"}
     assert not auth.read_connection_settings({"kubeconfig": config}, {}).verify
 
 

@@ -114,6 +114,20 @@ CASES: list[tuple[str, str | None, Map, str, str]] = [
     ("users as a mapping", but(users={"u": SECRET}), {}, "FILE users", "ANEW"),
     ("as-groups as a string", user(**{"as": "me", "as-groups": "a"}), {}, "FILE as-groups", "list"),
     ("no server", but(clusters=[{"name": "c", "cluster": {}}]), {}, "URL", "K8S_AUTH_HOST"),
+    (
+        "a server without a scheme",
+        but(clusters=[{"name": "c", "cluster": {"server": CLOSED.removeprefix("https://")}}]),
+        {},
+        "scheme",
+        CLOSED,
+    ),
+    (
+        "a host without a scheme",
+        but(),
+        {"host": CLOSED.replace("https://127.0.0.1", "localhost")},
+        "scheme",
+        "https",
+    ),
     ("a bad proxy", but(), {"proxy": f"ftp://me:{SECRET}@p"}, "socks5", "K8S_AUTH_PROXY"),
     (
         "a quoted boolean",
