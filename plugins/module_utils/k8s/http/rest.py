@@ -51,6 +51,10 @@ API_RESOURCE_BY_KIND: dict[str, tuple[str, str, bool]] = {
     "Pod": ("api/v1", "pods", True),
     "PodDisruptionBudget": ("apis/policy/v1", "poddisruptionbudgets", True),
     "PodMonitor": ("apis/monitoring.coreos.com/v1", "podmonitors", True),
+    # These three kinds are namespaced, but are always listed across all namespaces.
+    "Prometheus": ("apis/monitoring.coreos.com/v1", "prometheuses", False),
+    "PrometheusAgent": ("apis/monitoring.coreos.com/v1alpha1", "prometheusagents", False),
+    "ThanosRuler": ("apis/monitoring.coreos.com/v1", "thanosrulers", False),
     "PrometheusRule": ("apis/monitoring.coreos.com/v1", "prometheusrules", True),
     "ResourceQuota": ("api/v1", "resourcequotas", True),
     "Role": ("apis/rbac.authorization.k8s.io/v1", "roles", True),
