@@ -39,7 +39,7 @@ SOURCES = (
     "tools/docs.py",
     "tools/reference.py",
     "tools/role_options.py",
-    "tools/variable_topics.py",
+    "tools/options",
     "tools/reason_page.py",
     "tools/docsite",
     "requirements",

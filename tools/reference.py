@@ -18,6 +18,8 @@ from typing import Any, NamedTuple
 import yaml
 
 from tools.environment import COLLECTION, ROOT
+from tools.options.files import render_option_files
+from tools.options.table import OptionTable
 from tools.role_options import (
     ROLES,
     read_argument_spec,
@@ -25,7 +27,6 @@ from tools.role_options import (
     read_role_defaults,
     read_role_options,
 )
-from tools.variable_topics import DEFAULT_TEXTS, MERGED_DESCRIPTIONS, TOPICS
 from tools.version import VERSION_MODULE, render_version_module
 
 PAGES = ROOT / "docs/docsite/rst"
@@ -39,89 +40,6 @@ CODE_MARKUP = re.compile(r"\b[CV]\(([^)]*)\)")  # Ansible's markup for code and 
 CELL_WIDTH = 150
 MAX_LISTED_EXCEPTIONS = 6  # a longer "all except" is harder to read than the list itself
 
-# Variables that the plays or names.yml read directly, or that are combined into one role variable.
-POD_CREATING_PLAYBOOKS = (
-    "deploy, upgrade, backup, restore, drill, replace_member, scale, gather, hibernate, fence, recover"
-)
-OBJECT_CREATING_PLAYBOOKS = f"{POD_CREATING_PLAYBOOKS}, rollback, restart, drain, expand, wake"
-MEMBERS_NOTE = " ``deploy`` and ``upgrade`` also apply the variable to the members."
-STATIC_VARIABLE_ROWS = {
-    "pc_annotations": (
-        "{}",
-        OBJECT_CREATING_PLAYBOOKS,
-        "Annotations of the objects that the playbook creates, except a StorageClass." + MEMBERS_NOTE,
-    ),
-    "pc_context": (
-        "",
-        "all",
-        "The kubeconfig context to use. In an inventory of many clusters, set it for each host.",
-    ),
-    "pc_guard": (
-        "false",
-        "upgrade, rollback",
-        (
-            "After the run, leave the StatefulSet's ``partition`` at the number of members. A change that"
-            " another tool makes to the pod template then restarts no member."
-        ),
-    ),
-    "pc_hosts": (
-        "localhost",
-        "all",
-        "The inventory hosts to run on, as a host pattern. Each host is one cluster; see :doc:`fleets`.",
-    ),
-    "pc_kubeconfig": ("", "all", "The kubeconfig of the Kubernetes cluster; see :doc:`connection`."),
-    "pc_labels": (
-        "{}",
-        OBJECT_CREATING_PLAYBOOKS,
-        "Labels of the objects that the playbook creates, except a StorageClass. These objects also inherit"
-        " the StatefulSet's labels." + MEMBERS_NOTE,
-    ),
-    "pc_node_selector": (
-        "{}",
-        POD_CREATING_PLAYBOOKS,
-        "Node selector of the playbooks' helper pods. If unset, they use the members' selector."
-        + MEMBERS_NOTE,
-    ),
-    "pc_own_variables": (
-        "[]",
-        "all",
-        "Names of your own variables that start with ``pc_``. The playbooks reject any other unknown name.",
-    ),
-    "pc_priority_class": (
-        "",
-        POD_CREATING_PLAYBOOKS,
-        "PriorityClass of helper pods. If unset, they use the members' PriorityClass." + MEMBERS_NOTE,
-    ),
-    "pc_pull_secrets": (
-        "[]",
-        POD_CREATING_PLAYBOOKS,
-        "Names of image pull Secrets for helper pods, in addition to the members' Secrets." + MEMBERS_NOTE,
-    ),
-    "pc_request_timeout": (
-        "5",
-        "all",
-        "Timeout for each API request, in seconds, including its retries; see :doc:`connection`.",
-    ),
-    "pc_serial": (
-        "100%",
-        "deploy, upgrade, expand",
-        (
-            "How many clusters the playbook works on at a time (one *wave*), like Ansible's ``serial``. If"
-            " the run on one cluster stops or fails, no further wave starts. Set this variable with ``-e``,"
-            " not in the inventory; see :doc:`fleets`."
-        ),
-    ),
-    "pc_storage_class_managed": (
-        "true",
-        "deploy",
-        "Create the StorageClass. With ``false``, an existing StorageClass is used unchanged.",
-    ),
-    "pc_tolerations": (
-        "[]",
-        POD_CREATING_PLAYBOOKS,
-        "Tolerations of helper pods, in addition to the members' tolerations." + MEMBERS_NOTE,
-    ),
-}
 
 # Heading -> playbook -> what it changes in the cluster.
 PLAYBOOK_EFFECTS = {
@@ -173,7 +91,7 @@ PAGE_HEADER = """..
   SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
   SPDX-License-Identifier: GPL-3.0-or-later
 
-  Written by make docs; change the specifications of roles and modules instead.
+  Written by make docs; change the option table or the modules instead.
 
 """
 VARIABLES_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.variables:
@@ -264,9 +182,10 @@ class Meaning(NamedTuple):
 
 
 def write_generated_files() -> None:
-    """Write every generated file."""
-    for path, text in render_generated_files().items():
-        path.write_text(text)
+    """Write the files of the option table, and then the pages that are generated from those files."""
+    for render in (render_option_files, render_generated_files):
+        for path, text in render().items():
+            path.write_text(text)
 
 
 def render_generated_files() -> dict[Path, str]:
@@ -337,31 +256,28 @@ def format_link(name: str, kind: str) -> str:
 
 def render_variables_page() -> str:
     """Return the page that has one row for each playbook variable, grouped by topic."""
-    meanings = collect_variable_meanings()
-    for name, (default, _playbooks, description) in STATIC_VARIABLE_ROWS.items():
-        meanings[name] = {Meaning(default, description): []}
+    table = OptionTable()
+    meanings = collect_variable_meanings(table)
     used_variables = collect_used_variables()
 
     sections = []
-    for heading, words in TOPICS.items():
+    for heading, variables in table.topics.items():
         rows = []
-        for name in (f"pc_{word}" for word in words.split()):
+        for name, entry in variables.items():
             playbooks = [playbook for playbook in PLAYBOOKS if name in used_variables[playbook]]
             cell = (
-                f"{describe_meaning(name, meanings[name])}\n\n"
-                f"**Default:** {describe_default(name, meanings[name])}\n\n"
+                f"{entry.get('page_description') or describe_meaning(meanings[name])}\n\n"
+                f"**Default:** {entry.get('page_default') or describe_default(meanings[name])}\n\n"
                 f"**Playbooks:** {describe_playbooks(playbooks)}"
             )
             rows.append((f"``{name}``", cell))
-        table = format_rst_table(("Variable", "Meaning"), rows, widths=(30, 70))
-        sections.append(f"{heading}\n{'-' * len(heading)}\n\n{table}")
+        text = format_rst_table(("Variable", "Meaning"), rows, widths=(30, 70))
+        sections.append(f"{heading}\n{'-' * len(heading)}\n\n{text}")
     return PAGE_HEADER + VARIABLES_INTRO + "\n".join(sections) + VARIABLES_RULES
 
 
-def describe_meaning(name: str, meanings: Mapping[Meaning, list[str]]) -> str:
+def describe_meaning(meanings: Mapping[Meaning, list[str]]) -> str:
     """Return a variable's description, or a list of descriptions by playbook if the playbooks differ."""
-    if name in MERGED_DESCRIPTIONS:
-        return MERGED_DESCRIPTIONS[name]
     descriptions = {
         re.sub(r"\b([Tt]he) role\b", r"\1 playbook", text): playbooks
         for text, playbooks in group_playbooks(meanings, "description").items()
@@ -371,10 +287,8 @@ def describe_meaning(name: str, meanings: Mapping[Meaning, list[str]]) -> str:
     return "\n\n".join(f"*{', '.join(playbooks)}:* {text}" for text, playbooks in descriptions.items())
 
 
-def describe_default(name: str, meanings: Mapping[Meaning, list[str]]) -> str:
+def describe_default(meanings: Mapping[Meaning, list[str]]) -> str:
     """Return a variable's most common default, followed by the playbooks that have another default."""
-    if name in DEFAULT_TEXTS:
-        return DEFAULT_TEXTS[name]
     (usual, _playbooks), *others = (
         (format_as_code(default, "``") or "unset", playbooks)
         for default, playbooks in group_playbooks(meanings, "default").items()
@@ -408,27 +322,19 @@ def collect_used_variables() -> dict[str, set[str]]:
     return {playbook: plugin.list_used_variables(playbook, expressions) for playbook in PLAYBOOKS}
 
 
-def collect_variable_meanings() -> dict[str, dict[Meaning, list[str]]]:
+def collect_variable_meanings(table: OptionTable) -> dict[str, dict[Meaning, list[str]]]:
     """Map each playbook variable to its meanings, and each meaning to the playbooks where it applies."""
     expressions: dict[str, str] = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
     meanings: dict[str, dict[Meaning, list[str]]] = {}
     for role in ROLES:
         role_defaults = read_role_defaults(role)
-        for role_variable, option in read_role_options(role).items():
-            if role_variable == FORWARDED_VARIABLES:
+        for name, option in table.list_role_options(role).items():
+            if "variable" not in option:
                 continue
-            meaning = Meaning(
-                format_default(role_defaults.get(role_variable)), convert_to_rst(format_description(option))
-            )
-            for variable in sorted(
-                find_input_variables(str(expressions.get(role_variable, "")), expressions)
-                - STATIC_VARIABLE_ROWS.keys()
-            ):
-                if role_variable.endswith("_rest_partition"):
-                    continue  # this is derived from pc_replicas and pc_guard
-                playbooks = meanings.setdefault(variable, {}).setdefault(meaning, [])
-                if PLAYBOOK_BY_ROLE.get(role, role) not in playbooks:
-                    playbooks.append(PLAYBOOK_BY_ROLE.get(role, role))
+            default = format_default(role_defaults.get(f"{role}_{name}"))
+            meaning = Meaning(default, convert_to_rst(format_description(option)))
+            playbooks = meanings.setdefault(option["variable"], {}).setdefault(meaning, [])
+            playbooks.append(PLAYBOOK_BY_ROLE.get(role, role))
     for variable in expressions[FORWARDED_VARIABLES]:
         for playbooks in meanings.get(variable, {}).values():
             if {"backup", "drill", "status"} & {*playbooks} and "schedule" not in playbooks:

@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
 
 from tests.documented import PAGES, ROOT, RST, find_playbook_commands
-from tools import docs, interface, reference, variable_topics
+from tools import docs, interface, reference
 from tools.role_options import read_module_options
 
 from .plugins.module_utils.cluster.test_evaluation import LIMITS, recorded
@@ -67,8 +67,7 @@ def test_a_variable_that_a_page_names_exists(page: pathlib.Path) -> None:
 
 def test_the_variables_page_lists_every_variable_exactly_once() -> None:
     named = re.findall(r"^   \* - ``(pc_\w+)``$", (RST / "variables.rst").read_text(), re.MULTILINE)
-    assert sorted(named) == sorted(VARIABLES), "give each variable one topic in tools/variable_topics.py"
-    assert {*variable_topics.DEFAULT_TEXTS, *variable_topics.MERGED_DESCRIPTIONS} <= VARIABLES
+    assert sorted(named) == sorted(VARIABLES), "add the variable to tools/options/table.yml"
 
 
 def test_the_playbooks_page_lists_every_playbook_role_and_module_exactly_once() -> None:

@@ -84,7 +84,7 @@ def depends(expression: str, variable: str) -> bool:
     """Does it name the variable, itself or by what it names?"""
     text = str(EXPRESSIONS[expression])
     return variable in re.findall(r"\w+", text) or any(
-        depends(name, variable) for name in re.findall(r"\bpc_shared_\w+", text)
+        depends(name, variable) for name in re.findall(r"\w+", text) if name in NAMES
     )
 
 

@@ -1,11 +1,13 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Back up the members' volumes and verify the copies
     description:
-      - No member is stopped unless the source is C(cold). You can interrupt the role at any time; the next run removes the leftovers.
+      - >-
+        No member is stopped unless the source is C(cold). You can interrupt the role at any time; the next run removes the leftovers.
     options:
       backup_namespace:
         description: Namespace of the cluster.
@@ -16,23 +18,27 @@ argument_specs:
         type: str
         default: placement-center
       backup_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
-      backup_method:
-        description: Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository.
+      backup_confirm:
+        description: The cluster's name, as confirmation for deleting backups and kept volumes.
         type: str
-      backup_source:
-        description: >-
-          What restic copies from. One of C(auto), C(snapshot), C(cold) (the member with the highest ordinal, stopped during the copy) or C(live).
-        type: str
-      backup_grade_c:
-        description: Allow restic to copy the files of a running member, which can change during the copy. Such a backup has grade C, the least consistent kind.
-        type: bool
-        default: false
+        version_added: 0.3.0
+      backup_step_timeout:
+        description: Seconds that one step may run without progress.
+        type: raw
+      backup_max_lag:
+        description: Maximum number of raft log entries by which a member may lag its leader.
+        type: int
       backup_ordinal:
         description: Ordinal of the member whose volume is the backup's main source. The default is a follower that has caught up.
         type: int
+      backup_method:
+        description: Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository.
+        type: str
       backup_snapshot_class:
         description: The VolumeSnapshotClass. The default is the class of the volume's CSI driver.
         type: str
@@ -54,6 +60,20 @@ argument_specs:
       backup_keep_weekly:
         description: Number of weeks for which the newest backup of the week is kept.
         type: raw
+      backup_list_kept:
+        description: List the cluster's backups and kept volumes, instead of creating a backup.
+        type: bool
+        version_added: 0.3.0
+      backup_delete_kept:
+        description: >-
+          IDs of backups and names of kept volumes to delete with their data, instead of creating a backup. Without a confirmation,
+          only the plan is shown.
+        type: list
+        elements: str
+        version_added: 0.3.0
+      backup_signing_key_file:
+        description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
+        type: str
       backup_repository:
         description: The restic repository, for example C(s3:https://host/bucket) or C(pvc:PVC_NAME/folder).
         type: str
@@ -65,10 +85,21 @@ argument_specs:
       backup_service_account:
         description: The ServiceAccount of the pods that run restic, for workload identity. The default is the members' ServiceAccount.
         type: str
-        version_added: "0.2.0"
+        version_added: 0.2.0
       backup_ca:
         description: The CA certificate of the repository, as PEM text or as the path of a PEM file.
         type: str
+      backup_source:
+        description: >-
+          What restic copies from. One of C(auto), C(snapshot), C(cold) (the member with the highest ordinal, stopped during the
+          copy) or C(live).
+        type: str
+      backup_grade_c:
+        description: >-
+          Allow restic to copy the files of a running member, which can change during the copy. Such a backup has grade C, the
+          least consistent kind.
+        type: bool
+        default: false
       backup_restic_image:
         description: The container image that provides restic.
         type: str
@@ -79,26 +110,3 @@ argument_specs:
         description: Resource requests and limits of the restic and rclone pods.
         type: dict
         default: {}
-      backup_signing_key_file:
-        description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
-        type: str
-      backup_list_kept:
-        description: List the cluster's backups and kept volumes, instead of creating a backup.
-        type: bool
-        version_added: "0.3.0"
-      backup_delete_kept:
-        description: IDs of backups and names of kept volumes to delete with their data, instead of
-          creating a backup. Without a confirmation, only the plan is shown.
-        type: list
-        elements: str
-        version_added: "0.3.0"
-      backup_confirm:
-        description: The cluster's name, as confirmation for deleting backups and kept volumes.
-        type: str
-        version_added: "0.3.0"
-      backup_max_lag:
-        description: Maximum number of raft log entries by which a member may lag its leader.
-        type: int
-      backup_step_timeout:
-        description: Seconds that one step may run without progress.
-        type: raw

@@ -9,32 +9,33 @@
   block:
     - name: Copy the volumes, verify the copies, sign the manifest
       robustmq.placement_center.pc_backup:
+        # make reference writes the remaining options of pc_backup.
         namespace: "{{ backup_namespace }}"
         name: "{{ backup_name }}"
         profile: "{{ backup_profile }}"
         confirm: "{{ backup_confirm | default(omit) }}"
-        delete_kept: "{{ backup_delete_kept | default(omit) }}"
-        list_kept: "{{ backup_list_kept | default(omit) }}"
-        method: "{{ backup_method | default(omit) }}"
-        source: "{{ backup_source | default(omit) }}"
-        grade_c: "{{ backup_grade_c }}"
+        step_timeout: "{{ backup_step_timeout | default(omit) }}"
+        max_lag: "{{ backup_max_lag | default(omit) }}"
         ordinal: "{{ backup_ordinal | default(omit) }}"
+        method: "{{ backup_method | default(omit) }}"
         snapshot_class: "{{ backup_snapshot_class }}"
         verify: "{{ backup_verify }}"
         allow_small: "{{ backup_allow_small }}"
         keep_last: "{{ backup_keep_last | default(omit) }}"
         keep_daily: "{{ backup_keep_daily | default(omit) }}"
         keep_weekly: "{{ backup_keep_weekly | default(omit) }}"
+        list_kept: "{{ backup_list_kept | default(omit) }}"
+        delete_kept: "{{ backup_delete_kept | default(omit) }}"
+        signing_key_file: "{{ backup_signing_key_file | default(omit) }}"
         repository: "{{ backup_repository }}"
         secret: "{{ backup_secret }}"
         service_account: "{{ backup_service_account | default(omit) }}"
         ca: "{{ backup_ca | default(omit) }}"
+        source: "{{ backup_source | default(omit) }}"
+        grade_c: "{{ backup_grade_c }}"
         restic_image: "{{ backup_restic_image | default(omit) }}"
         rclone_image: "{{ backup_rclone_image | default(omit) }}"
         mover_resources: "{{ backup_mover_resources }}"
-        signing_key_file: "{{ backup_signing_key_file | default(omit) }}"
-        max_lag: "{{ backup_max_lag | default(omit) }}"
-        step_timeout: "{{ backup_step_timeout | default(omit) }}"
       register: backup_made
   always:
     - name: Save the outcome as a job artifact

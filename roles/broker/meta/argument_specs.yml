@@ -1,6 +1,7 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Run one MQTT broker for a RobustMQ 0.4 cluster
@@ -17,42 +18,41 @@ argument_specs:
         type: str
         default: placement-center
       broker_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
+      broker_adopt:
+        description: Take over an existing broker that has the same object names. This restarts it.
+        type: bool
+      broker_step_timeout:
+        description: Seconds to wait for the broker's pod.
+        type: raw
       broker_action:
         description: >-
-          C(deploy) creates or updates the broker, C(restart) restarts it, C(remove) unregisters brokers, and C(replace_password) replaces the
-          published MQTT password.
+          C(deploy) creates or updates the broker, C(restart) restarts it, C(remove) unregisters brokers, and C(replace_password)
+          replaces the published MQTT password.
         type: str
       broker_tls_secret:
         description: >-
-          Secret with the broker's C(tls.crt) and C(tls.key). If unset, the broker keeps its Secret, and a new broker gets a self-signed certificate.
+          Secret with the broker's C(tls.crt) and C(tls.key). If unset, the broker keeps its Secret, and a new broker gets a self-signed
+          certificate.
         type: str
       broker_service_type:
         description: >-
-          Type of the clients' Service, C(ClusterIP), C(NodePort) or C(LoadBalancer). If unset, the Service keeps its type, and a new one has
-          C(ClusterIP).
+          Type of the clients' Service, C(ClusterIP), C(NodePort) or C(LoadBalancer). If unset, the Service keeps its type, and
+          a new one has C(ClusterIP).
         type: str
       broker_resources:
         description: >-
-          Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and 256Mi, with a limit of
-          2Gi.
+          Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and
+          256Mi, with a limit of 2Gi.
         type: dict
       broker_config:
-        description: >-
-          Server settings that are merged over the broker's current configuration.
+        description: Server settings that are merged over the broker's current configuration.
         type: dict
-      broker_adopt:
-        description: >-
-          Take over an existing broker that has the same object names. This restarts it.
-        type: bool
       broker_discard_messages:
-        description: >-
-          The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost.
+        description: The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost.
         type: list
         elements: str
-      broker_step_timeout:
-        description: >-
-          Seconds to wait for the broker's pod.
-        type: raw

@@ -9,17 +9,18 @@
   block:
     - name: Manage the broker
       robustmq.placement_center.pc_broker:
+        # make reference writes the remaining options of pc_broker.
         namespace: "{{ broker_namespace }}"
         name: "{{ broker_name }}"
         profile: "{{ broker_profile }}"
+        adopt: "{{ broker_adopt | default(omit) }}"
+        step_timeout: "{{ broker_step_timeout | default(omit) }}"
         action: "{{ broker_action | default(omit) }}"
         tls_secret: "{{ broker_tls_secret | default(omit) }}"
         service_type: "{{ broker_service_type | default(omit) }}"
         resources: "{{ broker_resources | default(omit) }}"
         config: "{{ broker_config | default(omit) }}"
-        adopt: "{{ broker_adopt | default(omit) }}"
         discard_messages: "{{ broker_discard_messages | default(omit) }}"
-        step_timeout: "{{ broker_step_timeout | default(omit) }}"
       register: broker_result
   always:
     - name: Save the outcome as a job artifact

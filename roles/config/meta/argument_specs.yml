@@ -1,11 +1,14 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Create the ConfigMaps with the server configuration
     description:
-      - Renders and validates the server's TOML file. Stores it in the ConfigMap NAME-config and in an immutable copy that the members mount.
+      - >-
+        Renders and validates the server's TOML file. Stores it in the ConfigMap NAME-config and in an immutable copy that the
+        members mount.
     options:
       config_namespace:
         description: Namespace of the cluster. It is created if it does not exist.
@@ -16,16 +19,14 @@ argument_specs:
         type: str
         default: placement-center
       config_profile:
-        description: The server generation. C(auto) reads it from the cluster. On a first deployment, this role uses C(contract) when it runs alone.
+        description: >-
+          The server generation. C(auto) reads it from the cluster. On a first deployment, this role uses C(contract) when it runs
+          alone.
         type: str
         default: auto
       config_replicas:
         description: Number of members that the configuration lists as peers. The default is the current number, or 3 for a new cluster.
         type: int
-      config_cluster_domain:
-        description: DNS domain of the Kubernetes cluster.
-        type: str
-        default: cluster.local
       config_values:
         description: Keys of the server's TOML configuration that override the defaults. An unknown key fails with an error that names it.
         type: dict
@@ -36,14 +37,18 @@ argument_specs:
         default: ""
       config_admin_secret:
         description: >-
-          The Secret with the administrator credentials (profile C(v0_4)), like C(statefulset_admin_secret). Setting it also adds the credentials to
-          an older configuration.
+          The Secret with the administrator credentials (profile C(v0_4)), like C(statefulset_admin_secret). Setting it also adds
+          the credentials to an older configuration.
         type: str
         default: ""
       config_versioned:
         description: Keep an immutable copy of each version of the configuration. Each StatefulSet revision refers to one copy.
         type: bool
         default: true
+      config_cluster_domain:
+        description: DNS domain of the Kubernetes cluster.
+        type: str
+        default: cluster.local
       config_force:
         description: Take over fields that another field manager has set.
         type: bool

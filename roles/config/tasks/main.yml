@@ -9,12 +9,13 @@
   block:
     - name: Create or update the ConfigMaps
       robustmq.placement_center.pc_apply:
+        config: "{{ config_options }}"
+        # make reference writes the remaining options of pc_apply.
         namespace: "{{ config_namespace }}"
         name: "{{ config_name }}"
         profile: "{{ config_profile }}"
         replicas: "{{ config_replicas | default(omit) }}"
         cluster_domain: "{{ config_cluster_domain }}"
-        config: "{{ config_options }}"
         force: "{{ config_force }}"
       register: config_applied
   always:

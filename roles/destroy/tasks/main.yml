@@ -5,10 +5,11 @@
   block:
     - name: Delete the cluster
       robustmq.placement_center.pc_destroy:
+        delete_claims: "{{ destroy_claims }}"
+        # make reference writes the remaining options of pc_destroy.
         namespace: "{{ destroy_namespace }}"
         name: "{{ destroy_name }}"
         confirm: "{{ destroy_confirm }}"
-        delete_claims: "{{ destroy_claims }}"
         wait_timeout: "{{ destroy_wait_timeout | default(omit) }}"
       register: destroy_done
   always:

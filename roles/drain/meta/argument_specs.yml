@@ -1,11 +1,14 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Move the members off some nodes, one at a time
     description:
-      - Members move to other nodes with the same health checks as in an update. The member that leads the most raft groups moves last.
+      - >-
+        Members move to other nodes with the same health checks as in an update. The member that leads the most raft groups moves
+        last.
     options:
       drain_namespace:
         description: Namespace of the cluster.
@@ -16,9 +19,47 @@ argument_specs:
         type: str
         default: placement-center
       drain_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
+      drain_stable_seconds:
+        description: >-
+          Seconds that the cluster must stay healthy before the next member restarts. If you set it, the role also waits that long
+          at its end.
+        type: raw
+      drain_step_timeout:
+        description: >-
+          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus
+          the time that the cluster must stay healthy.
+        type: raw
+      drain_wait_patience:
+        description: >-
+          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if
+          an autoscaler adds nodes.
+        type: raw
+      drain_max_lag:
+        description: Maximum number of raft log entries by which a member may lag its leader.
+        type: int
+      drain_min_free_percent:
+        description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
+        type: raw
+      drain_write_probe:
+        description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
+        type: bool
+        default: true
+      drain_mqtt_secret:
+        description: >-
+          Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's
+          own.
+        type: str
+        version_added: 0.3.0
+      drain_pause_writes:
+        description: >-
+          Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the
+          raft log keeps.
+        type: raw
       drain_nodes:
         description: Names of the nodes to drain.
         type: list
@@ -28,38 +69,8 @@ argument_specs:
         description: Cordon the nodes first, and leave them cordoned. If false, the nodes must already be cordoned.
         type: bool
         default: false
-      drain_stable_seconds:
-        description: Seconds that the cluster must stay healthy before the next member restarts. If you set it, the role also waits that long at its end.
-        type: raw
-      drain_step_timeout:
-        description: >-
-          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus the time that the cluster must
-          stay healthy.
-        type: raw
-      drain_wait_patience:
-        description: >-
-          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if an autoscaler adds
-          nodes.
-        type: raw
-      drain_max_lag:
-        description: Maximum number of raft log entries by which a member may lag its leader.
-        type: int
-      drain_min_free_percent:
-        description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
-        type: raw
-      drain_mqtt_secret:
-        version_added: "0.3.0"
-        description: Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's own.
-        type: str
-      drain_write_probe:
-        description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
-        type: bool
-        default: true
-      drain_pause_writes:
-        description: Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the raft log keeps.
-        type: raw
       drain_receipt_dest:
         description: >-
-          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
-          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default
+          is C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: path

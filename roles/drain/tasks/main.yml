@@ -5,13 +5,12 @@
   block:
     - name: Move the members off the nodes, one at a time
       robustmq.placement_center.pc_restart:
+        final_stable_seconds: "{{ 0 if drain_stable_seconds | default(omit) == omit else omit }}"
+        # make reference writes the remaining options of pc_restart.
         namespace: "{{ drain_namespace }}"
         name: "{{ drain_name }}"
         profile: "{{ drain_profile }}"
-        nodes: "{{ drain_nodes }}"
-        cordon: "{{ drain_cordon }}"
         stable_seconds: "{{ drain_stable_seconds | default(omit) }}"
-        final_stable_seconds: "{{ 0 if drain_stable_seconds | default(omit) == omit else omit }}"
         step_timeout: "{{ drain_step_timeout | default(omit) }}"
         wait_patience: "{{ drain_wait_patience | default(omit) }}"
         max_lag: "{{ drain_max_lag | default(omit) }}"
@@ -19,6 +18,8 @@
         write_probe: "{{ drain_write_probe }}"
         mqtt_secret: "{{ drain_mqtt_secret | default(omit) }}"
         pause_writes: "{{ drain_pause_writes | default(omit) }}"
+        nodes: "{{ drain_nodes }}"
+        cordon: "{{ drain_cordon }}"
         receipt_dest: "{{ drain_receipt_dest | default(omit) }}"
       register: drain_result
   always:

@@ -1,6 +1,7 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Test a restore in a separate namespace
@@ -16,19 +17,23 @@ argument_specs:
         type: str
         default: placement-center
       drill_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
-      drill_backup_id:
-        description: The exact ID of the backup. C(latest) selects the newest backup that is finished, verified and signed.
-        type: str
-      drill_scratch:
-        description: An existing namespace for the restore test, which is kept afterwards. By default, each test creates a namespace and deletes it.
-        type: str
-        default: ""
       drill_stable_seconds:
         description: Seconds that the test cluster must stay healthy.
         type: raw
+      drill_step_timeout:
+        description: Seconds that one step may run without progress.
+        type: raw
+      drill_max_lag:
+        description: Maximum number of raft log entries by which a member may lag its leader.
+        type: int
+      drill_signing_key_file:
+        description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
+        type: str
       drill_repository:
         description: The restic repository. The default is the repository that the backup manifest names.
         type: str
@@ -40,7 +45,7 @@ argument_specs:
       drill_service_account:
         description: The ServiceAccount of the pods that run restic, for workload identity. The default is the members' ServiceAccount.
         type: str
-        version_added: "0.2.0"
+        version_added: 0.2.0
       drill_ca:
         description: The CA certificate of the repository, as PEM text or as the path of a PEM file.
         type: str
@@ -54,12 +59,12 @@ argument_specs:
         description: Resource requests and limits of the restic and rclone pods.
         type: dict
         default: {}
-      drill_signing_key_file:
-        description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
+      drill_backup_id:
+        description: The exact ID of the backup. C(latest) selects the newest backup that is finished, verified and signed.
         type: str
-      drill_max_lag:
-        description: Maximum number of raft log entries by which a member may lag its leader.
-        type: int
-      drill_step_timeout:
-        description: Seconds that one step may run without progress.
-        type: raw
+      drill_scratch:
+        description: >-
+          An existing namespace for the restore test, which is kept afterwards. By default, each test creates a namespace and deletes
+          it.
+        type: str
+        default: ""

@@ -5,12 +5,14 @@
   block:
     - name: Restore a backup in a test namespace, verify it, and clean up
       robustmq.placement_center.pc_drill:
+        # make reference writes the remaining options of pc_drill.
         namespace: "{{ drill_namespace }}"
         name: "{{ drill_name }}"
         profile: "{{ drill_profile }}"
-        backup_id: "{{ drill_backup_id | default(omit) }}"
-        scratch: "{{ drill_scratch }}"
         stable_seconds: "{{ drill_stable_seconds | default(omit) }}"
+        step_timeout: "{{ drill_step_timeout | default(omit) }}"
+        max_lag: "{{ drill_max_lag | default(omit) }}"
+        signing_key_file: "{{ drill_signing_key_file | default(omit) }}"
         repository: "{{ drill_repository }}"
         secret: "{{ drill_secret }}"
         service_account: "{{ drill_service_account | default(omit) }}"
@@ -18,9 +20,8 @@
         restic_image: "{{ drill_restic_image | default(omit) }}"
         rclone_image: "{{ drill_rclone_image | default(omit) }}"
         mover_resources: "{{ drill_mover_resources }}"
-        signing_key_file: "{{ drill_signing_key_file | default(omit) }}"
-        max_lag: "{{ drill_max_lag | default(omit) }}"
-        step_timeout: "{{ drill_step_timeout | default(omit) }}"
+        backup_id: "{{ drill_backup_id | default(omit) }}"
+        scratch: "{{ drill_scratch }}"
       register: drill_done
   always:
     - name: Save the outcome as a job artifact

@@ -1,13 +1,14 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Collect a redacted support bundle
     description:
       - >-
-        Changes nothing in the cluster. Items that cannot be collected are listed, and the rest is still collected. The result is in the variable
-        evidence_archive. The outcome is in the custom statistic (an artifact in AWX) placement_center_evidence.
+        Changes nothing in the cluster. Items that cannot be collected are listed, and the rest is still collected. The result
+        is in the variable evidence_archive. The outcome is in the custom statistic (an artifact in AWX) placement_center_evidence.
     options:
       evidence_namespace:
         description: Namespace of the cluster.
@@ -18,18 +19,21 @@ argument_specs:
         type: str
         default: placement-center
       evidence_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
       evidence_dest:
         description: >-
-          Directory for the archive. It is created if it does not exist. Empty means C(~/.local/state/robustmq-placement-center/evidence) (follows
-          C($XDG_STATE_HOME)).
+          Directory for the archive. It is created if it does not exist. Empty means C(~/.local/state/robustmq-placement-center/evidence)
+          (follows C($XDG_STATE_HOME)).
         type: path
         default: ""
       evidence_client:
         description: >-
-          The command that collects the support bundle, C(oc) or C(kubectl), by name or path. If empty, the first of the two that is found in C(PATH) is used.
+          The command that collects the support bundle, C(oc) or C(kubectl), by name or path. If empty, the first of the two that
+          is found in C(PATH) is used.
         type: str
         default: ""
       evidence_tail:

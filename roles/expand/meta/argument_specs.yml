@@ -1,16 +1,13 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Expand the members' PVCs online, one at a time
     description:
       - No pod restarts if the CSI driver can expand mounted volumes. If the role is interrupted, run it again to continue.
     options:
-      expand_size:
-        description: The new size of every PVC, as a Kubernetes quantity.
-        type: str
-        required: true
       expand_namespace:
         description: Namespace of the cluster.
         type: str
@@ -20,9 +17,15 @@ argument_specs:
         type: str
         default: placement-center
       expand_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
+      expand_size:
+        description: The new size of every PVC, as a Kubernetes quantity.
+        type: str
+        required: true
       expand_restart:
         description: Restart a member if its file system cannot grow while mounted. The usual health checks apply to the restart.
         type: bool
@@ -39,14 +42,14 @@ argument_specs:
         type: raw
       expand_wait_patience:
         description: >-
-          Seconds that the CSI driver may keep failing before the operation stops with the driver's error message. This is also the wait for a mounted
-          file system to grow, before its member is restarted.
+          Seconds that the CSI driver may keep failing before the operation stops with the driver's error message. This is also
+          the wait for a mounted file system to grow, before its member is restarted.
         type: raw
       expand_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       expand_receipt_dest:
         description: >-
-          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
-          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default
+          is C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: str

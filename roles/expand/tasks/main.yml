@@ -5,6 +5,7 @@
   block:
     - name: Expand the PVCs one at a time, then update the volume claim template
       robustmq.placement_center.pc_pvc_grow:
+        # make reference writes the remaining options of pc_pvc_grow.
         namespace: "{{ expand_namespace }}"
         name: "{{ expand_name }}"
         profile: "{{ expand_profile }}"

@@ -5,20 +5,21 @@
   block:
     - name: Stop the member, or let it start again
       robustmq.placement_center.pc_fence:
+        # make reference writes the remaining options of pc_fence.
         namespace: "{{ fence_namespace }}"
         name: "{{ fence_name }}"
         profile: "{{ fence_profile }}"
-        ordinal: "{{ fence_ordinal }}"
-        fenced: "{{ fence_fenced }}"
-        discard_messages: "{{ fence_discard_messages | default(omit) }}"
-        snapshot_class: "{{ fence_snapshot_class | default(omit) }}"
-        pause_writes: "{{ fence_pause_writes | default(omit) }}"
-        rclone_image: "{{ fence_rclone_image | default(omit) }}"
-        mover_resources: "{{ fence_mover_resources | default(omit) }}"
         stable_seconds: "{{ fence_stable_seconds | default(omit) }}"
         step_timeout: "{{ fence_step_timeout | default(omit) }}"
         wait_patience: "{{ fence_wait_patience | default(omit) }}"
         max_lag: "{{ fence_max_lag | default(omit) }}"
+        pause_writes: "{{ fence_pause_writes | default(omit) }}"
+        ordinal: "{{ fence_ordinal }}"
+        fenced: "{{ fence_fenced }}"
+        snapshot_class: "{{ fence_snapshot_class | default(omit) }}"
+        rclone_image: "{{ fence_rclone_image | default(omit) }}"
+        mover_resources: "{{ fence_mover_resources | default(omit) }}"
+        discard_messages: "{{ fence_discard_messages | default(omit) }}"
         receipt_dest: "{{ fence_receipt_dest | default(omit) }}"
       register: fence_result
   always:

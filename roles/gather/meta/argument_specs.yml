@@ -1,6 +1,7 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Move all raft leaders to one member
@@ -16,45 +17,49 @@ argument_specs:
         type: str
         default: placement-center
       gather_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
       gather_confirm:
         description: The cluster's name, as confirmation. Required if moving all raft leaders to one member would stop all writes.
         type: str
-      gather_snapshot_class:
-        description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
-        type: str
-      gather_discard_messages:
-        description: Names of the pods whose stored messages may be lost (RobustMQ 0.4), as the error C(messages_at_risk) lists them.
-        type: list
-        version_added: "0.2.0"
-        elements: str
+      gather_stable_seconds:
+        description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
+        type: raw
+      gather_step_timeout:
+        description: >-
+          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus
+          the time that the cluster must stay healthy.
+        type: raw
+      gather_wait_patience:
+        description: >-
+          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if
+          an autoscaler adds nodes.
+        type: raw
+      gather_max_lag:
+        description: Maximum number of raft log entries by which a member may lag its leader.
+        type: int
       gather_pause_writes:
         description: Seconds for which writes may be paused, if a healthy member must stop while its volume is copied for another member.
         type: raw
+      gather_snapshot_class:
+        description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
+        type: str
       gather_rclone_image:
         description: The container image with rclone and a shell, for the pods that read volumes.
         type: str
       gather_mover_resources:
         description: Resource requests and limits of the pods that read volumes.
         type: dict
-      gather_stable_seconds:
-        description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
-        type: raw
-      gather_step_timeout:
-        description: >-
-          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus the time that the cluster must
-          stay healthy.
-        type: raw
-      gather_wait_patience:
-        description: >-
-          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if an autoscaler adds
-          nodes.
-        type: raw
-      gather_max_lag:
-        description: Maximum number of raft log entries by which a member may lag its leader.
-        type: int
+      gather_discard_messages:
+        description: Names of the pods whose stored messages may be lost (RobustMQ 0.4), as the error C(messages_at_risk) lists them.
+        type: list
+        elements: str
+        version_added: 0.2.0
       gather_receipt_dest:
-        description: Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty, no file is written.
+        description: >-
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty,
+          no file is written.
         type: path

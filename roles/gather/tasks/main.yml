@@ -5,19 +5,20 @@
   block:
     - name: Move all raft leaders to one member
       robustmq.placement_center.pc_gather:
+        # make reference writes the remaining options of pc_gather.
         namespace: "{{ gather_namespace }}"
         name: "{{ gather_name }}"
         profile: "{{ gather_profile }}"
         confirm: "{{ gather_confirm | default(omit) }}"
-        discard_messages: "{{ gather_discard_messages | default(omit) }}"
-        snapshot_class: "{{ gather_snapshot_class | default(omit) }}"
-        pause_writes: "{{ gather_pause_writes | default(omit) }}"
-        rclone_image: "{{ gather_rclone_image | default(omit) }}"
-        mover_resources: "{{ gather_mover_resources | default(omit) }}"
         stable_seconds: "{{ gather_stable_seconds | default(omit) }}"
         step_timeout: "{{ gather_step_timeout | default(omit) }}"
         wait_patience: "{{ gather_wait_patience | default(omit) }}"
         max_lag: "{{ gather_max_lag | default(omit) }}"
+        pause_writes: "{{ gather_pause_writes | default(omit) }}"
+        snapshot_class: "{{ gather_snapshot_class | default(omit) }}"
+        rclone_image: "{{ gather_rclone_image | default(omit) }}"
+        mover_resources: "{{ gather_mover_resources | default(omit) }}"
+        discard_messages: "{{ gather_discard_messages | default(omit) }}"
         receipt_dest: "{{ gather_receipt_dest | default(omit) }}"
       register: gather_result
   always:

@@ -1,6 +1,7 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Back up a healthy cluster and stop all its members
@@ -16,29 +17,33 @@ argument_specs:
         type: str
         default: placement-center
       hibernate_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
-      hibernate_backup:
-        description: Back up the cluster before stopping it.
-        type: bool
-        default: true
       hibernate_stable_seconds:
         description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
         type: raw
       hibernate_step_timeout:
         description: >-
-          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus the time that the cluster must
-          stay healthy.
+          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus
+          the time that the cluster must stay healthy.
         type: raw
       hibernate_wait_patience:
         description: >-
-          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if an autoscaler adds
-          nodes.
+          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if
+          an autoscaler adds nodes.
         type: raw
       hibernate_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
+      hibernate_backup:
+        description: Back up the cluster before stopping it.
+        type: bool
+        default: true
       hibernate_receipt_dest:
-        description: Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty, no file is written.
+        description: >-
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty,
+          no file is written.
         type: path

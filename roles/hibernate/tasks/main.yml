@@ -37,6 +37,7 @@
 
     - name: Stop the members
       robustmq.placement_center.pc_hibernate:
+        # make reference writes the remaining options of pc_hibernate.
         namespace: "{{ hibernate_namespace }}"
         name: "{{ hibernate_name }}"
         profile: "{{ hibernate_profile }}"

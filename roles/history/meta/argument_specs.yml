@@ -1,11 +1,14 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Show the revisions of a cluster and which revision each member runs
     description:
-      - Changes nothing. The result is in the variable history_found. The outcome is in the custom statistic (an artifact in AWX) placement_center_history.
+      - >-
+        Changes nothing. The result is in the variable history_found. The outcome is in the custom statistic (an artifact in AWX)
+        placement_center_history.
     options:
       history_namespace:
         description: Namespace of the cluster.
@@ -16,7 +19,9 @@ argument_specs:
         type: str
         default: placement-center
       history_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
       history_format:

@@ -5,10 +5,11 @@
   block:
     - name: Read the revisions
       robustmq.placement_center.pc_history:
+        show: "{{ history_format | robustmq.placement_center.canonical('format') != 'json' }}"
+        # make reference writes the remaining options of pc_history.
         namespace: "{{ history_namespace }}"
         name: "{{ history_name }}"
         profile: "{{ history_profile }}"
-        show: "{{ history_format | robustmq.placement_center.canonical('format') != 'json' }}"
       register: history_found
   always:
     - name: Save the outcome as a job artifact

@@ -1,14 +1,14 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
-    version_added: "0.2.0"
+    version_added: 0.2.0
     short_description: Set up Prometheus alerts, scraping and a Grafana dashboard
     description:
       - >-
-        Restarts no member. The result is in the variable monitoring_plan, and in the custom statistic (an artifact in AWX)
-        placement_center_monitoring.
+        Restarts no member. The result is in the variable monitoring_plan, and in the custom statistic (an artifact in AWX) placement_center_monitoring.
     options:
       monitoring_namespace:
         description: Namespace of the cluster.
@@ -19,38 +19,41 @@ argument_specs:
         type: str
         default: placement-center
       monitoring_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
-      monitoring_enabled:
-        description: Whether the cluster is monitored. C(false) removes the monitoring objects and files.
-        type: bool
-        default: true
-      monitoring_dest:
-        description: >-
-          Directory for C(rules.yml), C(scrape.yml) and C(dashboard.json). If set, these files replace the Prometheus Operator's objects and the
-          dashboard's ConfigMap.
-        type: path
       monitoring_http_clients:
         description: NetworkPolicy peers that may scrape the members. Empty means the Prometheus pods in the namespace C(monitoring).
         type: list
         elements: dict
         default: []
+      monitoring_signing_key_file:
+        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
+        type: path
       monitoring_backup_max_age:
         description: Age of the last successful backup at which an alert fires, in hours. C(0) omits the alert.
         type: raw
       monitoring_proof_max_age:
         description: Age of the last successful restore test at which an alert fires, in days. C(0) omits the alert.
         type: raw
-      monitoring_selector_labels:
-        version_added: "0.3.0"
+      monitoring_enabled:
+        description: Whether the cluster is monitored. C(false) removes the monitoring objects and files.
+        type: bool
+        default: true
+      monitoring_dest:
         description: >-
-          Labels by which Prometheus selects the rule and the PodMonitors. If unset, the role keeps the current labels, and adds those that the
-          cluster's Prometheus requires.
-        type: dict
-      monitoring_runbook_url:
-        description: Address at which you serve the manual's page of alerts. Each alert then links to its section in the annotation C(runbook_url).
-        type: str
-      monitoring_signing_key_file:
-        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
+          Directory for C(rules.yml), C(scrape.yml) and C(dashboard.json). If set, these files replace the Prometheus Operator's
+          objects and the dashboard's ConfigMap.
         type: path
+      monitoring_runbook_url:
+        description: >-
+          Address at which you serve the manual's page of alerts. Each alert then links to its section in the annotation C(runbook_url).
+        type: str
+      monitoring_selector_labels:
+        description: >-
+          Labels by which Prometheus selects the rule and the PodMonitors. If unset, the role keeps the current labels, and adds
+          those that the cluster's Prometheus requires.
+        type: dict
+        version_added: 0.3.0

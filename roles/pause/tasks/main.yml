@@ -5,9 +5,10 @@
   block:
     - name: Set or remove the pause annotation
       robustmq.placement_center.pc_pause:
+        paused: "{{ pause_on }}"
+        # make reference writes the remaining options of pc_pause.
         namespace: "{{ pause_namespace }}"
         name: "{{ pause_name }}"
-        paused: "{{ pause_on }}"
       register: pause_noted
   always:
     - name: Save the outcome as a job artifact

@@ -1,13 +1,14 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Check a deployment without changing anything
     description:
       - >-
-        Plans all parts together in check mode. The parts are options of the module pc_apply. A part that you do not set is left out. The plan is in
-        the variable preflight_plan.
+        Plans all parts together in check mode. The parts are options of the module pc_apply. A part that you do not set is left
+        out. The plan is in the variable preflight_plan.
     options:
       preflight_namespace:
         description: Namespace of the cluster.
@@ -18,7 +19,9 @@ argument_specs:
         type: str
         default: placement-center
       preflight_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
       preflight_replicas:
@@ -28,6 +31,14 @@ argument_specs:
         description: DNS domain of the Kubernetes cluster.
         type: str
         default: cluster.local
+      preflight_adopt:
+        description: Take over a running StatefulSet that this collection did not create.
+        type: bool
+        default: false
+      preflight_force:
+        description: Take over fields that another field manager has set.
+        type: bool
+        default: false
       preflight_storage:
         description: Options of the StorageClass.
         type: dict
@@ -37,11 +48,3 @@ argument_specs:
       preflight_statefulset:
         description: Options of the StatefulSet.
         type: dict
-      preflight_adopt:
-        description: Take over a running StatefulSet that this collection did not create.
-        type: bool
-        default: false
-      preflight_force:
-        description: Take over fields that another field manager has set.
-        type: bool
-        default: false

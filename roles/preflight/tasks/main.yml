@@ -5,18 +5,19 @@
   block:
     - name: Plan the deployment without changing anything
       robustmq.placement_center.pc_apply:
+        stage: true
+        record_claims: "{{ preflight_statefulset is defined }}"
+        # make reference writes the remaining options of pc_apply.
         namespace: "{{ preflight_namespace }}"
         name: "{{ preflight_name }}"
         profile: "{{ preflight_profile }}"
         replicas: "{{ preflight_replicas | default(omit) }}"
         cluster_domain: "{{ preflight_cluster_domain }}"
+        adopt: "{{ preflight_adopt }}"
+        force: "{{ preflight_force }}"
         storage: "{{ preflight_storage | default(omit) }}"
         config: "{{ preflight_config | default(omit) }}"
         statefulset: "{{ preflight_statefulset | default(omit) }}"
-        force: "{{ preflight_force }}"
-        adopt: "{{ preflight_adopt }}"
-        stage: true
-        record_claims: "{{ preflight_statefulset is defined }}"
       check_mode: true
       changed_when: ansible_check_mode and preflight_plan is changed
       register: preflight_plan

@@ -3,15 +3,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Test the surviving member's copy in a separate namespace
   robustmq.placement_center.pc_drill:
+    backup_id: "{{ recover_result.id }}"
+    # make reference writes the remaining options of pc_drill.
     namespace: "{{ recover_namespace }}"
     name: "{{ recover_name }}"
     profile: "{{ recover_profile }}"
-    scratch: "{{ recover_scratch | default(omit) }}"
-    rclone_image: "{{ recover_rclone_image | default(omit) }}"
-    mover_resources: "{{ recover_mover_resources | default(omit) }}"
-    signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
     stable_seconds: "{{ recover_stable_seconds | default(omit) }}"
     step_timeout: "{{ recover_step_timeout | default(omit) }}"
     max_lag: "{{ recover_max_lag | default(omit) }}"
-    backup_id: "{{ recover_result.id }}"
+    signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
+    rclone_image: "{{ recover_rclone_image | default(omit) }}"
+    mover_resources: "{{ recover_mover_resources | default(omit) }}"
+    scratch: "{{ recover_scratch | default(omit) }}"
   register: recover_drilled

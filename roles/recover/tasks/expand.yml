@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Expand the volumes
   robustmq.placement_center.pc_pvc_grow:
+    # make reference writes the remaining options of pc_pvc_grow.
     namespace: "{{ recover_namespace }}"
     name: "{{ recover_name }}"
     profile: "{{ recover_profile }}"

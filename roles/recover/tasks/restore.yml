@@ -3,19 +3,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Restore the surviving member's copy to every member
   robustmq.placement_center.pc_restore:
-    namespace: "{{ recover_namespace }}"
-    name: "{{ recover_name }}"
-    profile: "{{ recover_profile }}"
-    rclone_image: "{{ recover_rclone_image | default(omit) }}"
-    mover_resources: "{{ recover_mover_resources | default(omit) }}"
-    signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
-    stable_seconds: "{{ recover_stable_seconds | default(omit) }}"
-    step_timeout: "{{ recover_step_timeout | default(omit) }}"
-    max_lag: "{{ recover_max_lag | default(omit) }}"
-    admin_secret: "{{ recover_admin_secret | default(omit) }}"
-    receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
     backup_id: "{{ recover_result.id }}"
     recovery: true
     confirm_name: "{{ recover_confirm }}"
     confirm_id: "{{ recover_result.id }}"
+    # make reference writes the remaining options of pc_restore.
+    namespace: "{{ recover_namespace }}"
+    name: "{{ recover_name }}"
+    profile: "{{ recover_profile }}"
+    admin_secret: "{{ recover_admin_secret | default(omit) }}"
+    stable_seconds: "{{ recover_stable_seconds | default(omit) }}"
+    step_timeout: "{{ recover_step_timeout | default(omit) }}"
+    max_lag: "{{ recover_max_lag | default(omit) }}"
+    signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
+    rclone_image: "{{ recover_rclone_image | default(omit) }}"
+    mover_resources: "{{ recover_mover_resources | default(omit) }}"
+    receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
   register: recover_restored

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Roll back to the previous pod template
   robustmq.placement_center.pc_rollback:
+    # make reference writes the remaining options of pc_rollback.
     namespace: "{{ recover_namespace }}"
     name: "{{ recover_name }}"
     profile: "{{ recover_profile }}"
@@ -10,6 +11,6 @@
     step_timeout: "{{ recover_step_timeout | default(omit) }}"
     wait_patience: "{{ recover_wait_patience | default(omit) }}"
     max_lag: "{{ recover_max_lag | default(omit) }}"
-    receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
     pause_writes: "{{ recover_pause_writes | default(omit) }}"
+    receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
   register: recover_rolled_back

@@ -1,13 +1,14 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Create an offline page and an image of past operations and backups
     description:
       - >-
-        Changes nothing in the cluster. If the backups cannot be read, the page gives the reason. The result is in the variable report_made, and in
-        the custom statistic (an artifact in AWX) placement_center_report.
+        Changes nothing in the cluster. If the backups cannot be read, the page gives the reason. The result is in the variable
+        report_made, and in the custom statistic (an artifact in AWX) placement_center_report.
     options:
       report_namespace:
         description: Namespace of the cluster.
@@ -18,13 +19,18 @@ argument_specs:
         type: str
         default: placement-center
       report_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
+      report_signing_key_file:
+        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
+        type: path
       report_receipts:
         description: >-
-          The receipts (operation records) to read from the cluster, by operation, for example C(update-1a2b3c). If no receipts and no files are
-          given, all receipts are read.
+          The receipts (operation records) to read from the cluster, by operation, for example C(update-1a2b3c). If no receipts
+          and no files are given, all receipts are read.
         type: list
         elements: str
         default: []
@@ -37,9 +43,6 @@ argument_specs:
         description: Include the backups in the report.
         type: bool
         default: true
-      report_signing_key_file:
-        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
-        type: path
       report_dest:
         description: >-
           Directory for the page and the image. It is created if it does not exist. Empty means C(~/.local/state/robustmq-placement-center/reports)

@@ -5,10 +5,10 @@
   block:
     - name: Restart the members one at a time
       robustmq.placement_center.pc_restart:
+        # make reference writes the remaining options of pc_restart.
         namespace: "{{ restart_namespace }}"
         name: "{{ restart_name }}"
         profile: "{{ restart_profile }}"
-        ordinal: "{{ restart_ordinal | default(omit) }}"
         stable_seconds: "{{ restart_stable_seconds | default(omit) }}"
         step_timeout: "{{ restart_step_timeout | default(omit) }}"
         wait_patience: "{{ restart_wait_patience | default(omit) }}"
@@ -17,6 +17,7 @@
         write_probe: "{{ restart_write_probe }}"
         mqtt_secret: "{{ restart_mqtt_secret | default(omit) }}"
         pause_writes: "{{ restart_pause_writes | default(omit) }}"
+        ordinal: "{{ restart_ordinal | default(omit) }}"
         receipt_dest: "{{ restart_receipt_dest | default(omit) }}"
       register: restart_result
   always:

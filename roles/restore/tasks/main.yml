@@ -12,20 +12,17 @@
       block:
         - name: Plan the restore, and run it if confirmed
           robustmq.placement_center.pc_restore:
+            # make reference writes the remaining options of pc_restore.
             namespace: "{{ restore_namespace }}"
             name: "{{ restore_name }}"
             profile: "{{ restore_profile }}"
-            storage_class: "{{ restore_storage_class | default(omit) }}"
-            backup_id: "{{ restore_backup_id }}"
-            confirm_name: "{{ restore_confirm_name }}"
-            confirm_id: "{{ restore_confirm_id }}"
-            rollback: "{{ restore_rollback }}"
             on_failure: "{{ restore_on_failure | default(omit) }}"
-            again: "{{ restore_again }}"
-            clone: "{{ restore_clone }}"
             admin_secret: "{{ restore_admin_secret }}"
-            accept_unsigned: "{{ restore_accept_unsigned }}"
+            confirm_name: "{{ restore_confirm_name }}"
             stable_seconds: "{{ restore_stable_seconds | default(omit) }}"
+            step_timeout: "{{ restore_step_timeout }}"
+            max_lag: "{{ restore_max_lag | default(omit) }}"
+            signing_key_file: "{{ restore_signing_key_file | default(omit) }}"
             repository: "{{ restore_repository }}"
             secret: "{{ restore_secret }}"
             service_account: "{{ restore_service_account | default(omit) }}"
@@ -33,9 +30,13 @@
             restic_image: "{{ restore_restic_image | default(omit) }}"
             rclone_image: "{{ restore_rclone_image | default(omit) }}"
             mover_resources: "{{ restore_mover_resources }}"
-            signing_key_file: "{{ restore_signing_key_file | default(omit) }}"
-            max_lag: "{{ restore_max_lag | default(omit) }}"
-            step_timeout: "{{ restore_step_timeout }}"
+            backup_id: "{{ restore_backup_id }}"
+            confirm_id: "{{ restore_confirm_id }}"
+            rollback: "{{ restore_rollback }}"
+            again: "{{ restore_again }}"
+            clone: "{{ restore_clone }}"
+            accept_unsigned: "{{ restore_accept_unsigned }}"
+            storage_class: "{{ restore_storage_class | default(omit) }}"
             receipt_dest: "{{ restore_receipt_dest | default(omit) }}"
           register: restore_result
       always:

@@ -1,6 +1,7 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Return all members to an earlier revision, with health checks
@@ -16,9 +17,51 @@ argument_specs:
         type: str
         default: placement-center
       rollback_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
         type: str
         default: auto
+      rollback_stable_seconds:
+        description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
+        type: raw
+      rollback_step_timeout:
+        description: >-
+          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus
+          the time that the cluster must stay healthy.
+        type: raw
+      rollback_wait_patience:
+        description: >-
+          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if
+          an autoscaler adds nodes.
+        type: raw
+      rollback_max_lag:
+        description: Maximum number of raft log entries by which a member may lag its leader.
+        type: int
+      rollback_min_free_percent:
+        description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
+        type: raw
+      rollback_write_probe:
+        description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
+        type: bool
+        default: true
+      rollback_mqtt_secret:
+        description: >-
+          Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's
+          own.
+        type: str
+        version_added: 0.3.0
+      rollback_pause_writes:
+        description: >-
+          Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the
+          raft log keeps.
+        type: raw
+      rollback_rest_partition:
+        description: >-
+          The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made
+          outside this collection restart no member.
+        type: int
+        default: 0
       rollback_revision:
         description: Name of the revision to return to. Empty means the revision from which the last update started.
         type: str
@@ -27,54 +70,18 @@ argument_specs:
         description: Roll back only an unfinished update. If the last update has finished, change nothing.
         type: bool
         default: false
-      rollback_stable_seconds:
-        description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
-        type: raw
-      rollback_step_timeout:
+      rollback_receipt_dest:
         description: >-
-          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus the time that the cluster must
-          stay healthy.
-        type: raw
-      rollback_wait_patience:
-        description: >-
-          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if an autoscaler adds
-          nodes.
-        type: raw
-      rollback_max_lag:
-        description: Maximum number of raft log entries by which a member may lag its leader.
-        type: int
-      rollback_min_free_percent:
-        description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
-        type: raw
-      rollback_mqtt_secret:
-        version_added: "0.3.0"
-        description: Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's own.
-        type: str
-      rollback_write_probe:
-        description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
-        type: bool
-        default: true
-      rollback_pause_writes:
-        description: Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the raft log keeps.
-        type: raw
-      rollback_rest_partition:
-        description: >-
-          The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made outside this
-          collection restart no member.
-        type: int
-        default: 0
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default
+          is C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
+        type: path
       rollback_evidence:
         description: Collect a redacted support bundle if the operation fails.
         type: bool
         default: true
       rollback_evidence_dest:
         description: >-
-          Directory on the controller for the support bundle. Empty means C(~/.local/state/robustmq-placement-center/evidence) (follows
-          C($XDG_STATE_HOME)).
+          Directory on the controller for the support bundle. Empty means C(~/.local/state/robustmq-placement-center/evidence)
+          (follows C($XDG_STATE_HOME)).
         type: path
         default: ""
-      rollback_receipt_dest:
-        description: >-
-          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
-          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
-        type: path

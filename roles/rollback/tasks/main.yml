@@ -7,11 +7,11 @@
   block:
     - name: Roll back the members
       robustmq.placement_center.pc_rollback:
+        revision: "{{ rollback_revision | default(omit, true) }}"
+        # make reference writes the remaining options of pc_rollback.
         namespace: "{{ rollback_namespace }}"
         name: "{{ rollback_name }}"
         profile: "{{ rollback_profile }}"
-        revision: "{{ rollback_revision | default(omit, true) }}"
-        unfinished_only: "{{ rollback_unfinished_only }}"
         stable_seconds: "{{ rollback_stable_seconds | default(omit) }}"
         step_timeout: "{{ rollback_step_timeout | default(omit) }}"
         wait_patience: "{{ rollback_wait_patience | default(omit) }}"
@@ -20,8 +20,9 @@
         write_probe: "{{ rollback_write_probe }}"
         mqtt_secret: "{{ rollback_mqtt_secret | default(omit) }}"
         pause_writes: "{{ rollback_pause_writes | default(omit) }}"
-        receipt_dest: "{{ rollback_receipt_dest | default(omit) }}"
         rest_partition: "{{ rollback_rest_partition }}"
+        unfinished_only: "{{ rollback_unfinished_only }}"
+        receipt_dest: "{{ rollback_receipt_dest | default(omit) }}"
       register: rollback_steps
   rescue:
     - name: Collect a support bundle

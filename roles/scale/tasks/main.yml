@@ -5,22 +5,23 @@
   block:
     - name: Add or remove members
       robustmq.placement_center.pc_scale:
+        # make reference writes the remaining options of pc_scale.
         namespace: "{{ scale_namespace }}"
         name: "{{ scale_name }}"
         profile: "{{ scale_profile }}"
         replicas: "{{ scale_replicas | default(omit) }}"
         force: "{{ scale_force }}"
-        gather: "{{ scale_gather }}"
         confirm: "{{ scale_confirm | default(omit) }}"
-        discard_messages: "{{ scale_discard_messages | default(omit) }}"
-        snapshot_class: "{{ scale_snapshot_class | default(omit) }}"
-        pause_writes: "{{ scale_pause_writes | default(omit) }}"
-        rclone_image: "{{ scale_rclone_image | default(omit) }}"
-        mover_resources: "{{ scale_mover_resources | default(omit) }}"
         stable_seconds: "{{ scale_stable_seconds | default(omit) }}"
         step_timeout: "{{ scale_step_timeout | default(omit) }}"
         wait_patience: "{{ scale_wait_patience | default(omit) }}"
         max_lag: "{{ scale_max_lag | default(omit) }}"
+        pause_writes: "{{ scale_pause_writes | default(omit) }}"
+        gather: "{{ scale_gather }}"
+        snapshot_class: "{{ scale_snapshot_class | default(omit) }}"
+        rclone_image: "{{ scale_rclone_image | default(omit) }}"
+        mover_resources: "{{ scale_mover_resources | default(omit) }}"
+        discard_messages: "{{ scale_discard_messages | default(omit) }}"
         receipt_dest: "{{ scale_receipt_dest | default(omit) }}"
       register: scale_result
   always:

@@ -5,15 +5,16 @@
   block:
     - name: Create, update or delete the CronJobs and their accounts
       robustmq.placement_center.pc_schedule:
+        # make reference writes the remaining options of pc_schedule.
         namespace: "{{ schedule_namespace }}"
         name: "{{ schedule_name }}"
+        network_policy: "{{ schedule_network_policy | default(omit) }}"
+        http_clients: "{{ schedule_http_clients | default(omit) }}"
         schedules: "{{ schedule_schedules | default(omit) }}"
         image: "{{ schedule_image | default(omit) }}"
         time_zone: "{{ schedule_time_zone | default(omit) }}"
-        variables: "{{ schedule_variables | default(omit) }}"
         pushgateway_image: "{{ schedule_pushgateway_image | default(omit) }}"
-        network_policy: "{{ schedule_network_policy | default(omit) }}"
-        http_clients: "{{ schedule_http_clients | default(omit) }}"
+        variables: "{{ schedule_variables | default(omit) }}"
       register: schedule_applied
   always:
     - name: Save the outcome as a job artifact

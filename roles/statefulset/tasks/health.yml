@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Wait until the cluster is healthy
   robustmq.placement_center.pc_health:
+    must_pass: true
+    # make reference writes the remaining options of pc_health.
     namespace: "{{ statefulset_namespace }}"
     name: "{{ statefulset_name }}"
     profile: "{{ statefulset_profile }}"
@@ -11,5 +13,4 @@
     wait_patience: "{{ statefulset_wait_patience | default(omit) }}"
     max_lag: "{{ statefulset_max_lag | default(omit) }}"
     min_free_percent: "{{ statefulset_min_free_percent }}"
-    must_pass: true
   register: statefulset_health

@@ -1,11 +1,13 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Create the StorageClass for the members' volumes
     description:
-      - Creates the StorageClass unless it already matches. Immutable fields are compared, and the StorageClass is never replaced.
+      - >-
+        Creates the StorageClass unless it already matches. Immutable fields are compared, and the StorageClass is never replaced.
     options:
       storage_class:
         description: Name of the StorageClass.
@@ -13,12 +15,21 @@ argument_specs:
         default: ssd
       storage_provisioner:
         description: >-
-          The provisioner. Empty means that of the existing StorageClass, or else ebs.csi.aws.com. The in-tree name kubernetes.io/aws-ebs is accepted.
+          The provisioner. Empty means that of the existing StorageClass, or else ebs.csi.aws.com. The in-tree name kubernetes.io/aws-ebs
+          is accepted.
         type: str
         default: ""
       storage_parameters:
         description: Parameters of the StorageClass. The default is gp3 with 3000 IOPS and 125 MiB/s on EBS, and no parameters elsewhere.
         type: dict
+      storage_require_driver:
+        description: Fail if the cluster has no CSIDriver object for the provisioner.
+        type: bool
+        default: true
+      storage_force:
+        description: Take over fields that another field manager has set.
+        type: bool
+        default: false
       storage_expandable:
         description: Whether PVCs can be expanded.
         type: bool
@@ -29,11 +40,3 @@ argument_specs:
       storage_binding_mode:
         description: The volume binding mode, which decides when a volume is provisioned. One of C(WaitForFirstConsumer) or C(Immediate).
         type: str
-      storage_require_driver:
-        description: Fail if the cluster has no CSIDriver object for the provisioner.
-        type: bool
-        default: true
-      storage_force:
-        description: Take over fields that another field manager has set.
-        type: bool
-        default: false

@@ -6,6 +6,7 @@
     - name: Create or update the StorageClass
       robustmq.placement_center.pc_apply:
         storage: "{{ storage_options }}"
+        # make reference writes the remaining options of pc_apply.
         force: "{{ storage_force }}"
       register: storage_applied
   always:

@@ -1,6 +1,7 @@
----
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
+---
+# make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
     short_description: Update the members one at a time, with health checks
@@ -15,29 +16,37 @@ argument_specs:
         description: Name of the StatefulSet.
         type: str
         default: placement-center
-      upgrade_profile:
-        description: The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a new cluster's image.
-        type: str
-        default: auto
       upgrade_image:
         description: The new image. Empty keeps the current image.
         type: str
         default: ""
+      upgrade_profile:
+        description: >-
+          The generation of the RobustMQ server, C(contract), C(v0_1) or C(v0_4). C(auto) reads it from the cluster, or from a
+          new cluster's image.
+        type: str
+        default: auto
       upgrade_config:
         description: Server configuration keys that override the current ones.
-        type: dict
-        default: {}
-      upgrade_log_level:
-        description: The server's log level (trace, debug, info, warn or error). Empty keeps the current level.
-        type: str
-        default: ""
-      upgrade_resources:
-        description: Resource requests and limits. Empty keeps the current ones.
         type: dict
         default: {}
       upgrade_probes:
         description: A probe preset or a dictionary. Empty keeps the current probes.
         type: raw
+        default: ""
+      upgrade_on_failure:
+        description: >-
+          What to do if the update fails. C(hold) stops and changes nothing more. C(rollback) returns the members to the previous
+          revision.
+        type: str
+        default: hold
+      upgrade_resources:
+        description: Resource requests and limits. Empty keeps the current ones.
+        type: dict
+        default: {}
+      upgrade_log_level:
+        description: The server's log level (trace, debug, info, warn or error). Empty keeps the current level.
+        type: str
         default: ""
       upgrade_env:
         description: Environment variables that are added to the current ones, or override them.
@@ -46,61 +55,25 @@ argument_specs:
       upgrade_grace_period:
         description: The termination grace period in seconds. By default, the current value is kept.
         type: raw
-      upgrade_member_settings:
-        description: >-
-          Settings to add to the member pods, with the keys labels, annotations, node_selector, tolerations, priority_class and pull_secrets.
-        type: dict
-        version_added: "0.2.0"
       upgrade_pre_stop:
         description: The container's preStop lifecycle handler. By default, the current handler is kept. C({}) removes it.
         type: dict
-      upgrade_order:
-        description: The order of the restarts. One of C(ordinal), C(leader_last) or C(auto), which selects the order with the shorter expected write delay.
-        type: str
-        default: auto
-      upgrade_in_place:
-        description: If only CPU and memory change and Kubernetes supports it, resize the pods without restarting them.
-        type: bool
-        default: true
-      upgrade_canary:
-        description: Stop after the first member (the canary) is upgraded. To continue, run again with this variable set to false.
-        type: bool
-        default: false
-      upgrade_on_failure:
-        description: What to do if the update fails. C(hold) stops and changes nothing more. C(rollback) returns the members to the previous revision.
-        type: str
-        default: hold
-      upgrade_allow_downgrade:
-        description: Allow a version that is older than the running version.
-        type: bool
-        default: false
-      upgrade_allow_unknown_version:
-        description: Allow an image whose tag contains no version.
-        type: bool
-        default: false
       upgrade_force:
         description: Take over the configuration if another field manager has set it.
         type: bool
         default: false
-      upgrade_bring_image:
-        description: Pull the new image on the members' nodes before changing anything.
-        type: bool
-        default: true
-      upgrade_image_timeout:
-        description: Seconds that pulling the image may take.
-        type: raw
       upgrade_stable_seconds:
         description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
         type: raw
       upgrade_step_timeout:
         description: >-
-          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus the time that the cluster must
-          stay healthy.
+          Seconds without progress after which the operation stops. With the profile C(v0_1), the timeout is at least 140 plus
+          the time that the cluster must stay healthy.
         type: raw
       upgrade_wait_patience:
         description: >-
-          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if an autoscaler adds
-          nodes.
+          Seconds to tolerate a pod error that rarely clears by itself, such as a pod that cannot be scheduled. Increase it if
+          an autoscaler adds nodes.
         type: raw
       upgrade_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
@@ -109,47 +82,86 @@ argument_specs:
         description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
         type: raw
         default: 0
+      upgrade_canary:
+        description: Stop after the first member (the canary) is upgraded. To continue, run again with this variable set to false.
+        type: bool
+        default: false
+      upgrade_order:
+        description: >-
+          The order of the restarts. One of C(ordinal), C(leader_last) or C(auto), which selects the order with the shorter expected
+          write delay.
+        type: str
+        default: auto
+      upgrade_in_place:
+        description: If only CPU and memory change and Kubernetes supports it, resize the pods without restarting them.
+        type: bool
+        default: true
+      upgrade_bring_image:
+        description: Pull the new image on the members' nodes before changing anything.
+        type: bool
+        default: true
+      upgrade_image_timeout:
+        description: Seconds that pulling the image may take.
+        type: raw
+      upgrade_allow_downgrade:
+        description: Allow a version that is older than the running version.
+        type: bool
+        default: false
+      upgrade_allow_unknown_version:
+        description: Allow an image whose tag contains no version.
+        type: bool
+        default: false
+      upgrade_write_probe:
+        description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
+        type: bool
+        default: true
+      upgrade_mqtt_secret:
+        description: >-
+          Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's
+          own.
+        type: str
+        version_added: 0.3.0
+      upgrade_max_write_gap_ms:
+        description: Stop before the next member if a write has waited longer than this many milliseconds. 0 means no limit.
+        type: raw
+      upgrade_pause_writes:
+        description: >-
+          Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the
+          raft log keeps.
+        type: raw
+      upgrade_rest_partition:
+        description: >-
+          The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made
+          outside this collection restart no member.
+        type: int
+        default: 0
+      upgrade_signing_key_file:
+        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
+        type: str
       upgrade_backup_max_age:
         description: Fail unless the newest usable backup is younger than this many hours. 0 turns the check off.
         type: raw
       upgrade_proof_max_age:
         description: Fail unless a restore test (C(drill)) passed within this many days. 0 turns the check off.
         type: raw
-      upgrade_signing_key_file:
-        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
-        type: str
-      upgrade_mqtt_secret:
-        version_added: "0.3.0"
-        description: Secret in the broker's namespace with the C(username) and C(password) for MQTT test messages. By default, the broker's own.
-        type: str
-      upgrade_write_probe:
-        description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
-        type: bool
-        default: true
-      upgrade_max_write_gap_ms:
-        description: Stop before the next member if a write has waited longer than this many milliseconds. 0 means no limit.
-        type: raw
-      upgrade_pause_writes:
-        description: Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the raft log keeps.
-        type: raw
-      upgrade_rest_partition:
+      upgrade_receipt_dest:
         description: >-
-          The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made outside this
-          collection restart no member.
-        type: int
-        default: 0
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default
+          is C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
+        type: path
       upgrade_evidence:
         description: Collect a redacted support bundle if the operation fails.
         type: bool
         default: true
       upgrade_evidence_dest:
         description: >-
-          Directory on the controller for the support bundle. Empty means C(~/.local/state/robustmq-placement-center/evidence) (follows
-          C($XDG_STATE_HOME)).
+          Directory on the controller for the support bundle. Empty means C(~/.local/state/robustmq-placement-center/evidence)
+          (follows C($XDG_STATE_HOME)).
         type: path
         default: ""
-      upgrade_receipt_dest:
+      upgrade_member_settings:
         description: >-
-          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
-          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
-        type: path
+          Settings to add to the member pods, with the keys labels, annotations, node_selector, tolerations, priority_class and
+          pull_secrets.
+        type: dict
+        version_added: 0.2.0

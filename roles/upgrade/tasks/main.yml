@@ -16,30 +16,31 @@
   block:
     - name: Stage the new pod template without restarting any member
       robustmq.placement_center.pc_stage:
-        namespace: "{{ upgrade_namespace }}"
-        name: "{{ upgrade_name }}"
-        profile: "{{ upgrade_profile }}"
         image: "{{ upgrade_image | default(omit, true) }}"
         config: "{{ upgrade_config | default(omit, true) }}"
-        log_level: "{{ upgrade_log_level }}"
         resources: "{{ upgrade_resources | default(omit, true) }}"
         probes: "{{ upgrade_probes | default(omit, true) }}"
         env: "{{ upgrade_env | default(omit, true) }}"
-        grace_period: "{{ upgrade_grace_period | default(omit) }}"
-        pre_stop: "{{ upgrade_pre_stop | default(omit) }}"
-        member_settings: "{{ upgrade_member_settings | default(omit) }}"
         # Only a partition keeps evicted pods off the canary's revision and lets a second member restart on its old revision.
         order: "{{ 'ordinal' if upgrade_order | robustmq.placement_center.canonical('order') == 'auto' and upgrade_partitioned else upgrade_order }}"
-        allow_downgrade: "{{ upgrade_allow_downgrade }}"
-        allow_unknown_version: "{{ upgrade_allow_unknown_version }}"
+        # make reference writes the remaining options of pc_stage.
+        namespace: "{{ upgrade_namespace }}"
+        name: "{{ upgrade_name }}"
+        profile: "{{ upgrade_profile }}"
+        log_level: "{{ upgrade_log_level }}"
+        grace_period: "{{ upgrade_grace_period | default(omit) }}"
+        pre_stop: "{{ upgrade_pre_stop | default(omit) }}"
         force: "{{ upgrade_force }}"
-        bring_image: "{{ upgrade_bring_image }}"
-        image_timeout: "{{ upgrade_image_timeout | default(omit) }}"
         max_lag: "{{ upgrade_max_lag | default(omit) }}"
         min_free_percent: "{{ upgrade_min_free_percent }}"
+        bring_image: "{{ upgrade_bring_image }}"
+        image_timeout: "{{ upgrade_image_timeout | default(omit) }}"
+        allow_downgrade: "{{ upgrade_allow_downgrade }}"
+        allow_unknown_version: "{{ upgrade_allow_unknown_version }}"
+        signing_key_file: "{{ upgrade_signing_key_file | default(omit) }}"
         backup_max_age: "{{ upgrade_backup_max_age | default(omit) }}"
         proof_max_age: "{{ upgrade_proof_max_age | default(omit) }}"
-        signing_key_file: "{{ upgrade_signing_key_file | default(omit) }}"
+        member_settings: "{{ upgrade_member_settings | default(omit) }}"
       register: upgrade_staged
       vars:
         upgrade_partitioned: >-

@@ -6,22 +6,23 @@
   block:
     - name: Update the members one at a time
       robustmq.placement_center.pc_partition_step:
+        to: "{{ upgrade_canary | robustmq.placement_center.given(false) | ternary('canary', 'all') }}"
+        # make reference writes the remaining options of pc_partition_step.
         namespace: "{{ upgrade_namespace }}"
         name: "{{ upgrade_name }}"
         profile: "{{ upgrade_profile }}"
-        to: "{{ upgrade_canary | robustmq.placement_center.given(false) | ternary('canary', 'all') }}"
-        in_place: "{{ upgrade_in_place }}"
         stable_seconds: "{{ upgrade_stable_seconds | default(omit) }}"
         step_timeout: "{{ upgrade_step_timeout | default(omit) }}"
         wait_patience: "{{ upgrade_wait_patience | default(omit) }}"
         max_lag: "{{ upgrade_max_lag | default(omit) }}"
         min_free_percent: "{{ upgrade_min_free_percent }}"
+        in_place: "{{ upgrade_in_place }}"
         write_probe: "{{ upgrade_write_probe }}"
         mqtt_secret: "{{ upgrade_mqtt_secret | default(omit) }}"
-        pause_writes: "{{ upgrade_pause_writes | default(omit) }}"
-        receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"
         max_write_gap_ms: "{{ upgrade_max_write_gap_ms | default(omit) }}"
+        pause_writes: "{{ upgrade_pause_writes | default(omit) }}"
         rest_partition: "{{ upgrade_rest_partition }}"
+        receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"
       register: upgrade_steps
   rescue:
     - name: Clear the rollback note of an earlier cluster

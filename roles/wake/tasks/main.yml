@@ -5,6 +5,8 @@
   block:
     - name: Start the members and check their health
       robustmq.placement_center.pc_hibernate:
+        state: awake
+        # make reference writes the remaining options of pc_hibernate.
         namespace: "{{ wake_namespace }}"
         name: "{{ wake_name }}"
         profile: "{{ wake_profile }}"
@@ -14,7 +16,6 @@
         wait_patience: "{{ wake_wait_patience | default(omit) }}"
         max_lag: "{{ wake_max_lag | default(omit) }}"
         receipt_dest: "{{ wake_receipt_dest | default(omit) }}"
-        state: awake
       register: wake_result
   always:
     - name: Save the outcome as a job artifact

@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands
 
 from tools import reference
 from tools.environment import ROOT
+from tools.options.table import OptionTable
 from tools.role_options import ROLES, read_role_options
 
 MAPPED = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
@@ -20,19 +21,26 @@ MEMBER_SETTINGS = (
     *("pc_labels", "pc_annotations", "pc_node_selector"),
     *("pc_tolerations", "pc_priority_class", "pc_pull_secrets"),
 )
+POD_CREATORS = "deploy upgrade backup restore drill replace_member scale gather hibernate fence recover"
+# The variables that the plays read themselves, with the playbooks that must use them.
+PLAY_VARIABLES = {
+    "context hosts kubeconfig own_variables request_timeout": " ".join(PLAYBOOKS),
+    "annotations labels": f"{POD_CREATORS} rollback restart drain expand wake",
+    "node_selector priority_class pull_secrets tolerations": POD_CREATORS,
+    "serial": "deploy upgrade expand",
+    "storage_class_managed": "deploy",
+}
 
 
 def test_each_playbook_uses_the_variables_that_the_manual_lists_for_it() -> None:
     documented = {
         (playbook, variable)
-        for variable, meanings in reference.collect_variable_meanings().items()
+        for variable, meanings in reference.collect_variable_meanings(OptionTable()).items()
         for playbooks in meanings.values()
         for playbook in playbooks
     }
-    for variable, (_default, playbooks, _meaning) in reference.STATIC_VARIABLE_ROWS.items():
-        documented |= {
-            (name, variable) for name in (PLAYBOOKS if playbooks == "all" else playbooks.split(", "))
-        }
+    for names, playbooks in PLAY_VARIABLES.items():
+        documented |= {(playbook, f"pc_{name}") for playbook in playbooks.split() for name in names.split()}
     used = {
         (playbook, variable)
         for playbook in PLAYBOOKS

@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The option table generates the role specifications and the variable mapping."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+
+from tools import role_options
+from tools.environment import ROOT
+from tools.options import role_files
+from tools.options.files import render_option_files
+from tools.options.table import TABLE_FILE, OptionTable
+from tools.progress import ToolError
+
+
+def write_table(folder, **variables):
+    document = yaml.safe_load(TABLE_FILE.read_text())
+    document["variables"]["New"] = variables
+    path = folder / "table.yml"
+    path.write_text(yaml.safe_dump(document, sort_keys=False))
+    return path
+
+
+def list_outdated(files):
+    return {str(path.relative_to(ROOT)): text for path, text in files.items() if path.read_text() != text}
+
+
+def test_the_generated_files_are_current():
+    assert list(OptionTable().roles) == role_options.ROLES
+    assert list(list_outdated(render_option_files())) == [], "run make reference"
+
+
+def test_one_new_entry_connects_a_variable_to_a_module_option(tmp_path, monkeypatch):
+    def read_with_new_option(module):
+        return role_options.read_module_options(module) | ({"note": {}} if module == "pc_pause" else {})
+
+    monkeypatch.setattr(role_files, "read_module_options", read_with_new_option)
+    table = write_table(tmp_path, pc_note={"roles": ["pause"], "type": "str", "description": "Why."})
+    changed = list_outdated(render_option_files(table))
+    assert 'pause_note: "{{ pc_note ' in changed.pop("playbooks/vars/names.yml")
+    assert "pause_note:" in changed.pop("roles/pause/meta/argument_specs.yml")
+    assert 'note: "{{ pause_note | default(omit) }}"' in changed.pop("roles/pause/tasks/main.yml")
+    assert changed == {}
+
+
+@pytest.mark.parametrize(
+    "entry",
+    [
+        {"typo": 1},
+        {"roles": ["typo"]},
+        {"roles": ["pause"], "differences": [{"roles": ["pause"], "typo": 1}]},
+    ],
+)
+def test_a_misspelled_key_or_role_is_rejected(tmp_path, entry):
+    with pytest.raises(ToolError, match=r"pc_note.*typo"):
+        OptionTable(write_table(tmp_path, pc_note=entry))
