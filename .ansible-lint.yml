@@ -5,8 +5,11 @@ offline: true
 exclude_paths:
   - .cache/
   - .github/
+  - .venv/
   - changelogs/changelog.yaml
+  - collections/
   - docs/awx/  # one file of anchors, whose merges ansible-lint takes for keys that are there twice
+  - playbooks/collections/
   - testbed/
   - tests/unit/
   - tests/output/

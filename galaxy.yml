@@ -26,9 +26,13 @@ build_ignore:
   - Makefile
   - build
   - changelogs/.plugin-cache.yaml
+  - collections
+  - deploy.yml
+  - playbooks/collections
   - pyproject.toml
   - molecule
   - testbed
   - tests
   - requirements
   - tools
+  - venv

@@ -45,7 +45,7 @@ def test_what_belongs_to_the_workshop_is_strange(name: str) -> None:
 def test_modules_roles_and_playbooks_are_in(shipped: list[str]) -> None:
     """Everything that git tracks in the rooms of the collection is in the archive."""
     tracked = subprocess.run(
-        ["git", "ls-files", "plugins", "roles", "playbooks", "meta"],
+        ["git", "ls-files", "plugins", "roles", "playbooks", "meta", ":!playbooks/collections"],
         cwd=ROOT,
         capture_output=True,
         text=True,
