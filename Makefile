@@ -46,7 +46,7 @@ docs:  ## Check the documentation and build its site in build/docs/html
 reference:  ## Regenerate the reference tables from the code, without building the site
 	@$(INSIDE) python -m tools.docs --tables
 
-matrix:  ## Test the archive with every supported ansible-core, with the oldest and newest kubernetes.core and client
+matrix: up  ## Test the archive with every supported ansible-core, with the oldest and newest kubernetes.core and client
 	@$(INSIDE) python -m tools.matrix
 
 testbed-checks:  ## Run the format checks, linters and tests of the CSI driver (Go) and the reference member (Rust)

@@ -19,23 +19,25 @@
       ansible.builtin.import_tasks: tasks/first.yml
     - name: Check that no cluster failed in an earlier wave
       ansible.builtin.include_tasks: "tasks/{{ 'wave_guard' if ansible_play_hosts_all | difference(ansible_play_hosts) else 'nothing' }}.yml"
-    # These imports only load options, because all parts are planned together before any part is written.
+    # These tasks only load options, because all parts are planned together before any part is written.
     - name: Load the StorageClass options
-      ansible.builtin.import_role: {name: robustmq.placement_center.storage, tasks_from: options, public: true}
+      ansible.builtin.include_role: {name: robustmq.placement_center.storage, tasks_from: options, public: true}
     - name: Load the configuration options
-      ansible.builtin.import_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
+      ansible.builtin.include_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
     - name: Load the StatefulSet options
-      ansible.builtin.import_role: {name: robustmq.placement_center.statefulset, tasks_from: options, public: true}
+      ansible.builtin.include_role: {name: robustmq.placement_center.statefulset, tasks_from: options, public: true}
     - name: Prepare check mode or the real run
       ansible.builtin.import_tasks: "tasks/deploy_{{ 'check_mode' if ansible_check_mode else 'real_run' }}.yml"
-  roles:
-    - role: "robustmq.placement_center.{{ 'preflight' if ansible_check_mode else 'statefulset' }}"
+  tasks:
+    - name: Run the role
+      ansible.builtin.import_role:
+        name: "robustmq.placement_center.{{ 'preflight' if ansible_check_mode else 'statefulset' }}"
+        rolespec_validate: false  # see tasks/first.yml
       vars:
         statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
         statefulset_config: "{{ omit if statefulset_adopt else config_options }}"  # an adopted StatefulSet keeps its configuration
         preflight_storage: "{{ storage_options if pc_shared_managed else omit }}"
         preflight_config: "{{ config_options }}"
         preflight_statefulset: "{{ statefulset_options }}"
-  tasks:
     - name: Check the deletion protection in check mode
       ansible.builtin.import_tasks: "tasks/{{ 'check_protection' if ansible_check_mode else 'nothing' }}.yml"

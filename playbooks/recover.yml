@@ -14,8 +14,10 @@
   pre_tasks:
     - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
-  roles:
-    - role: robustmq.placement_center.recover
   tasks:
+    - name: Run the role
+      ansible.builtin.import_role:
+        name: robustmq.placement_center.recover
+        rolespec_validate: false  # see tasks/first.yml
     - name: Deploy on the remaining volumes, if the recovery needs that
       ansible.builtin.include_tasks: "tasks/{{ 'redeploy' if 'deploy' in recover_result.then else 'nothing' }}.yml"

@@ -14,5 +14,8 @@
   pre_tasks:
     - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
-  roles:
-    - role: robustmq.placement_center.restore
+  tasks:
+    - name: Run the role
+      ansible.builtin.import_role:
+        name: robustmq.placement_center.restore
+        rolespec_validate: false  # see tasks/first.yml

@@ -13,5 +13,8 @@
   pre_tasks:
     - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
-  roles:
-    - role: robustmq.placement_center.rollback
+  tasks:
+    - name: Run the role
+      ansible.builtin.import_role:
+        name: robustmq.placement_center.rollback
+        rolespec_validate: false  # see tasks/first.yml

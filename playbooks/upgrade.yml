@@ -19,5 +19,8 @@
       ansible.builtin.import_tasks: tasks/first.yml
     - name: Check that no cluster failed in an earlier wave
       ansible.builtin.include_tasks: "tasks/{{ 'wave_guard' if ansible_play_hosts_all | difference(ansible_play_hosts) else 'nothing' }}.yml"
-  roles:
-    - role: robustmq.placement_center.upgrade
+  tasks:
+    - name: Run the role
+      ansible.builtin.import_role:
+        name: robustmq.placement_center.upgrade
+        rolespec_validate: false  # see tasks/first.yml

@@ -21,7 +21,7 @@ import yaml
 from tools.environment import COLLECTION, ROOT
 
 RELEASES = ROOT / "tests/compatibility/releases"
-PLUGIN_FOLDERS = ("modules", "filter", "lookup", "callback")
+PLUGIN_FOLDERS = ("modules", "filter", "lookup", "test", "callback")
 VARIABLE = re.compile(r"(?<![\w.])pc_\w+")  # after a dot it is a module
 SHARED_PREFIX = "pc_shared_"  # the playbooks' own intermediate variables
 KEY_PREFIX = "placement-center.robustmq.io/"

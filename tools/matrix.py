@@ -11,11 +11,14 @@ release of the Python package ansible, because installing that package would add
 import json
 import os
 import shutil
+import subprocess
 import sys
 import tempfile
+import threading
 import time
 import zipfile
 from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
@@ -37,6 +40,7 @@ class Row(NamedTuple):
     has_newest_dependencies: (
         bool  # True for the newest kubernetes.core and Kubernetes client, False for the oldest
     )
+    is_complete: bool = False  # also run the modules' unit tests, and the main playbooks on the test cluster
 
     @property
     def requirements_name(self) -> str:
@@ -44,7 +48,18 @@ class Row(NamedTuple):
         return f"matrix-{self.ansible_core}"
 
 
-ROWS = (Row("2.19", 11, False), Row("2.20", 12, True), Row("2.21", 13, True), Row("2.22", 13, True))
+ROWS = (
+    Row("2.16", 11, False, is_complete=True),
+    Row("2.17", 11, True),
+    Row("2.18", 12, True, is_complete=True),
+    Row("2.19", 11, True),
+    Row("2.20", 12, True),
+    Row("2.21", 13, True),
+    Row("2.22", 13, True, is_complete=True),
+)
+TOO_OLD_REQUIREMENTS = "matrix-too-old"
+PARALLEL_ROWS = 2
+DOWNLOAD_LOCK = threading.Lock()  # rows share the copies of kubernetes.core
 
 
 def main(requested: Sequence[str]) -> int:
@@ -57,13 +72,26 @@ def main(requested: Sequence[str]) -> int:
     shutil.rmtree(package.BUILD, ignore_errors=True)
     package.BUILD.mkdir(parents=True)
     archive = package.build_archive(package.BUILD)
-    failed = [
-        row.ansible_core
-        for row in ROWS
-        if (not requested or row.ansible_core in requested) and not run_and_report_row(row, archive)
-    ]
+    check_too_old_version()
+    rows = [row for row in ROWS if not requested or row.ansible_core in requested]
+    with ThreadPoolExecutor(PARALLEL_ROWS) as pool:
+        results = pool.map(lambda row: run_and_report_row(row, archive), rows)
+        failed = [row.ansible_core for row, has_passed in zip(rows, results) if not has_passed]
     log_progress(f"FAILED: {', '.join(failed)}" if failed else "all rows passed")
     return len(failed)
+
+
+def check_too_old_version() -> None:
+    """Raise ToolError unless a playbook rejects an unsupported ansible-core with one error line."""
+    python = environment.find_python(interpreters.find_oldest)
+    pins_file = REQUIREMENTS / f"{TOO_OLD_REQUIREMENTS}.txt"
+    folder = environment.ensure_pinned_environment(python, pins_file, CACHE_FOLDER / "too-old")
+    command = [str(folder / "bin/ansible-playbook"), "--check", f"{environment.COLLECTION}.deploy"]
+    run = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    expected = f"ERROR! {environment.COLLECTION} needs ansible-core {ROWS[0].ansible_core} or newer"
+    if not run.returncode or run.stdout or expected not in run.stderr:
+        raise ToolError(f"A too old ansible-core got no clear error:\n{run.stdout}{run.stderr}")
+    log_progress(f"ok     ansible-core {read_pinned_version(pins_file, 'ansible-core')} is rejected")
 
 
 def run_and_report_row(row: Row, archive: Path) -> bool:
@@ -79,22 +107,23 @@ def run_and_report_row(row: Row, archive: Path) -> bool:
 
 
 def run_row(row: Row, archive: Path) -> str:
-    """Install and check the archive, and run the plugins' unit tests. Return the versions used."""
+    """Install and check the archive, and run the row's tests. Return the versions used."""
     python = interpreters.find_by_minor(row.python_minor)
     if python is None:
         raise ToolError(f"Cannot find Python 3.{row.python_minor}.")
     pins_file = REQUIREMENTS / f"{row.requirements_name}.txt"
     folder = environment.ensure_pinned_environment(python, pins_file, CACHE_FOLDER / row.ansible_core)
-    dependency_folder = fetch_kubernetes_core(
-        list(read_ansible_releases())[-1 if row.has_newest_dependencies else 0], folder
-    )
+    with DOWNLOAD_LOCK:
+        dependency_folder = fetch_kubernetes_core(
+            list(read_ansible_releases())[-1 if row.has_newest_dependencies else 0], folder
+        )
     with tempfile.TemporaryDirectory() as scratch:
         env = {**os.environ, **environment.build_venv_variables(folder), "HOME": scratch}
         env["ANSIBLE_PYTHON_INTERPRETER"] = str(folder / "bin" / "python")
         link = Path(scratch, "collections", "ansible_collections", "kubernetes")
         link.parent.mkdir(parents=True)
         link.symlink_to(dependency_folder / "ansible_collections" / "kubernetes")
-        run_unit_tests(folder, package.install_and_check(archive, env, Path(scratch)), env, row)
+        run_tests(folder, package.install_and_check(archive, env, Path(scratch)), env, row)
     return (
         f"ansible-core {read_pinned_version(pins_file, 'ansible-core')}, Python {python.version},"
         " kubernetes.core"
@@ -102,9 +131,9 @@ def run_row(row: Row, archive: Path) -> str:
     )
 
 
-def run_unit_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) -> None:
-    """Run the plugins' unit tests and the contract test against the installed collection."""
-    description = f"unit tests under ansible-core {row.ansible_core}"
+def run_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) -> None:
+    """Run the row's tests against the installed collection."""
+    description = f"tests under ansible-core {row.ansible_core}"
     log_progress(description)
     env = {**env, "ANSIBLE_COLLECTIONS_PATH": str(collections)}
     command = [
@@ -119,8 +148,11 @@ def run_unit_tests(folder: Path, collections: Path, env: dict[str, str], row: Ro
         "not test_simulation and not test_histories",
         "tests/unit/plugins",
         "tests/unit/test_contract.py",
+        "tests/integration/platform/test_ansible_version.py"
+        if row.is_complete
+        else "--ignore=tests/unit/plugins/module_utils",
     ]
-    run_quietly(command, description, package.BUILD / f"unit-{row.ansible_core}.log", ROOT, env)
+    run_quietly(command, description, package.BUILD / f"tests-{row.ansible_core}.log", ROOT, env)
 
 
 def read_ansible_releases() -> dict[str, str]:

@@ -85,7 +85,7 @@ PLAYBOOK_EFFECTS = {
 # The other playbooks run the role of the same name, and take their description from it.
 DEPLOY_DESCRIPTION = "Create or update the StorageClass, configuration, Services and members"
 DEPLOY_ROLES = ("storage", "config", "statefulset", "preflight")
-PLUGIN_KINDS = ("filter", "lookup", "callback")
+PLUGIN_KINDS = ("filter", "lookup", "test", "callback")
 
 PAGE_HEADER = """..
   SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers

@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Every playbook runs this task before its roles.
+# Every playbook runs this task before its roles. It replaces Ansible's validation of a role's arguments, which rejects omit
+# before ansible-core 2.19.
 - name: Check the variables
   robustmq.placement_center.pc_variables:
     own: "{{ pc_shared_own }}"

@@ -10,6 +10,7 @@
 - name: Start the members and check their health
   ansible.builtin.include_role:
     name: robustmq.placement_center.statefulset
+    rolespec_validate: false  # see first.yml
   vars:
     statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
     statefulset_config: "{{ config_options }}"

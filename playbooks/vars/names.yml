@@ -22,7 +22,7 @@ pc_shared_ca: "{{ omit if not pc_backup_ca | default('') else pc_backup_ca if '-
 pc_shared_environment: "{{ '' if lookup('env', 'K8S_AUTH_HOST') else lookup('env', 'K8S_AUTH_KUBECONFIG') or lookup('env', 'KUBECONFIG') }}"
 pc_shared_config: "{{ pc_kubeconfig | default('') | robustmq.placement_center.structured }}"
 pc_shared_kubeconfig: "{{ pc_shared_config | robustmq.placement_center.kubeconfig(pc_shared_environment, pc_shared_here) }}"
-pc_shared_encrypted: "{{ pc_shared_kubeconfig is string and pc_shared_kubeconfig is file and pc_shared_kubeconfig is vaulted_file }}"
+pc_shared_encrypted: "{{ pc_shared_kubeconfig is string and pc_shared_kubeconfig is robustmq.placement_center.vault_file }}"
 pc_shared_begun: {context: ""}  # the first task pins the context, because the current context can change during a run
 pc_shared_connection:
   # The lookup is inline because Ansible evaluates every variable that an expression names, even in a branch that is not taken.

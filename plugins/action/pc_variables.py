@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import functools
-import linecache
 import os
 import pathlib
 import typing as t
@@ -20,34 +19,32 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     strip_backticks,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
-    has_other_spellings,
-)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
+    ansible_compat,
     commands,
     ignored_variables,
-    leading_zeros,
     run_summary,
     terminal,
     unused_variables,
+    variable_sources,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.cluster_choice import (
+    CLUSTER_SELECTORS,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
-    is_changed_by_yaml,
     is_unset,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.inventory_clusters import (
+    InventoryClusters,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
     find_current_context,
 )
 
-try:  # Origin is internal to ansible-core. Without it, errors name the variable but not its file and line.
-    from ansible._internal._datatag._tags import Origin
-except ImportError:
-    Origin = None
-
-PLAYBOOKS = pathlib.Path(__file__).parents[2] / "playbooks"
+PLAYBOOKS = unused_variables.ROOT / "playbooks"
 ROLES = PLAYBOOKS.parent / "roles"
-CLUSTER_SELECTORS = ("pc_kubeconfig", "pc_context", "pc_namespace", "pc_name")
+READING_PLAYBOOKS = ("evidence", "fleet", "history", "report", "status")
 STRAY_WORDS_KEY = "_raw_params"  # Ansible stores the words of -e that belong to no variable under this name
 SPEC: dict[str, t.Any] = {"own": {"type": "list", "elements": "str", "default": []}, "role": {"type": "str"}}
 
@@ -70,7 +67,9 @@ class ActionModule(ActionBase):
                 self._check_role_variables(options["role"], task_vars or {})
                 return {**result, "context": ""}
             self._check_playbook_variables(task_vars or {}, options["own"])
-            if warnings := self._warn_about_variables_without_effect(task_vars or {}, options["own"]):
+            warnings = self._check_cluster_choice(task_vars or {})
+            warnings += self._warn_about_variables_without_effect(task_vars or {}, options["own"])
+            if warnings:
                 result["warnings"] = warnings
             return {**result, "context": self._find_kubeconfig_context(task_vars or {})}
         except Refused as exc:
@@ -94,9 +93,7 @@ class ActionModule(ActionBase):
     def _mapped_variables(self) -> t.Mapping[str, t.Any]:
         """The templates of ``names.yml``, which set the role variables from ``pc_`` variables."""
         path = str(PLAYBOOKS / "vars/names.yml")
-        mapped: t.Mapping[str, t.Any] = self._loader.load_from_file(
-            path, cache="none", trusted_as_template=True
-        )
+        mapped: t.Mapping[str, t.Any] = ansible_compat.load_templates(self._loader, path)
         return mapped
 
     def _check_playbook_variables(self, variables: t.Mapping[str, t.Any], own: t.Collection[str]) -> None:
@@ -108,15 +105,14 @@ class ActionModule(ActionBase):
         # Use the raw values, because rendering their templates would run their lookups again.
         given = variable_checks.select_variables_to_check(variables, known, own)
         raise_first(variable_checks.check_nesting(given))
-        places = {name: _find_variable_location(name, value) for name, value in given.items()}
+        places = self._locate(given)
         typed = [str(argument) for argument in context.CLIARGS.get("extra_vars") or ()]
         raise_first(
             [
                 *self._check_spaces_in_extra_vars(),
                 *variable_checks.check_names_and_values(given, known, places),
                 *variable_checks.check_types(given, mapped, self._find_role_variable_spec, places),
-                *_check_values_altered_by_yaml(given),
-                *_check_leading_zeros(given),
+                *variable_sources.check_numbers_altered_by_yaml(self._loader, given),
                 *variable_checks.check_extra_vars_altered_by_yaml(typed, given),
                 *variable_checks.check_extra_vars_with_leading_zeros(typed, given),
                 *variable_checks.check_overridden_role_variables(variables, mapped),
@@ -124,6 +120,25 @@ class ActionModule(ActionBase):
                 *self._check_undefined_selectors(variables, places),
             ]
         )
+
+    def _check_cluster_choice(self, variables: t.Mapping[str, t.Any]) -> list[str]:
+        """Return warnings if the run's cluster is not one that the inventory describes.
+
+        :raises Refused: the run writes, and does not name its cluster either.
+        """
+        play = self._task.get_play()
+        doubts = InventoryClusters(play, self._templar, self._known_variables).list_doubts(variables)
+        playbook = pathlib.Path(play.get_path().rpartition(":")[0]).stem
+        if playbook not in READING_PLAYBOOKS and not self._task.check_mode:
+            raise_first([doubt.error for doubt in doubts if not doubt.is_explicit])
+        return [strip_backticks(doubt.error.full_message) for doubt in doubts]
+
+    def _locate(self, given: t.Mapping[str, t.Any]) -> dict[str, str]:
+        """Return the file and line of each variable, or an empty string if they are unknown."""
+        return {
+            name: variable_sources.find_source(self._loader, name, value).location
+            for name, value in given.items()
+        }
 
     def _check_undefined_selectors(
         self, variables: t.Mapping[str, t.Any], places: t.Mapping[str, str]
@@ -177,20 +192,21 @@ class ActionModule(ActionBase):
         return warnings
 
     def _check_role_variables(self, role: str, variables: t.Mapping[str, t.Any]) -> None:
-        """Raise Refused if a duration, size or choice of the role is invalid.
+        """Raise Refused if a variable of the role is invalid.
 
-        Ansible's own validation cannot check these values, because they have several spellings.
+        Ansible cannot validate durations, sizes and choices, because they have several spellings.
         """
         if role not in _list_roles():
             raise Refused("bad_input", f"This collection has no role {role}.", "Correct the role's name.")
-        given = {name: variables[name] for name in self._load_role_options(role) if name in variables}
+        specs = self._load_role_options(role)
+        given = {name: value for name, value in variables.items() if name in specs}
         raise_first(variable_checks.check_nesting(given))
-        places = {name: _find_variable_location(name, value) for name, value in given.items()}
-        spelled = {name: given[name] for name in given if has_other_spellings(name.removeprefix(f"{role}_"))}
+        places = self._locate(given)
+        values = ansible_compat.remove_omitted(self._templar.template(given))
         raise_first(
             [
-                *variable_checks.check_spellings(role, self._templar.template(spelled), places),
-                *_check_leading_zeros(given),
+                *variable_checks.check_role_values(role, values, specs, places),
+                *variable_sources.check_numbers_altered_by_yaml(self._loader, given),
             ]
         )
 
@@ -229,7 +245,7 @@ class ActionModule(ActionBase):
             connection = self._templar.template(variables.get("pc_shared_connection") or {})
         except AnsibleError:  # the next task reports the error
             return ""
-        return find_current_context(connection.get("kubeconfig"), os.environ)
+        return find_current_context(ansible_compat.remove_omitted(connection).get("kubeconfig"), os.environ)
 
     def _check_ignored_variables(
         self, variables: t.Mapping[str, t.Any], known: variable_checks.Known
@@ -240,6 +256,7 @@ class ActionModule(ActionBase):
         groups = variables.get("group_names") or ()
         unset = known.keys() - variables.keys()
         return [
+            *ignored_variables.check_wrapped_variables(variables.get("vars", {}).get("vars"), unset),
             *ignored_variables.check_host_selectors_in_inventory(variables, early, waves),
             *ignored_variables.check_ignored_vars_files(
                 pathlib.Path.cwd(), str(variables.get("inventory_hostname", "")), groups, unset
@@ -249,52 +266,3 @@ class ActionModule(ActionBase):
 
 def _list_roles() -> list[str]:
     return [path.name for path in ROLES.iterdir()]
-
-
-def _find_variable_location(name: str, value: t.Any) -> str:
-    """Return the file and line that define a variable, or an empty string if they are unknown.
-
-    Ansible tags most values with their origin, but not booleans. The tag on the variable's name is used as a
-    fallback.
-    """
-    origins = [Origin.get_tag(each) for each in (value, name)] if Origin else []
-    return next((str(origin) for origin in origins if origin and origin != Origin.UNKNOWN), "")
-
-
-def _read_source_text(value: object) -> tuple[str, str]:
-    """Return where a number or date is defined, and the rest of that line. Both are empty if unknown."""
-    place = Origin.get_tag(value) if Origin and not isinstance(value, (str, bool)) else None
-    if not (place and place.path and place.line_num and place.col_num):
-        return "", ""
-    line = linecache.getline(place.path, place.line_num)
-    return str(place), line[place.col_num - 1 :]
-
-
-def _check_leading_zeros(given: t.Mapping[str, t.Any]) -> list[Refused]:
-    """Return an error for each number in a file that YAML has read as octal."""
-    found = []
-    for name in sorted(given.keys() - {*variable_checks.STRING_MAPS}):
-        for path, value in leading_zeros.iter_leaves(name, given[name]):
-            place, source = _read_source_text(value)
-            found += leading_zeros.check_number(f"{path} ({place})", source, value)
-    return found
-
-
-def _check_values_altered_by_yaml(given: t.Mapping[str, t.Any]) -> list[Refused]:
-    """Return an error for each unquoted value that YAML has altered, such as 1.10 read as 1.1.
-
-    Only dictionaries whose values must be strings, such as ``pc_env``, are checked. The errors do not show
-    the values.
-    """
-    found = []
-    for name in variable_checks.STRING_MAPS:
-        table = given.get(name)
-        for key, value in table.items() if isinstance(table, dict) else ():
-            place, source = _read_source_text(value)
-            if is_changed_by_yaml(source, 0, value):
-                text = (
-                    f"YAML reads the unquoted value of {name}.{key} ({place}) as a number or date,"
-                    " which changes its text."
-                )
-                found.append(Refused("bad_input", text, "Put the value in quotes."))
-    return found

@@ -49,6 +49,9 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
+    require_supported_versions,
+)
 
 
 class LookupModule(LookupBase):
@@ -59,6 +62,7 @@ class LookupModule(LookupBase):
 
         :raises AnsibleError: a pattern matches no host, or the tags exclude every task.
         """
+        require_supported_versions()
         _fail_if_tags_skip_all_tasks(variables or {})
         groups = (variables or {}).get("groups")
         if groups is None:  # no inventory is loaded

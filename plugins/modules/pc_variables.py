@@ -17,13 +17,15 @@ description:
   - Rejects a variable that no playbook in this collection reads, because a misspelled name would silently
     leave the default in effect. The error suggests the closest valid name.
   - Rejects a name that differs from a valid one only in case, separators or invisible characters, such as
-    V(PC_REPLICAS), unless the valid name is set too.
+    V(PC_REPLICAS), unless the valid name is set to the same value or to a template.
   - Rejects a number with a leading zero that YAML reads as octal, such as V(01000).
   - Rejects a value that contains a carriage return, which comes from a file saved with Windows line endings.
   - Rejects a value that does not have the type that the roles expect, and reports a reason code for it.
   - Warns about a variable on the command line that only other playbooks use. For C(deploy), it also warns
     about a variable that another variable turns off.
-  - Ignores registered task results and the variables of other hosts.
+  - Rejects a run that writes if the inventory describes clusters, but the run neither sets C(pc_hosts) nor
+    names its cluster. A run that only reads gets a warning.
+  - Ignores registered task results, and mistakes in the variables of other hosts.
   - Returns the current kubeconfig context. The playbook uses that context until it ends, even if the current
     context is switched in the meantime.
 extends_documentation_fragment:
@@ -38,8 +40,8 @@ options:
     elements: str
     default: []
   role:
-    description: Name of a role of this collection. If it is set, the task checks that role's durations, sizes
-      and choices instead of the playbook variables. A role with several steps runs this check first.
+    description: Name of a role of this collection. If it is set, the task checks that role's variables
+      instead of the playbook variables. A role with several steps runs this check first.
     type: str
     version_added: "0.2.0"
 attributes:

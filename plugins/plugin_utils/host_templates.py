@@ -8,6 +8,8 @@ import json
 import re
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import remove_omitted
+
 WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a filter or a key
 TEMPLATE_START = re.compile(r"\{[{%#]")
 
@@ -32,7 +34,7 @@ class CachingRenderer:
         key = name, self._serialize_inputs(name, variables)
         if not key[1] or key not in self._values:
             templar = self._templar.copy_with_new_env(available_variables=variables)
-            self._values[key] = templar.template(self._names[name])
+            self._values[key] = remove_omitted(templar.template(self._names[name]))
         return self._values[key]
 
     def _serialize_inputs(self, name: str, variables: t.Mapping[str, t.Any]) -> str:

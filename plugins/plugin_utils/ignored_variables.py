@@ -40,6 +40,18 @@ def check_host_selectors_in_inventory(
     return errors
 
 
+def check_wrapped_variables(wrapped: object, unset: t.Container[str]) -> list[Refused]:
+    """Return an error if a variables file has its settings under the key ``vars``, as a play would.
+
+    :param wrapped: the value of the user's variable ``vars``.
+    """
+    ignored = [name for name in wrapped if name in unset] if isinstance(wrapped, t.Mapping) else []
+    if not ignored:
+        return []
+    text = f"A variables file sets {', '.join(ignored)} under the key vars, where Ansible does not read them."
+    return [Refused("variable_unread", text, "Remove the line with that key, and the indentation below it.")]
+
+
 def check_ignored_vars_files(
     folder: pathlib.Path, host: str, groups: t.Iterable[str], unset: t.Container[str]
 ) -> list[Refused]:
@@ -60,7 +72,7 @@ def check_ignored_vars_files(
             if ignored:
                 text = (
                     f"{file} sets {', '.join(ignored)}, but Ansible ignores that file, because it is not"
-                    " next to the inventory or the playbook."
+                    " next to the inventory."
                 )
                 errors.append(
                     Refused(

@@ -12,13 +12,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 _OCTAL = re.compile(r"[-+]?0[0-7]+(?![\w.:])")
 
 
-def iter_leaves(path: str, value: object) -> t.Iterator[tuple[str, t.Any]]:
-    """Yield the dotted path and the value of every scalar in nested lists and dictionaries."""
+def iter_leaves(key: object, value: object, prefix: str = "") -> t.Iterator[tuple[str, object, t.Any]]:
+    """Yield the dotted path, the key and the value of every scalar in nested lists and dictionaries."""
     if isinstance(value, (t.Mapping, list)):
-        for key, item in value.items() if isinstance(value, t.Mapping) else enumerate(value):
-            yield from iter_leaves(f"{path}.{key}", item)
+        for inner_key, item in value.items() if isinstance(value, t.Mapping) else enumerate(value):
+            yield from iter_leaves(inner_key, item, f"{prefix}{key}.")
     else:
-        yield path, value
+        yield f"{prefix}{key}", key, value
 
 
 def check_number(label: str, source: str, value: object) -> list[Refused]:

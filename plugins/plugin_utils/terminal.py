@@ -17,6 +17,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
+    require_supported_versions,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION
 
 try:  # These classes are internal to ansible-core. Without them, Ansible prints failures in its usual way.
@@ -124,5 +127,6 @@ def _discard_output_after_broken_pipe() -> None:
 
 # Ansible's main process imports an action plugin before it starts the task's worker, but calls none of its
 # methods. The import is therefore the only chance to set up that process.
+require_supported_versions()
 _flush_each_line()
 _discard_output_after_broken_pipe()

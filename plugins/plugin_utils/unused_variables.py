@@ -17,11 +17,11 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
     PREFIX,
 )
 
-ROOT = pathlib.Path(__file__).parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a module or a key
 COMMENT = re.compile(r"(?:^|\s)# .*")
 INCLUDED_ROLE = re.compile(rf"name:\s{re.escape(COLLECTION)}\.(\w+)(?:,?\s+tasks_from:\s(\w+))?")
-PLAY_ROLE = re.compile(r"- role: (.*)")
+PLAY_ROLE = re.compile(r"(?:- role|import_role:\s+name): (.*)")
 CONFIRMATIONS = frozenset(
     {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off"}
 )

@@ -56,16 +56,24 @@ def select_variables_to_check(variables: Values, known: Known, own: t.Collection
     """Return the host's ``pc_`` variables that need to be validated.
 
     The collection's internal variables and registered task results are left out. A name such as
-    ``PC_REPLICAS`` is included unless ``pc_replicas`` is set too, because one may be derived from the other.
+    ``PC_REPLICAS`` is included unless ``pc_replicas`` has the same value or one of the two is a template.
 
     :param own: the user's own ``pc_`` variables, which are left out too.
     """
     exempt = {*own, *(name for name in known if name.startswith(INTERNAL_PREFIX))}
-    unset = {_fold_name(name) for name in known.keys() - variables.keys()}
+    valid_names = {_fold_name(name): name for name in known}
+
+    def is_ignored_spelling(name: str) -> bool:
+        valid_name = valid_names.get(_fold_name(name))
+        if valid_name is None or valid_name not in variables:
+            return valid_name is not None
+        texts = {str(variables[name]), str(variables[valid_name])}
+        return len(texts) > 1 and not any("{{" in text for text in texts)
+
     return {
         name: value
         for name, value in variables.items()
-        if (_remove_invisible_characters(name).startswith(PREFIX) or _fold_name(name) in unset)
+        if (_remove_invisible_characters(name).startswith(PREFIX) or is_ignored_spelling(name))
         and name not in exempt
         and not _is_registered_result(value)
     }
@@ -165,21 +173,26 @@ def check_extra_vars_with_leading_zeros(typed: t.Iterable[str], given: Values) -
     found = []
     for parsed in map(input_values.parse_list_or_dict, typed):
         for name in sorted(parsed.keys() & given.keys() - {*STRING_MAPS}) if isinstance(parsed, dict) else ():
-            read = dict(leading_zeros.iter_leaves(name, given[name]))
-            for path, written in leading_zeros.iter_leaves(name, parsed[name]):
+            read = {path: value for path, _key, value in leading_zeros.iter_leaves(name, given[name])}
+            for path, _key, written in leading_zeros.iter_leaves(name, parsed[name]):
                 found += leading_zeros.check_number(f"{path} (set with -e)", str(written), read.get(path))
     return found
 
 
-def check_spellings(role: str, values: Values, origins: t.Mapping[str, str]) -> list[Refused]:
-    """Return an error for each variable of a role whose value has no meaning, or more than one."""
+def check_role_values(
+    role: str, values: Values, specs: Values, origins: t.Mapping[str, str]
+) -> list[Refused]:
+    """Return an error for each variable of a role that has the wrong type, no meaning, or more than one."""
     found = []
     for name, value in sorted(values.items()):
+        if value is None:
+            continue
         try:
-            if value is not None:
-                spelling.normalize_option(name.removeprefix(f"{role}_"), value, name)
+            problems = _list_type_errors(name, name.removeprefix(f"{role}_"), specs[name], value)
         except BadInput as error:
             found.append(_convert_error(error, origins.get(name, "")))
+            continue
+        found += [Refused("bad_input", f"Invalid variable {name}: {text}", DEFAULT_HINT) for text in problems]
     return found
 
 
@@ -209,37 +222,38 @@ def check_types(
         )
         if argument_spec.get("type", "bool") == "bool" or input_values.is_unset(value) or "{{" in str(value):
             continue
-        spec = {key: argument_spec[key] for key in ("type", "elements") if key in argument_spec}
+        kind = argument_spec["type"]
         try:
-            problems = _list_type_errors(name, argument_spec.get("name", ""), spec, value)
+            if kind in ("dict", "list", "raw"):
+                parsed = input_values.parse_list_or_dict(value, [] if kind == "list" else "")
+            else:
+                parsed = input_values.convert_to_string_or_bool(value)
+        except ValueError:  # check_names_and_values reports this
+            continue
+        try:
+            problems = _list_type_errors(name, argument_spec.get("name", ""), argument_spec, parsed)
         except BadInput as error:
             found.append(_convert_error(error, origins.get(name, "")))
             continue
         for problem in problems:
             label = f"{name} ({origins[name]})" if origins.get(name) else name
             found.append(
-                Refused(
-                    "bad_input", f"Invalid variable {label}: {problem}", HINTS.get(spec["type"], DEFAULT_HINT)
-                )
+                Refused("bad_input", f"Invalid variable {label}: {problem}", HINTS.get(kind, DEFAULT_HINT))
             )
     return found
 
 
-def _list_type_errors(name: str, option_name: str, spec: dict[str, t.Any], value: t.Any) -> list[str]:
+def _list_type_errors(name: str, option_name: str, argument_spec: Values, value: t.Any) -> list[str]:
     """Return Ansible's errors for a value that has the wrong type.
 
     :raises BadInput: the value's spelling has no meaning, or more than one.
     """
-    try:
-        if spec["type"] in ("dict", "list", "raw"):
-            parsed = input_values.parse_list_or_dict(value, [] if spec["type"] == "list" else "")
-        else:
-            parsed = input_values.convert_to_string_or_bool(value)
-    except ValueError:  # check_names_and_values reports this
-        return []
-    parsed = spelling.normalize_option(option_name, parsed, name)
+    spec = {key: argument_spec[key] for key in ("type", "elements") if key in argument_spec}
+    parsed = spelling.normalize_option(option_name, value, name)
     problems: list[str] = ArgumentSpecValidator({name: spec}).validate({name: parsed}).error_messages
-    return problems
+    return [
+        re.sub(r"<class '(?:\w+\.)*(\w+)'>", r"\1", text) for text in problems
+    ]  # before ansible-core 2.19
 
 
 def check_overridden_role_variables(variables: Values, mapped: Values) -> list[Refused]:

@@ -26,6 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import c
 
 from testbed import packages
 from tools import reason_page, reference
+from tools.options.table import OptionTable
 from tools.role_options import ROLES, list_module_calls, load_yaml, read_module_options, read_role_options
 
 from .message_texts import PLACEHOLDER, MessageText, list_message_texts
@@ -133,7 +134,7 @@ CHOICES = {str(choice) for option in OPTIONS.values() for choice in option.get("
 KNOWN = {
     *OPTIONS,
     *VARIABLES,
-    *reference.STATIC_VARIABLE_ROWS,
+    *OptionTable().variables,
     *CHOICES,
     *PROBE_PRESETS,
     *MODULES,

@@ -93,7 +93,9 @@ def test_the_artifact_has_a_line_for_people(role: str) -> None:
 def test_every_playbook_leaves_one() -> None:
     for playbook in PLAYBOOKS:
         (play,) = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
-        words = {word for entry in play["roles"] for word in re.findall(r"\w+", entry["role"])}
+        words = set(
+            re.findall(r"\w+", str(play.get("roles") or play["tasks"][0]["ansible.builtin.import_role"]))
+        )
         names = {PARTS.get(role, role) for role in words & set(ROLES)}
         assert names == {playbook}
 

@@ -53,12 +53,8 @@ def expressions() -> dict[str, t.Any]:
         found[f"{path.stem} own"] = FIRST[0]["robustmq.placement_center.pc_variables"]
         if is_per_host:
             found["fleet must_pass"] = NAMES["status_must_pass"]
-        for role in play["roles"]:
-            mine = {
-                **role.get("vars", {}),
-                **({"when": f"{{{{ {role['when']} }}}}"} if "when" in role else {}),
-            }
-            found |= {f"{path.stem} {role['role']} {key}": value for key, value in mine.items()}
+        for task in play.get("tasks", ()):
+            found |= {f"{path.stem} {key}": value for key, value in task.get("vars", {}).items()}
     return found
 
 

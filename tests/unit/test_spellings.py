@@ -226,11 +226,15 @@ def test_the_choices_that_are_checked_early_are_those_of_the_modules() -> None:
         assert declared == {frozenset(choices)}, name
 
 
+def has_other_spellings(name):
+    return name in options.CHOICES or name in options._CONVERTERS or options.find_time_unit(name) is not None
+
+
 @pytest.mark.parametrize("role", ROLES)
 def test_a_role_lets_every_spelling_pass_ansibles_validation(role: str) -> None:
     for name, option in read_role_options(role).items():
         assert "choices" not in option, f"move the choices of {name} to spelling/options.py"
-        if options.has_other_spellings(name.removeprefix(f"{role}_")):
+        if has_other_spellings(name.removeprefix(f"{role}_")):
             assert option["type"] != "int", f"{name} must have the type raw"
 
 
@@ -243,7 +247,5 @@ def test_a_role_checks_every_spelling_before_it_changes_anything(role: str) -> N
         return
     (module_name,) = [key.rpartition(".")[2] for key in first if key.startswith("robustmq.")]
     arguments = str([each for name, each in list_module_calls(role) if name == module_name])
-    spelled = [
-        name for name in read_role_options(role) if options.has_other_spellings(name.removeprefix(f"{role}_"))
-    ]
+    spelled = [name for name in read_role_options(role) if has_other_spellings(name.removeprefix(f"{role}_"))]
     assert [name for name in spelled if name not in arguments] == []

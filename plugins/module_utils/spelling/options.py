@@ -94,11 +94,6 @@ def normalize_option(name: str, value: t.Any, label: str = "", spec: Options | N
     return _CONVERTERS[name](label, value) if name in _CONVERTERS else value
 
 
-def has_other_spellings(name: str) -> bool:
-    """Return whether ``normalize_option`` knows an option of this name without its argument spec."""
-    return name in CHOICES or name in _CONVERTERS or find_time_unit(name) is not None
-
-
 def find_time_unit(name: str) -> durations.Unit | None:
     """Return the unit of an option that is a time, or None for any other option."""
     return next((unit for ending, unit in TIME_UNIT_BY_ENDING.items() if name.endswith(ending)), None)

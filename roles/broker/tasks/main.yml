@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Check the durations, sizes and choices
+- name: Check the variables of the role
   robustmq.placement_center.pc_variables:
     role: broker
 

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Check the durations, sizes and choices
+- name: Check the variables of the role
   robustmq.placement_center.pc_variables:
     role: hibernate
 
@@ -27,6 +27,7 @@
     - name: Back up the cluster
       ansible.builtin.include_role:
         name: robustmq.placement_center.backup
+        rolespec_validate: false  # rejects omit before ansible-core 2.19; the role's first task checks the variables
       vars:
         backup_namespace: "{{ hibernate_namespace }}"
         backup_name: "{{ hibernate_name }}"

@@ -5,5 +5,5 @@ galaxy_info:
   author: The robustmq.placement_center developers
   description: Show the revisions of a cluster and which revision each member runs
   license: GPL-3.0-or-later
-  min_ansible_version: "2.19"
+  min_ansible_version: "2.16"
 dependencies: []

@@ -4,6 +4,7 @@
 - name: Back up the restored cluster
   ansible.builtin.include_role:
     name: robustmq.placement_center.backup
+    rolespec_validate: false  # rejects omit before ansible-core 2.19; the role's first task checks the variables
   vars:
     backup_namespace: "{{ restore_namespace }}"
     backup_name: "{{ restore_name }}"

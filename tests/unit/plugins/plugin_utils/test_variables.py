@@ -12,6 +12,7 @@ import subprocess
 import typing as t
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
 
 from tests.messages import mentions
@@ -47,6 +48,12 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
         "the right name is derived from another spelling",
         {"PC_IMAGE": "a:1", "pc_image": "{{ PC_IMAGE }}"},
         [],
+    ),
+    ("another spelling repeats the value", {"PC_IMAGE": "a:1", "pc_image": "a:1"}, []),
+    (
+        "another spelling has another value",
+        {"PC_IMAGE": "a:2", "pc_image": "a:1"},
+        [("variable_unknown", "pc_image")],
     ),
     ("somebody's own", {"pc_ticket": 1}, []),
     ("a registered result", {"pc_found": RESULT}, []),
@@ -152,6 +159,7 @@ def play(folder: pathlib.Path, *words: str) -> subprocess.CompletedProcess[str]:
 
 RUNS: list[tuple[str, str, str, str]] = [
     ("a slip in a file", "pc_namespace: a\npc_imag: b\n", "variable_unknown", "mine.yml:2:10 pc_image"),
+    ("wrapped in vars", "vars:\n  pc_namespace: a\n", "variable_unread", "pc_namespace vars"),
     ("two slips", "pc_imag: a\npc_namespac: b\n", "variable_unknown", "refusals pc_imag pc_namespac"),
     ("a carriage return", 'pc_name: "a\\r"\n', "line_end", "mine.yml:1:10"),
     ("a slip in a flag", "pc_paused: flase\n", "bad_input", "mine.yml:1:12 'flase'"),
@@ -195,6 +203,15 @@ def test_a_playbook_ends_before_it_has_done_anything(
     assert done.returncode == 2 and done.stdout.count("TASK [") == 1, done.stdout + done.stderr
     (failure,) = find_failures(done.stdout)
     assert failure["reason"] == code and mentions(failure, *facts.split())
+
+
+def test_an_octal_number_in_a_vault_file_is_rejected(tmp_path):
+    (tmp_path / "password").write_text("marlin77")
+    (tmp_path / "mine.yml").write_bytes(VaultLib().encrypt("pc_user: 01000\n", VaultSecret(b"marlin77")))
+    (failure,) = find_failures(
+        play(tmp_path, "-v", "-e", "@mine.yml", "--vault-password-file", "password").stdout
+    )
+    assert failure["reason"] == "bad_input" and mentions(failure, "pc_user", "512")
 
 
 def test_own_variables_of_the_operator_and_of_other_hosts_pass(tmp_path: pathlib.Path) -> None:

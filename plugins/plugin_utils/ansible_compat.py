@@ -1,0 +1,46 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hides the differences between the supported versions of ansible-core.
+
+Version 2.19 replaced the template engine. This file must also load on versions that are too old.
+"""
+
+from __future__ import annotations
+
+import sys
+import typing as t
+
+from ansible.errors import AnsibleLookupError
+from ansible.release import __version__ as ansible_version
+
+VERSION = tuple(int(part) for part in ansible_version.split(".")[:2])
+OMIT_PREFIX = "__omit_place_holder__"
+
+
+def require_supported_versions() -> None:
+    """Raise an error that Ansible prints as one line if ansible-core or its Python is too old."""
+    python = sys.version_info[:2]
+    if VERSION < (2, 16) or python < (3, 11):
+        raise AnsibleLookupError(  # Ansible would wrap any other error of a lookup in more text
+            "robustmq.placement_center needs ansible-core 2.16 or newer on Python 3.11 or newer,"
+            f" but this is ansible-core {ansible_version} on Python {python[0]}.{python[1]}."
+        )
+
+
+def is_omit_placeholder(value: object) -> bool:
+    """Return whether the value is the string that stands for ``omit`` before ansible-core 2.19."""
+    return isinstance(value, str) and value.startswith(OMIT_PREFIX)
+
+
+def remove_omitted(value: t.Any) -> t.Any:
+    """Return a rendered value without the dictionary entries that are ``omit``."""
+    if not isinstance(value, t.Mapping):
+        return value
+    return {key: remove_omitted(item) for key, item in value.items() if not is_omit_placeholder(item)}
+
+
+def load_templates(loader: t.Any, path: str) -> t.Any:
+    """Parse a YAML file of the collection, so that Ansible renders its strings as templates."""
+    if VERSION < (2, 19):
+        return loader.load_from_file(path)
+    return loader.load_from_file(path, cache="none", trusted_as_template=True)

@@ -1,0 +1,82 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The main playbooks under the installed ansible-core. `make matrix` repeats this for every version."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+import yaml
+
+from tests.integration.support.cluster import NAME, kubectl, wait_healthy
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks import backup_runs, restore_runs
+from tests.integration.support.playbooks.upgrade_runs import (
+    read_member_versions,
+    run_upgrade,
+    wait_for_writes,
+)
+
+pytestmark = pytest.mark.long
+
+
+def test_the_main_operations_keep_every_write(cluster):
+    cluster.play_successfully("deploy", "--check")
+    cluster.play_successfully("deploy")
+    assert cluster.play_successfully("deploy").changed == 0
+    assert cluster.play_successfully("status").last_result("pc_health")["healthy"]
+    with Writer(cluster, pause=0.02) as writer:
+        wait_for_writes(writer)
+        upgrade = run_upgrade(cluster, "0.4.0")
+    assert upgrade.exit_code == 0, upgrade.output
+    assert read_member_versions(cluster) == ["0.4.0"] * 3 and writer.find_lost_writes() == []
+
+    backup = backup_runs.create_backup(cluster)
+    assert cluster.play_successfully("drill").last_result("pc_drill")["id"] == backup["id"]
+    restore_runs.destroy_members_and_data(cluster)
+    restore = restore_runs.run_restore(cluster, backup["id"])
+    assert restore.exit_code == 0, restore.output
+    wait_healthy(cluster)
+    assert restore_runs.list_surviving_writes(cluster, writer) == writer.acknowledged
+    assert cluster.play_successfully("fleet").last_result("pc_fleet")["healthy"]
+
+
+def test_text_from_the_cluster_and_from_a_survey_stays_text(cluster, tmp_path):
+    marker = tmp_path / "evaluated"
+    template = f"{{{{ lookup('pipe', 'touch {marker}') }}}}"
+    # Before 2.19, Ansible also converts text that looks like a Python value.
+    texts = {"template": template, "statement": "{% if", "list": "[1,2]", "flag": "True"}
+    survey = tmp_path / "survey.yml"  # AWX marks the answers as unsafe
+    survey.write_text(f"pc_annotations: !unsafe {json.dumps(yaml.safe_dump(texts))}")
+    cluster.play_successfully("deploy", "-e", f"@{survey}")
+
+    # deploy passes the live pod template from the result of one task to the arguments of the next.
+    update = cluster.play_successfully("deploy", "-e", f"@{survey}", pc_env={"ROUND": "2"})
+    assert template in json.dumps([task.get("template") for task in update.tasks])
+    assert texts.items() <= cluster.get("pod", f"{NAME}-0")["metadata"]["annotations"].items()
+
+    # A kubelet's message reaches results, the summary, the job artifact and the support bundle.
+    kubectl("set", "image", "-n", cluster.namespace, f"pod/{NAME}-2", "*={{31337*3}}")
+    kubectl(
+        "annotate",
+        "-n",
+        cluster.namespace,
+        "controllerrevision",
+        "--all",
+        "--overwrite",
+        f"kubernetes.io/change-cause={template}",
+    )
+    runs = [
+        cluster.play_successfully("history", pc_history_format="json"),
+        cluster.play(
+            "deploy", "-e", f"@{survey}", pc_env={"ROUND": "2"}, pc_stable_seconds=10, pc_wait_patience=1
+        ),
+        cluster.play("status", pc_status_format="json", pc_must_pass=True),
+        cluster.play("fleet", pc_status_format="json"),
+    ]
+    assert template in runs[0].output
+    for run in runs[1:]:
+        assert "{{31337*3}}" in run.output and not re.search(r"(?<![\w.])94011\b", run.output), run.output
+    assert runs[1].exit_code and not marker.exists()

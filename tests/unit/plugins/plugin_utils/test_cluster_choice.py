@@ -1,0 +1,72 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An inventory that describes clusters is never ignored silently."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
+
+from tests.unit.plugins.failures import find_failures
+from tests.unit.plugins.test_surroundings import play
+
+SITES = "europe pc_namespace=mq pc_context=prod\nasia pc_namespace=mq pc_context=asia\n"
+# The inventory, the playbook with its arguments, and the outcome.
+CASES = {
+    "a writing run": (SITES, "pause", "refused"),
+    "unanswered questions": (SITES, "pause -e pc_hosts= -e pc_namespace=", "refused"),
+    "one template for all hosts": (
+        "europe\n[all:vars]\npc_context={{ inventory_hostname }}\n",
+        "pause",
+        "refused",
+    ),
+    "an empty override": (SITES, "pause -e pc_hosts=europe -e pc_namespace=", "refused"),
+    "a reading run": (SITES, "status", "warned"),
+    "a fleet check": (SITES, "fleet -e pc_must_pass=true", "warned"),
+    "check mode": (SITES, "pause --check", "warned"),
+    "a named cluster": (SITES, "pause -e pc_namespace=mq", "warned"),
+    "an override": (SITES, "pause -e pc_hosts=europe -e pc_namespace=other", "warned"),
+    "a selected host": (SITES, "pause -e pc_hosts=europe -e pc_namespace=mq", "silent"),
+    "localhost by name": (SITES, "pause -e pc_hosts=localhost", "silent"),
+    "unrelated servers": ("web pc_owner=me\n[all:vars]\npc_namespace=mq\n", "pause", "silent"),
+}
+
+
+def classify(run):
+    """Return how the run treated the inventory. The kubeconfig is missing, so every run fails in the end."""
+    (failure,) = find_failures(run.stdout)
+    if failure["reason"] == "bad_input":
+        assert "pc_hosts" in failure["msg"] and run.stdout.count("TASK [") == 1
+        return "refused"
+    assert "unreachable" in str(failure)
+    return "warned" if "pc_hosts" in run.stderr else "silent"
+
+
+@pytest.mark.parametrize("inventory, command, outcome", CASES.values(), ids=CASES)
+def test_an_ambiguous_target_stops_a_writing_run_and_warns_others(tmp_path, inventory, command, outcome):
+    (tmp_path / "sites.ini").write_text(inventory)
+    playbook, *arguments = command.split()
+    run = play(tmp_path, "-i", "sites.ini", *arguments, playbook=f"robustmq.placement_center.{playbook}")
+    assert classify(run) == outcome
+
+
+def test_a_fact_of_an_earlier_play_names_the_cluster(tmp_path):
+    (tmp_path / "sites.ini").write_text(SITES)
+    plays = [
+        {"hosts": "localhost", "gather_facts": False, "tasks": [{"set_fact": {"pc_namespace": "mq"}}]},
+        {"import_playbook": "robustmq.placement_center.pause"},
+    ]
+    (tmp_path / "site.yml").write_text(yaml.safe_dump(plays))
+    assert classify(play(tmp_path, "-i", "sites.ini", playbook="site.yml")) == "warned"
+
+
+def test_host_vars_files_count_and_need_no_vault_password(tmp_path):
+    secret = VaultLib().encrypt("password: x", VaultSecret(b"marlin77")).decode()
+    (tmp_path / "sites.ini").write_text("database\neurope\n")
+    (tmp_path / "host_vars").mkdir()
+    (tmp_path / "host_vars/database.yml").write_text(secret)
+    (tmp_path / "host_vars/europe.yml").write_text(
+        "pc_kubeconfig: !vault |\n  " + secret.replace("\n", "\n  ")
+    )
+    assert classify(play(tmp_path, "-i", "sites.ini")) == "refused"
