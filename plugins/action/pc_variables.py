@@ -256,7 +256,7 @@ class ActionModule(ActionBase):
         groups = variables.get("group_names") or ()
         unset = known.keys() - variables.keys()
         return [
-            *ignored_variables.check_wrapped_variables(variables.get("vars", {}).get("vars"), unset),
+            *ignored_variables.check_wrapped_variables(load_extra_vars(self._loader).get("vars"), unset),
             *ignored_variables.check_host_selectors_in_inventory(variables, early, waves),
             *ignored_variables.check_ignored_vars_files(
                 pathlib.Path.cwd(), str(variables.get("inventory_hostname", "")), groups, unset

@@ -21,7 +21,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a module or a key
 COMMENT = re.compile(r"(?:^|\s)# .*")
 INCLUDED_ROLE = re.compile(rf"name:\s{re.escape(COLLECTION)}\.(\w+)(?:,?\s+tasks_from:\s(\w+))?")
-PLAY_ROLE = re.compile(r"(?:- role|import_role:\s+name): (.*)")
+PLAY_ROLE = re.compile(r"(?:-\srole|import_role:\s+name):\s(.*)")
 CONFIRMATIONS = frozenset(
     {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off"}
 )

@@ -26,6 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling
     find_time_unit,
 )
 
+from tools.options.table import OptionTable
 from tools.role_options import ROLES, read_role_defaults, read_role_options
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -174,6 +175,7 @@ OF_PLAYS = {
     "pc_labels": "dict",
     "pc_annotations": "dict",
 }
+TABLE = OptionTable()
 SPECIFIED = {name: option for role in ROLES for name, option in read_role_options(role).items()}
 
 
@@ -183,7 +185,7 @@ def samples(variable: str) -> list[t.Any]:
         return SAMPLES["bool"]
     if variable in OF_PLAYS:
         return SAMPLES[OF_PLAYS[variable]]
-    option = next(SPECIFIED[name] for name in MEANT if name in SPECIFIED and depends(name, variable))
+    option = TABLE.variables[variable]
     kind = option["type"] + (f" of {option['elements']}" if option["type"] == "list" else "")
     name = variable.removeprefix("pc_")
     if find_time_unit(name) or name == "min_free_percent":

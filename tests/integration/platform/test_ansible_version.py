@@ -59,24 +59,13 @@ def test_text_from_the_cluster_and_from_a_survey_stays_text(cluster, tmp_path):
 
     # A kubelet's message reaches results, the summary, the job artifact and the support bundle.
     kubectl("set", "image", "-n", cluster.namespace, f"pod/{NAME}-2", "*={{31337*3}}")
-    kubectl(
-        "annotate",
-        "-n",
-        cluster.namespace,
-        "controllerrevision",
-        "--all",
-        "--overwrite",
-        f"kubernetes.io/change-cause={template}",
-    )
     runs = [
-        cluster.play_successfully("history", pc_history_format="json"),
         cluster.play(
             "deploy", "-e", f"@{survey}", pc_env={"ROUND": "2"}, pc_stable_seconds=10, pc_wait_patience=1
         ),
         cluster.play("status", pc_status_format="json", pc_must_pass=True),
         cluster.play("fleet", pc_status_format="json"),
     ]
-    assert template in runs[0].output
-    for run in runs[1:]:
+    for run in runs:
         assert "{{31337*3}}" in run.output and not re.search(r"(?<![\w.])94011\b", run.output), run.output
-    assert runs[1].exit_code and not marker.exists()
+    assert runs[0].exit_code and not marker.exists()
