@@ -391,13 +391,19 @@ def parse_matching_pdbs(pdbs: list[Object], labels: t.Mapping[str, str]) -> tupl
     )
 
 
+# For each limit field of a PodDisruptionBudget, the value that allows no eviction. Only one field can be set.
+BLOCKING_PDB_LIMITS: Object = {"maxUnavailable": 0, "minAvailable": "100%"}
+
+
 def is_blocking_evictions(pdb: Object) -> bool:
     """Return whether an operation set the PodDisruptionBudget to block evictions, and it still does.
 
-    The annotation alone is not enough, because a GitOps tool may have reverted ``maxUnavailable``.
+    The annotation alone is not enough, because a GitOps tool may have reverted the limit.
     """
     annotations = pdb["metadata"].get("annotations") or {}
-    return EVICTIONS_BLOCKED_ANNOTATION in annotations and pdb["spec"].get("maxUnavailable") == 0
+    return EVICTIONS_BLOCKED_ANNOTATION in annotations and any(
+        pdb["spec"].get(field) == limit for field, limit in BLOCKING_PDB_LIMITS.items()
+    )
 
 
 def parse_endpoint_slices(slices: list[Object], ready: bool) -> dict[str, frozenset[str]]:

@@ -19,7 +19,7 @@ from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.objects import build_merge_patch, replace_pod_template
 from ..k8s.preconditions import write_unless_edited
 from . import field_ownership, template_fields
-from .destroy import find_orphaned_monitoring_policy
+from .destroy import find_monitoring_policy
 from .plan import ObjectChange
 from .settings import ClusterSpec
 from .template_fields import format_path
@@ -173,24 +173,34 @@ def plan_deletion_of_disabled_objects(kube: Kube, cluster: ClusterSpec, sts_opti
     """Return the NetworkPolicy and PodDisruptionBudget that this collection created and the options turn off.
 
     An object stays if another field manager has written to its spec, or while an operation blocks evictions
-    with it. Each deletion is sent as a dry run.
+    with it. The scraper's NetworkPolicy stays only if the members' policy does.
+    Each deletion is sent as a dry run.
     """
     objects = []
     for option, kind in (("network_policy", "NetworkPolicy"), ("disruption_budget", "PodDisruptionBudget")):
-        obj = None
-        if not sts_options[option]:
-            with contextlib.suppress(Forbidden):  # an account that never creates this kind needs no access
-                obj = kube.get(kind, cluster.name, cluster.namespace)
-        if obj is None or is_blocking_evictions(obj):
+        if sts_options[option]:
             continue
-        managers = {manager for manager, _operation in field_ownership.list_field_owners(obj, ("spec",))}
-        has_own_labels = cluster.labels.items() <= (obj["metadata"].get("labels") or {}).items()
-        if managers == {FIELD_MANAGER} and has_own_labels:
-            kube.delete(obj, dry_run=True)
-            if kind == "NetworkPolicy":
-                objects += find_orphaned_monitoring_policy(kube, cluster.namespace, cluster.name)
+        try:
+            obj = kube.get(kind, cluster.name, cluster.namespace)
+        except Forbidden:  # an account that never creates this kind needs no access
+            continue
+        if obj and not _can_delete(obj, cluster):
+            continue
+        if kind == "NetworkPolicy":
+            # An account may be limited to the members' policy by name.
+            with contextlib.suppress(Forbidden):
+                objects += find_monitoring_policy(kube, cluster.namespace, cluster.name)
+        if obj:
             objects.append(obj)
+    for obj in objects:
+        kube.delete(obj, dry_run=True)
     return objects
+
+
+def _can_delete(obj: Object, cluster: ClusterSpec) -> bool:
+    managers = {manager for manager, _operation in field_ownership.list_field_owners(obj, ("spec",))}
+    has_own_labels = cluster.labels.items() <= (obj["metadata"].get("labels") or {}).items()
+    return managers == {FIELD_MANAGER} and has_own_labels and not is_blocking_evictions(obj)
 
 
 def patch_object(kube: Kube, current: Object, planned: Object, dry_run: bool = False) -> None:

@@ -67,7 +67,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     objects += _list_config_maps(kube, namespace, name) + protection.find_policy_and_binding_if_permitted(
         kube, namespace, name
     )
-    objects += find_orphaned_monitoring_policy(kube, namespace, name)
+    objects += find_monitoring_policy(kube, namespace, name)
     secrets = _list_admin_secrets(kube, namespace, name)
     objects += [obj for obj in secrets if names.is_per_revision_secret_or_config_map(obj, name)]
 
@@ -143,15 +143,14 @@ def _read_objects_by_name(kube: Kube, namespace: str, name: str) -> list[Object]
     return objects
 
 
-def find_orphaned_monitoring_policy(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Return the scraper's NetworkPolicy, if Kubernetes would not delete it with the members' policy.
+def find_monitoring_policy(kube: Kube, namespace: str, name: str) -> list[Object]:
+    """Return the scraper's NetworkPolicy in a list, which is empty if the cluster has no such policy.
 
-    Tools such as Velero drop its owner reference. As the only policy, it would block raft and the brokers.
+    Delete it with the members' policy: alone, it would block raft and the brokers. Its owner reference is not
+    enough for that, because tools such as Velero drop the reference.
     """
     policy = kube.get("NetworkPolicy", f"{name}-{names.MONITORING_POLICY_SUFFIX}", namespace)
-    return (
-        [policy] if policy and names.is_monitoring_object(policy, name) and not get_owner_uids(policy) else []
-    )
+    return [policy] if policy and names.is_monitoring_object(policy, name) else []
 
 
 def _list_config_maps(kube: Kube, namespace: str, name: str) -> list[Object]:

@@ -15,13 +15,13 @@ import typing as t
 
 from ..aliases import Log, Object
 from ..cluster.names import EVICTIONS_BLOCKED_ANNOTATION
-from ..cluster.views import is_blocking_evictions
+from ..cluster.views import BLOCKING_PDB_LIMITS, is_blocking_evictions
 from ..errors import Forbidden, PcError
 from ..k8s.client import Kube
 from ..untrusted import parse_json_object
 
 PDB_KIND = "PodDisruptionBudget"
-PDB_LIMIT_FIELDS = ("maxUnavailable", "minAvailable")  # a PDB sets only one of these
+PDB_LIMIT_FIELDS = tuple(BLOCKING_PDB_LIMITS)
 DEFAULT_PDB_LIMIT = {"maxUnavailable": 1}  # the limit that ``deploy`` sets
 
 
@@ -57,7 +57,9 @@ def block_evictions_temporarily(
 
 
 def block_evictions(kube: Kube, namespace: str, name: str) -> None:
-    """Set the PDB's ``maxUnavailable`` to 0 and save its previous limit. Do nothing if there is no PDB.
+    """Make the PDB allow no eviction, and save its previous limit. Do nothing if there is no PDB.
+
+    The PDB keeps its limit field. With the other field set, a GitOps tool's manifest would no longer apply.
 
     :raises PcError: the PDB could not be read or patched.
     """
@@ -67,7 +69,8 @@ def block_evictions(kube: Kube, namespace: str, name: str) -> None:
     previous_limit = {
         field: pdb["spec"][field] for field in PDB_LIMIT_FIELDS if pdb["spec"].get(field) is not None
     }
-    _patch_pdb(kube, pdb, json.dumps(previous_limit), {"maxUnavailable": 0})
+    field = next(iter(previous_limit or DEFAULT_PDB_LIMIT))
+    _patch_pdb(kube, pdb, json.dumps(previous_limit), {field: BLOCKING_PDB_LIMITS[field]})
 
 
 def allow_evictions(kube: Kube, namespace: str, name: str) -> None:

@@ -9,6 +9,8 @@ import pathlib
 import shlex
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
 
 from tests.documented import read_console_blocks
 from tests.integration.membership.support import deploy_generation
@@ -16,6 +18,7 @@ from tests.integration.support import gitops
 from tests.integration.support.cluster import NAME, XFS, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import try_to_evict
 from tests.integration.support.playbooks.call_health import (
     probe_health,
     reason_codes,
@@ -119,6 +122,42 @@ def test_the_ignore_rules_cover_what_operations_change(cluster: Cluster, tmp_pat
                     latest[key] = manifest
     assert sorted(problems) == []
     assert changed_kinds == {kind for _group, kind, _name in rules}, "every rule is needed"
+
+
+def test_a_manifest_with_min_available_stays_valid_while_evictions_are_blocked(cluster: Cluster) -> None:
+    cluster.play_successfully("deploy")
+    manifest = gitops.to_manifest(cluster.get("pdb", NAME))
+    manifest["spec"] = {"minAvailable": 2, "selector": manifest["spec"]["selector"]}
+    apply = ("apply", "--server-side", "--force-conflicts", "--field-manager=kustomize-controller", "-f", "-")
+    kubectl("delete", "pdb", NAME, "-n", cluster.namespace)
+    kubectl(*apply, text=json.dumps(manifest))
+
+    def wait_for_allowed_evictions(count: int) -> None:
+        wait_until(lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == count)
+
+    wait_for_allowed_evictions(1)
+    with disruption_budget.block_evictions_temporarily(Kube({}), cluster.namespace, NAME, print):
+        kubectl(*apply, "--dry-run=server", text=json.dumps(manifest))
+        wait_for_allowed_evictions(0)
+        assert "disruption budget" in try_to_evict(cluster, f"{NAME}-0")
+    assert cluster.get("pdb", NAME)["spec"] == manifest["spec"]
+    wait_for_allowed_evictions(1)
+
+
+def test_a_monitoring_policy_without_an_owner_is_never_left_as_the_only_policy(cluster: Cluster) -> None:
+    settings: Object = {"pc_replicas": 1, "pc_profile": "v0_4", "pc_image": OLD}
+    cluster.play_successfully("deploy", **settings)
+    cluster.play_successfully("monitoring")
+    policy = gitops.to_manifest(cluster.get("networkpolicy", f"{NAME}-monitoring"))
+    del policy["metadata"]["ownerReferences"]
+    kubectl("delete", "-f", "-", text=json.dumps(policy))
+
+    disable = ("deploy", {**settings, "pc_network_policy": False})
+    # In the second run, the members' policy is already gone.
+    for playbook, variables in (disable, disable, ("destroy", {"pc_confirm": NAME})):
+        kubectl("create", "-f", "-", text=json.dumps(policy))
+        cluster.play_successfully(playbook, **variables)
+        assert cluster.get("networkpolicy")["items"] == []
 
 
 def restore_like_velero(cluster: Cluster) -> None:

@@ -105,7 +105,16 @@ def test_it_is_closed_meanwhile_and_as_it_was_afterwards(allows: Object) -> None
 def test_one_that_was_left_closed_is_opened_by_the_next_operation(closes: bool) -> None:
     cluster = Cluster({"minAvailable": 2})
     disruption_budget.block_evictions(t.cast(t.Any, cluster), "ns", "pc")
-    assert cluster.closed and cluster.allows == {"maxUnavailable": 0}
+    assert cluster.closed and cluster.allows == {"minAvailable": "100%"}
+    run(cluster, closes)
+    assert not cluster.closed and cluster.allows == {"minAvailable": 2}
+
+
+@pytest.mark.parametrize("closes", [True, False])
+def test_min_available_is_restored_after_an_earlier_release_switched_the_field(closes: bool) -> None:
+    cluster = Cluster({"maxUnavailable": 0})
+    annotations = {EVICTIONS_BLOCKED_ANNOTATION: '{"minAvailable": 2}'}
+    cluster.kept[disruption_budget.PDB_KIND]["metadata"]["annotations"] = annotations
     run(cluster, closes)
     assert not cluster.closed and cluster.allows == {"minAvailable": 2}
 
