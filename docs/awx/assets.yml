@@ -11,10 +11,12 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
   image: &image registry.example.com/robustmq/placement-center-ee:build-1
   source: &source https://git.example.com/placement_center.git  # your copy of this repository; AWX must reach it
   revision: &revision main  # the commit or tag from which the image's collection was built; replace main, because a branch moves
-  cluster:  # the cluster of the schedules, and the default in every survey
-    namespace: &cluster_namespace robustmq
-    name: &cluster_name placement-center
-  variables: &variables |  # variables for every job that no survey asks for; an empty string means unset
+  cluster: &cluster |  # the variables of the inventory host localhost, which stands for your first cluster
+    pc_namespace: robustmq
+    pc_name: placement-center
+    ansible_connection: local
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+  variables: &variables |  # variables for all hosts; an empty string means unset
     pc_backup_secret: ""
     pc_backup_service_account: ""
     pc_drill_namespace: ""
@@ -23,17 +25,16 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
   # The notification template to use when a status, backup or drill job fails. Create it first (see awx.rst), then swap these two lines.
   notifications: &notifications []
   # notifications: &notifications [{organization: *organization, name: placement-center failures, type: notification_template}]
+  # The type of the credential "placement-center cluster". For several Kubernetes clusters, swap these two lines (see awx.rst).
+  credential_type: &credential_type {name: OpenShift or Kubernetes API Bearer Token, kind: kubernetes, type: credential_type}
+  # credential_type: &credential_type {name: placement-center kubeconfig, kind: cloud, type: credential_type}
 
   # You do not need to change anything below this line.
   environment: &environment {name: placement-center, type: execution_environment}
   project: &project {organization: *organization, name: placement-center, type: project}
   inventory: &inventory {organization: *organization, name: placement-center, type: inventory}
   workflow: &workflow {organization: *organization, name: placement-center upgrade with canary and drill, type: workflow_job_template}
-  credential: &credential
-    organization: *organization
-    name: placement-center cluster
-    credential_type: &bearer {name: OpenShift or Kubernetes API Bearer Token, kind: kubernetes, type: credential_type}
-    type: credential
+  credential: &credential {organization: *organization, name: placement-center cluster, credential_type: *credential_type, type: credential}
   jobs:
     backup: &backup {organization: *organization, name: placement-center backup, type: job_template}
     canary: &first_member {organization: *organization, name: placement-center upgrade of the first member, type: job_template}
@@ -70,53 +71,50 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
     drill: &drill_node {workflow_job_template: *workflow, identifier: drill, type: workflow_job_template_node}
     evidence: &evidence_node {workflow_job_template: *workflow, identifier: evidence, type: workflow_job_template_node}
     rollback: &rollback_node {workflow_job_template: *workflow, identifier: rollback, type: workflow_job_template_node}
-  text: &text {type: text, required: false, min: 0, max: 253, default: "", choices: []}
-  required_text: &required_text {type: text, required: true, min: 1, max: 253, default: "", choices: []}
-  number: &number {type: integer, required: false, min: 0, max: 86400, choices: []}
-  false_by_default: &no {type: multiplechoice, required: false, min: null, max: null, default: "false", choices: ["false", "true"]}
-  true_by_default: &yes {type: multiplechoice, required: false, min: null, max: null, default: "true", choices: ["true", "false"]}
+  # No question has a default, not even an empty one. AWX would pass it as an extra variable, which overrides the inventory.
+  text: &text {type: text, required: false, min: 0, max: 253, choices: []}
+  required_text: &required_text {type: text, required: true, min: 1, max: 253, choices: []}
+  number: &number {type: integer, required: false, min: 0, max: 86400, choices: []}  # AWX's form compares an empty answer with min as 0
   choice: &choice {type: multiplechoice, required: false, min: null, max: null}
+  flag: &flag {<<: *choice, choices: ["false", "true"]}
   questions:
-    - &namespace
+    - &hosts
       <<: *text
-      variable: pc_namespace
-      question_name: Namespace
-      max: 63
-      default: *cluster_namespace
-      question_description: The cluster's namespace.
-    - &name {<<: *text, variable: pc_name, question_name: Name, max: 52, default: *cluster_name, question_description: The name of the cluster's StatefulSet.}
+      variable: pc_hosts
+      question_name: Hosts
+      question_description: The inventory hosts or groups whose clusters the job is for. Needed if the inventory describes several clusters.
+      max: 4096
+    - &scheduled_hosts {<<: *hosts, question_description: The inventory hosts or groups whose clusters the job is for. Empty means localhost.}
+    - &namespace {<<: *text, variable: pc_namespace, question_name: Namespace, max: 63, question_description: Only for a cluster that is not in the inventory.}
+    - &name {<<: *namespace, variable: pc_name, question_name: StatefulSet name, max: 52}
     - &profile
       <<: *choice
       variable: pc_profile
       question_name: Server profile
-      question_description: auto reads the profile from the cluster, or from the image on a first deployment.
-      default: auto
+      question_description: auto reads the profile from the cluster, or from the image on a first deployment. The default is auto.
       choices: [auto, contract, v0_1, v0_4]
     - &new_image {<<: *text, variable: pc_image, question_name: Image, question_description: With a tag or digest. Empty keeps the current image.}
     - &order
       <<: *choice
       variable: pc_order
       question_name: Restart order
-      question_description: leader_last restarts the followers first. auto selects the order with the shorter expected write delay.
-      default: auto
+      question_description: leader_last restarts the followers first. auto selects the order with the shorter expected write delay. The default is auto.
       choices: [auto, ordinal, leader_last]
     - &max_write_gap
       <<: *number
       variable: pc_max_write_gap_ms
       question_name: Maximum write delay (ms)
-      question_description: Stop before the next member if a write has waited longer than this. 0 means no limit.
-      default: 0
+      question_description: Stop before the next member if a write has waited longer than this. 0 means no limit. The default is 0.
     - &pause_writes
       <<: *number
       variable: pc_pause_writes
       question_name: Maximum write pause (seconds)
-      question_description: For each member that is down and would miss more entries than the raft log keeps. 0 never pauses writes.
-      default: 0
+      question_description: For each member that is down and would miss more entries than the raft log keeps. 0 never pauses writes. The default is 0.
     - &gather_leaders
-      <<: *no
+      <<: *flag
       variable: pc_gather
       question_name: Move all raft leaders to one member
-      question_description: Only if no member could join or leave otherwise.
+      question_description: Only if no member could join or leave otherwise. The default is false.
     - &confirm {<<: *text, variable: pc_confirm, question_name: Confirm the cluster's name, question_description: Needed only if the plan asks for it.}
     - &messages
       <<: *text
@@ -127,21 +125,17 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
       <<: *number
       variable: pc_stable_seconds
       question_name: Stable time (seconds)
-      question_description: How long the cluster must stay healthy before the next step.
-      default: 10
+      question_description: How long the cluster must stay healthy before the next step. The default is 10.
     - &timeout
       <<: *number
       variable: pc_step_timeout
       question_name: Step timeout (seconds)
-      question_description: How long one step may run without progress.
-      min: 1
-      default: 900
+      question_description: How long one step may run without progress. The default is 900.
     - &backup_max_age
       <<: *number
       variable: pc_backup_max_age
       question_name: Maximum backup age (hours)
-      question_description: Do not start if the newest backup is older. 0 requires no backup.
-      default: 0
+      question_description: Do not start if the newest backup is older. 0 requires no backup. The default is 0.
     - &repository
       <<: *text
       variable: pc_backup_repository
@@ -151,9 +145,25 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
       <<: *choice
       variable: pc_backup_method
       question_name: Backup method
-      question_description: ""
-      default: snapshot
+      question_description: The default is snapshot.
       choices: [snapshot, restic]
+    - &force
+      <<: *flag
+      variable: pc_force
+      question_name: Take over fields
+      question_description: Overwrite fields that another field manager, such as Helm, has set. The default is false.
+    - &unknown_version
+      <<: *flag
+      variable: pc_allow_unknown_version
+      question_name: Allow an unknown version
+      question_description: Accept an image whose tag contains no version. The default is false.
+    - &small_backup
+      <<: *flag
+      variable: pc_allow_small
+      question_name: Allow a small backup
+      question_description: Accept a backup that is less than half the size of the newest verified backup. The default is false.
+  # The schedules name no host. They must keep running when the inventory gets more hosts.
+  scheduled_variables: &scheduled_variables "pc_hosts: localhost"
   template: &template
     description: ""
     job_type: run
@@ -182,9 +192,19 @@ credential_types:
       file: {template.signing_key: "{{ signing_key }}"}
       extra_vars: {pc_backup_signing_key_file: "{{ tower.filename.signing_key }}"}
     natural_key: {name: placement-center signing key, kind: cloud, type: credential_type}
+  - name: placement-center kubeconfig
+    description: A kubeconfig with one context for each Kubernetes cluster. Each inventory host selects its context with pc_context.
+    kind: cloud
+    inputs:
+      fields: [{id: kubeconfig, label: Kubeconfig, type: string, secret: true, multiline: true}]
+      required: [kubeconfig]
+    injectors:
+      file: {template.kubeconfig: "{{ kubeconfig }}"}
+      env: {K8S_AUTH_KUBECONFIG: "{{ tower.filename.kubeconfig }}"}
+    natural_key: {name: placement-center kubeconfig, kind: cloud, type: credential_type}
 projects:
   - name: placement-center
-    description: The playbooks. They must have the same version as the collection in the execution environment.
+    description: The playbooks, with their roles and plugins.
     organization: *organization
     scm_type: git
     scm_url: *source
@@ -193,14 +213,14 @@ projects:
     natural_key: *project
 inventory:
   - name: placement-center
-    description: One local host, from which jobs call the Kubernetes API server.
+    description: One host for each cluster. Jobs connect only to the Kubernetes API server.
     organization: *organization
     variables: *variables
     related:
       hosts:
         - name: localhost
           enabled: true
-          variables: "ansible_connection: local\nansible_python_interpreter: '{{ ansible_playbook_python }}'\n"
+          variables: *cluster
           natural_key: {inventory: *inventory, name: localhost, type: host}
     natural_key: *inventory
 job_templates:
@@ -214,28 +234,30 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *no, variable: pc_must_pass, question_name: Fail unless healthy, question_description: ""}
+          - {<<: *flag, variable: pc_must_pass, question_name: Fail unless healthy, question_description: The default is false.}
           - <<: *text
             variable: pc_what_if
             question_name: Simulate an outage
             question_description: Nodes or zones for which to report the impact of an outage.
-          - {<<: *choice, variable: pc_status_format, question_name: Format, question_description: "", default: screen, choices: [screen, json]}
+          - {<<: *choice, variable: pc_status_format, question_name: Format, question_description: The default is screen., choices: [screen, json]}
     natural_key: *status
   - <<: *template
     name: placement-center fleet
     description: Checks many clusters at once and prints one table. Changes nothing.
     playbook: playbooks/fleet.yml
+    extra_vars: "pc_hosts: all"
     related:
       <<: *related
       survey_spec:
         <<: *survey
         spec:
-          - {<<: *text, variable: pc_hosts, question_name: Hosts, question_description: "The inventory hosts to check, such as all."}
-          - {<<: *no, variable: pc_must_pass, question_name: Fail unless all are healthy, question_description: ""}
-          - {<<: *choice, variable: pc_status_format, question_name: Format, question_description: "", default: screen, choices: [screen, json]}
+          - {<<: *hosts, question_description: The inventory hosts or groups to check. Empty checks all hosts.}
+          - {<<: *flag, variable: pc_must_pass, question_name: Fail unless all are healthy, question_description: The default is false.}
+          - {<<: *choice, variable: pc_status_format, question_name: Format, question_description: The default is screen., choices: [screen, json]}
     natural_key: {organization: *organization, name: placement-center fleet, type: job_template}
   - <<: *template
     name: placement-center deploy
@@ -246,6 +268,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -253,28 +276,30 @@ job_templates:
             variable: pc_image
             question_name: Image
             question_description: With a tag or digest. Empty keeps the current image; a new cluster gets the default image.
-            default: ""
           - <<: *number
             variable: pc_replicas
             question_name: Members
             question_description: Empty keeps the current number; a new cluster gets 3.
-            min: 1
             max: 7
-            default: ""
-          - {<<: *text, variable: pc_storage_class, question_name: StorageClass, question_description: "", default: ssd}
-          - <<: *yes
+          - {<<: *text, variable: pc_storage_class, question_name: StorageClass, question_description: The default is ssd.}
+          - <<: *flag
             variable: pc_storage_class_managed
             question_name: Create the StorageClass
-            question_description: Choose false to use an existing StorageClass.
+            question_description: Choose false to use an existing StorageClass. The default is true.
           - {<<: *text, variable: pc_storage_size, question_name: Size of each volume, question_description: "Empty keeps the size; a new cluster gets 20Gi."}
           - {<<: *text, variable: pc_probes, question_name: Probes, question_description: "tcp, basic, tuned, update or quick. Empty selects the default."}
-          - <<: *no
+          - <<: *flag
             variable: pc_guard_claims
             question_name: Protect the PVCs
-            question_description: A deleted PVC stays in Terminating until a playbook releases it.
-          - {<<: *no, variable: pc_adopt, question_name: Adopt, question_description: Take over a StatefulSet that this collection did not create.}
+            question_description: A deleted PVC stays in Terminating until a playbook releases it. The default is false.
+          - <<: *flag
+            variable: pc_adopt
+            question_name: Adopt
+            question_description: Take over a StatefulSet that this collection did not create. The default is false.
           - *timeout
           - *messages
+          - *force
+          - *unknown_version
     natural_key: *deploy
   - <<: *template
     name: placement-center upgrade
@@ -285,17 +310,17 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
           - *new_image
-          - {<<: *no, variable: pc_canary, question_name: Stop after the first member, question_description: ""}
+          - {<<: *flag, variable: pc_canary, question_name: Stop after the first member, question_description: The default is false.}
           - *order
           - <<: *choice
             variable: pc_on_failure
             question_name: When a step fails
-            question_description: hold stops the update. rollback undoes it.
-            default: hold
+            question_description: hold stops the update. rollback undoes it. The default is hold.
             choices: [hold, rollback]
           - *max_write_gap
           - *pause_writes
@@ -303,11 +328,12 @@ job_templates:
           - <<: *number
             variable: pc_proof_max_age
             question_name: Maximum restore test age (days)
-            question_description: Do not start if the newest restore test (drill) is older. 0 requires no test.
-            default: 0
-          - {<<: *no, variable: pc_allow_downgrade, question_name: Allow a downgrade, question_description: ""}
+            question_description: Do not start if the newest restore test (drill) is older. 0 requires no test. The default is 0.
+          - {<<: *flag, variable: pc_allow_downgrade, question_name: Allow a downgrade, question_description: The default is false.}
           - *stable
           - *timeout
+          - *unknown_version
+          - *force
     natural_key: *upgrade
   - <<: *template
     name: placement-center upgrade of the first member
@@ -319,6 +345,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -329,6 +356,8 @@ job_templates:
           - *backup_max_age
           - *stable
           - *timeout
+          - *unknown_version
+          - *force
     natural_key: *first_member
   - <<: *template
     name: placement-center rollback
@@ -339,6 +368,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -346,10 +376,10 @@ job_templates:
             variable: pc_revision
             question_name: Revision
             question_description: A name from the history job. Empty means the revision before the last update.
-          - <<: *no
+          - <<: *flag
             variable: pc_unfinished_only
             question_name: Only an unfinished update
-            question_description: Do not roll back an update that has completed.
+            question_description: Do not roll back an update that has completed. The default is false.
           - *pause_writes
           - *stable
           - *timeout
@@ -363,6 +393,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -371,7 +402,6 @@ job_templates:
             question_name: Member
             question_description: The member's ordinal. Empty restarts all members.
             max: 8
-            default: ""
           - *pause_writes
           - *stable
           - *timeout
@@ -385,11 +415,15 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
           - {<<: *required_text, variable: pc_node, question_name: Node, question_description: "One or more node names, separated by commas."}
-          - {<<: *no, variable: pc_cordon, question_name: Cordon the nodes first, question_description: The nodes stay cordoned afterwards.}
+          - <<: *flag
+            variable: pc_cordon
+            question_name: Cordon the nodes first
+            question_description: The nodes stay cordoned afterwards. The default is false.
           - *pause_writes
           - *stable
           - *timeout
@@ -403,16 +437,18 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *number, variable: pc_replicas, question_name: Members, question_description: An odd number., required: true, min: 1, max: 7, default: ""}
+          - {<<: *number, variable: pc_replicas, question_name: Members, question_description: An odd number., required: true, min: 1, max: 7}
           - *gather_leaders
           - *stable
           - *timeout
           - *confirm
           - *pause_writes
           - *messages
+          - *force
     natural_key: *scale
   - <<: *template
     name: placement-center gather
@@ -423,6 +459,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -441,13 +478,13 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - <<: *choice
             variable: pc_broker_action
             question_name: Action
-            question_description: replace_password replaces the server's published MQTT password.
-            default: deploy
+            question_description: replace_password replaces the server's published MQTT password. The default is deploy.
             choices: [deploy, restart, replace_password, remove]
           - {<<: *text, variable: pc_broker_tls_secret, question_name: TLS Secret, question_description: Empty keeps the current certificate.}
           - *messages
@@ -462,14 +499,16 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *yes, variable: pc_backup_first, question_name: Back up first, question_description: ""}
+          - {<<: *flag, variable: pc_backup_first, question_name: Back up first, question_description: The default is true.}
           - *method
           - *repository
           - *stable
           - *timeout
+          - *small_backup
     natural_key: *hibernate
   - <<: *template
     name: placement-center wake
@@ -480,6 +519,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -496,11 +536,15 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: The member's ordinal., required: true, max: 8, default: ""}
-          - {<<: *yes, variable: pc_fence, question_name: Keep the member stopped, question_description: false lets the member start again.}
+          - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: The member's ordinal., required: true, max: 8}
+          - <<: *flag
+            variable: pc_fence
+            question_name: Keep the member stopped
+            question_description: false lets the member start again. The default is true.
           - *pause_writes
           - *stable
           - *timeout
@@ -515,6 +559,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -529,7 +574,6 @@ job_templates:
             question_name: Member to recover from
             question_description: The member's ordinal. Empty selects the newest data.
             max: 8
-            default: ""
           - <<: *text
             variable: pc_storage_size
             question_name: Size of each volume
@@ -544,10 +588,10 @@ job_templates:
             variable: pc_replicas
             question_name: Members
             question_description: Needed only if the number cannot be read from what survives.
-            min: 1
             max: 7
-            default: ""
           - *messages
+          - *force
+          - *unknown_version
     natural_key: *recover
   - <<: *template
     name: placement-center pause
@@ -558,9 +602,10 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
-          - {<<: *yes, variable: pc_paused, question_name: Pause updates, question_description: false lets updates continue.}
+          - {<<: *flag, variable: pc_paused, question_name: Pause updates, question_description: false lets updates continue. The default is true.}
     natural_key: *pause
   - <<: *template
     name: placement-center schedule
@@ -571,6 +616,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
     natural_key: *schedule
@@ -583,10 +629,11 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *choice, variable: pc_history_format, question_name: Format, question_description: "", default: screen, choices: [screen, json]}
+          - {<<: *choice, variable: pc_history_format, question_name: Format, question_description: The default is screen., choices: [screen, json]}
     natural_key: *history
   - <<: *template
     name: placement-center report
@@ -597,6 +644,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -610,10 +658,19 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *yes, variable: pc_monitoring, question_name: Monitor the cluster, question_description: "false removes the monitoring objects."}
+          - <<: *flag
+            variable: pc_monitoring
+            question_name: Monitor the cluster
+            question_description: false removes the monitoring objects. The default is true.
+          - <<: *text
+            variable: pc_monitoring_labels
+            question_name: Labels that Prometheus selects
+            question_description: "A dictionary, such as {release: prometheus}. Empty keeps the labels, and adds those that Prometheus requires."
+            max: 4096
     natural_key: *monitoring
   - <<: *template
     name: placement-center expand
@@ -624,30 +681,33 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
           - {<<: *required_text, variable: pc_storage_size, question_name: New size of each volume, question_description: Such as 40Gi.}
-          - <<: *yes
+          - <<: *flag
             variable: pc_measure
             question_name: Verify the new size
-            question_description: Wait until the kubelet reports the new size. Applies only if the account may read node statistics.
+            question_description: Wait until the kubelet reports the new size. Applies only if the account may read node statistics. The default is true.
           - *timeout
-          - <<: *yes
+          - <<: *flag
             variable: pc_expand_restart
             question_name: Restart if needed
-            question_description: Restart a member whose file system cannot grow while it is mounted.
+            question_description: Restart a member whose file system cannot grow while it is mounted. The default is true.
     natural_key: *expand
   - <<: *template
     name: placement-center backup
     description: Copies the members' volumes and verifies the copies.
     playbook: playbooks/backup.yml
+    extra_vars: *scheduled_variables
     related:
       <<: *related
       notification_templates_error: *notifications
       survey_spec:
         <<: *survey
         spec:
+          - *scheduled_hosts
           - *namespace
           - *name
           - *profile
@@ -655,34 +715,56 @@ job_templates:
           - <<: *choice
             variable: pc_backup_source
             question_name: Source for restic
-            question_description: snapshot copies from a VolumeSnapshot. cold stops one member during the copy.
-            default: auto
+            question_description: snapshot copies from a VolumeSnapshot. cold stops one member during the copy. The default is auto.
             choices: [auto, snapshot, cold]
           - *repository
           - <<: *number
             variable: pc_keep_last
             question_name: Keep last
-            question_description: How many of the newest backups to keep. If all three numbers are 0, every backup is kept.
+            question_description: How many of the newest backups to keep. If all three numbers are 0, every backup is kept. The default is 0.
             max: 1000
-            default: 0
-          - {<<: *number, variable: pc_keep_daily, question_name: Keep daily, question_description: "", max: 1000, default: 0}
-          - {<<: *number, variable: pc_keep_weekly, question_name: Keep weekly, question_description: "", max: 1000, default: 0}
+          - {<<: *number, variable: pc_keep_daily, question_name: Keep daily, question_description: The default is 0., max: 1000}
+          - {<<: *number, variable: pc_keep_weekly, question_name: Keep weekly, question_description: The default is 0., max: 1000}
           - *timeout
+          - *small_backup
     natural_key: *backup
+  - <<: *template
+    name: placement-center kept backups and volumes
+    description: Lists the backups and the kept volumes. Deletes those that you name and confirm.
+    playbook: playbooks/backup.yml
+    extra_vars: "pc_list_kept: true"
+    related:
+      <<: *related
+      survey_spec:
+        <<: *survey
+        spec:
+          - *hosts
+          - *namespace
+          - *name
+          - *repository
+          - <<: *text
+            variable: pc_delete_kept
+            question_name: Delete with their data
+            question_description: Backup IDs and volume names, separated by commas.
+            max: 4096
+          - {<<: *confirm, question_description: Required to delete. Empty only shows the plan.}
+    natural_key: {organization: *organization, name: placement-center kept backups and volumes, type: job_template}
   - <<: *template
     name: placement-center drill
     description: Tests a backup. Restores it in another namespace, verifies the copy, then deletes the copy.
     playbook: playbooks/drill.yml
+    extra_vars: *scheduled_variables
     related:
       <<: *related
       notification_templates_error: *notifications
       survey_spec:
         <<: *survey
         spec:
+          - *scheduled_hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *text, variable: pc_backup_id, question_name: Backup, question_description: "A backup ID, or latest.", default: latest}
+          - {<<: *text, variable: pc_backup_id, question_name: Backup, question_description: "A backup ID, or latest. The default is latest."}
           - *repository
           - *stable
           - *timeout
@@ -696,6 +778,7 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
@@ -711,17 +794,20 @@ job_templates:
           - <<: *choice
             variable: pc_on_failure
             question_name: When a step fails
-            question_description: hold stops the restore. rollback undoes it.
-            default: hold
+            question_description: hold stops the restore. rollback undoes it. The default is hold.
             choices: [hold, rollback]
-          - <<: *no
+          - <<: *flag
             variable: pc_restore_rollback
             question_name: Undo the restore
-            question_description: Possible until the restore lets clients connect again.
+            question_description: Possible until the restore lets clients connect again. The default is false.
           - *repository
           - *stable
           - *timeout
           - {<<: *text, variable: pc_restore_storage_class, question_name: Other StorageClass, question_description: Empty keeps the class.}
+          - <<: *flag
+            variable: pc_accept_unsigned
+            question_name: Accept an unverified signature
+            question_description: Only if the signing key is lost. The default is false.
     natural_key: *restore
   - <<: *template
     name: placement-center replace member
@@ -732,10 +818,11 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: The member's ordinal., required: true, max: 8, default: ""}
+          - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: The member's ordinal., required: true, max: 8}
           - <<: *text
             variable: pc_node_off
             question_name: Powered-off node
@@ -759,10 +846,11 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - *profile
-          - {<<: *number, variable: pc_evidence_tail, question_name: Lines of each log, question_description: "", max: 1000000, default: 5000}
+          - {<<: *number, variable: pc_evidence_tail, question_name: Lines of each log, question_description: The default is 5000., max: 1000000}
     natural_key: *evidence
   - <<: *template
     name: placement-center destroy
@@ -773,10 +861,11 @@ job_templates:
       survey_spec:
         <<: *survey
         spec:
+          - *hosts
           - *namespace
           - *name
           - {<<: *required_text, variable: pc_confirm, question_name: Confirm the cluster's name, question_description: Required to delete the cluster.}
-          - {<<: *no, variable: pc_destroy_claims, question_name: Also delete the PVCs, question_description: ""}
+          - {<<: *flag, variable: pc_destroy_claims, question_name: Also delete the PVCs, question_description: The default is false.}
     natural_key: *destroy
 workflow_job_templates:
   - name: placement-center upgrade with canary and drill
@@ -789,8 +878,9 @@ workflow_job_templates:
     related:
       survey_spec:
         <<: *survey
-        spec: [*namespace, *name, *profile, {<<: *required_text, variable: pc_image, question_name: Image, question_description: With a tag or digest.},
-               *order, *max_write_gap, *pause_writes, *method, *repository, *stable, *timeout]
+        spec: [*hosts, *namespace, *name, *profile,
+               {<<: *required_text, variable: pc_image, question_name: Image, question_description: With a tag or digest.},
+               *order, *max_write_gap, *pause_writes, *method, *repository, *stable, *timeout, *small_backup, *unknown_version, *force]
       workflow_nodes:
         - {<<: *node, identifier: status, unified_job_template: *status, related: {success_nodes: [*backup_node]}, natural_key: *status_node}
         - {<<: *node, identifier: backup, unified_job_template: *backup, related: {success_nodes: [*canary]}, natural_key: *backup_node}

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
 # When AWX checks the cluster, backs it up and tests the backups: `awx import -f yaml < schedules.yml`, once, after assets.yml.
+# The schedules run on the host localhost. For other hosts, add pc_hosts to extra_data.
 # Afterwards, change or disable the schedules in AWX. Importing this file again resets them to the values below.
 shared:  # YAML anchors for the rest of the file; the client ignores this key
   organization: &organization {name: Default, type: organization}  # your organization, as in assets.yml

@@ -13,11 +13,15 @@ A PUT resets each field that is not sent to its default.
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import datetime
 import json
 import re
+import threading
 import typing as t
+import urllib.parse
+from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import requests
 
@@ -70,6 +74,7 @@ UNUSED_KINDS = (
     "applications",
     "system_job_templates",
 )
+ENDPOINTS = {kind.replace("inventories", "inventory"): f"{BASE}{kind}/" for kind in (*KINDS, *UNUSED_KINDS)}
 REQUIRED = object()
 # The writable fields of each kind, with their defaults. Foreign keys are listed only if a PUT must send them;
 # the other foreign keys keep their values.
@@ -175,7 +180,10 @@ class FakeAwx:
     def options(self, address: str) -> requests.Response:
         kind = _parse_kind(address)
         keys = KINDS.get(kind, ("", (), {}))[1]
-        fields = {name: {"type": "string"} for name in FIELDS.get(kind, {})}
+        fields = {
+            name: {"type": "json" if default == {} else "string"}
+            for name, default in FIELDS.get(kind, {}).items()
+        }
         fields |= {key: {"type": "id"} for key in keys}
         return _build_response("OPTIONS", address, 200, {"actions": {"POST": fields}})
 
@@ -212,11 +220,18 @@ class FakeAwx:
     # Storage and validation
 
     def _read(self, address: str) -> Object:
+        address, _separator, query = address.partition("?")
+        if address == "/api/":
+            return {"available_versions": {"v2": BASE}}
+        if address == BASE:
+            return dict(ENDPOINTS)
         owner, match = _parse_owner_url(address), re.fullmatch(rf"{BASE}(\w+)/(\d+)/", address)
         if match:
             return next(o for o in self.objects[match[1]] if o["id"] == int(match[2]))
         objects = self.objects[_parse_kind(address)]
         results = [o for o in objects if not owner or o["id"] in self.related_lists.get(address, [])]
+        if names := urllib.parse.parse_qs(query).get("name"):
+            results = [o for o in results if o["name"] in names]
         return {"count": len(results), "next": None, "previous": None, "results": results}
 
     def _validate_and_create(self, kind: str, sent: Object) -> tuple[int, Object]:
@@ -293,6 +308,30 @@ class FakeAwx:
         address = f"{BASE}{self._find_kind_by_id('', object_id)}/{object_id}/survey_spec/"
         survey = self.related_lists.get(address, [{"spec": []}])[-1]
         return sorted(fields["extra_data"].keys() - {q["variable"] for q in survey["spec"]})
+
+
+@contextlib.contextmanager
+def serve_over_http(awx: FakeAwx) -> t.Iterator[str]:
+    """Serve the fake on a local port for the command-line client, and yield its URL."""
+
+    class Handler(BaseHTTPRequestHandler):
+        def respond(self) -> None:
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            response = getattr(awx, self.command.lower())(self.path, *([json.loads(body)] if body else []))
+            self.send_response_only(response.status_code)
+            self.send_header("Allow", response.headers["Allow"])
+            self.end_headers()
+            if response.status_code != 204:
+                self.wfile.write(response.content)
+
+        do_GET = do_OPTIONS = do_POST = do_PUT = respond
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}"
+        finally:
+            server.shutdown()
 
 
 def _build_defaults(kind: str) -> Object:

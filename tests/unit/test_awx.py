@@ -22,7 +22,7 @@ from dateutil.rrule import rrulestr
 
 from tools.role_options import ROLES, find_pass_through_options, read_role_options
 
-from .awx import BASE, KINDS, UNUSED_KINDS, FakeAwx
+from .awx import BASE, ENDPOINTS, FakeAwx
 from .test_names import EXPRESSIONS, VARIABLES, depends, values
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -41,8 +41,8 @@ def load(text: str) -> Object:
 
 
 def parse_create_options(kind: str = "credentials") -> dict[str, str]:
-    """Return the options of the guide's command that creates an object of this kind."""
-    (command,) = re.findall(rf"awx {kind} create((?:.*\\\n)*.*)", GUIDE)
+    """Return the options of the guide's first command that creates an object of this kind."""
+    command, *_others = re.findall(rf"awx_cli.py {kind} create((?:.*\\\n)*.*)", GUIDE)
     words = shlex.split(command.replace("\\\n", " ").replace("\n", " "))
     return dict(zip((word.removeprefix("--") for word in words[::2]), words[1::2], strict=True))
 
@@ -75,12 +75,9 @@ def made() -> tuple[str, Object]:
 
 def imported(server: FakeAwx, *texts: str) -> bool:
     """Whether the client has found nothing wrong."""
-    addresses = {
-        kind.replace("inventories", "inventory"): f"{BASE}{kind}/" for kind in (*KINDS, *UNUSED_KINDS)
-    }
     clean = True
     for text in texts or (ASSETS,):
-        api = ApiV2(server, endpoint=BASE, json=addresses)
+        api = ApiV2(server, endpoint=BASE, json=ENDPOINTS)
         api.import_assets(load(text))
         clean = clean and not getattr(api, "_has_error", False)
     return clean
@@ -150,7 +147,7 @@ def test_the_notification_is_attached_once_and_no_import_changes_its_address() -
     with_notification = ASSETS.replace("  notifications: &notifications []\n  # ", "  ")
     assert not imported(server, with_notification), "the notification template does not exist yet"
 
-    (configuration,) = re.findall(r"(\{.*\})\n +END\n +\$ awx notification_templates", GUIDE)
+    (configuration,) = re.findall(r"(\{.*\})\n +END\n +\$ python3 awx_cli.py notification_templates", GUIDE)
     webhook = yaml.safe_load(configuration)
     assert webhook.keys() == {"url", "headers"}, "AWX has no default for these two"
     server.post(
@@ -195,7 +192,7 @@ def test_a_variable_lasts_where_the_file_has_it_and_not_where_somebody_has_set_i
         variables = yaml.safe_load(server.find_by_name("inventories", "placement-center")["variables"])
         assert variables["pc_backup_secret"] == "restic-key"
         template = server.find_by_name("job_templates", "placement-center backup")
-        assert template["extra_vars"] == ""
+        assert template["extra_vars"] == "pc_hosts: localhost"
         template["extra_vars"] = "pc_backup_secret: by-hand"
 
 
@@ -206,17 +203,34 @@ def test_the_schedules_can_be_imported_again_and_are_then_as_written() -> None:
     assert imported(server, SCHEDULES) and server.find_by_name("schedules", NIGHTLY)["enabled"]
 
 
-def test_the_cluster_is_named_in_one_place() -> None:
-    mine = load(
-        ASSETS.replace("&cluster_namespace robustmq", "&cluster_namespace a").replace(
-            "&cluster_name placement-center", "&cluster_name b"
-        )
+def test_the_kubeconfig_setting_attaches_that_credential_to_every_template() -> None:
+    server = fresh(credential=False)
+    assets = re.sub(r"  credential_type: &credential_type .*\n  # ", "  ", ASSETS)
+    assert not imported(server, assets), "the first import creates the type, but finds no credential"
+    kind = server.find_by_name("credential_types", "placement-center kubeconfig")
+    server.post(f"{BASE}credentials/", {"name": CREDENTIAL, "organization": 1, "credential_type": kind["id"]})
+    assert imported(server, assets)
+    assert all(
+        server.list_related("job_templates", job["name"], "credentials") == [CREDENTIAL] for job in JOBS
     )
-    for job in (*mine["job_templates"], *mine["workflow_job_templates"]):
-        defaults = {q["variable"]: q.get("default") for q in job["related"]["survey_spec"]["spec"]}
-        # A survey answer would override the cluster of every inventory host that fleet checks.
-        expected = (None, None) if job["name"] == "placement-center fleet" else ("a", "b")
-        assert (defaults.get("pc_namespace"), defaults.get("pc_name")) == expected, job["name"]
+
+
+@pytest.mark.parametrize("template", [*JOBS, WORKFLOW], ids=lambda template: template["name"])
+def test_a_survey_asks_for_the_hosts_and_sends_nothing_by_default(template: Object) -> None:
+    questions = template["related"]["survey_spec"]["spec"]
+    variables = [question["variable"] for question in questions]
+    assert variables[0] == "pc_hosts" and len(set(variables)) == len(variables)
+    assert [question["variable"] for question in questions if "default" in question] == []
+    assert all(question["required"] or not question["min"] for question in questions)
+
+
+@pytest.mark.parametrize(
+    "variable", ["pc_force", "pc_allow_unknown_version", "pc_allow_small", "pc_accept_unsigned"]
+)
+def test_an_override_can_be_set_for_one_job(variable: str) -> None:
+    asking = {playbook for _job, playbook, question in QUESTIONS if question["variable"] == variable}
+    using = {each for each in PLAYBOOKS.values() if any(depends(name, variable) for name in known(each))}
+    assert asking and asking == using - {"schedule"}, "schedule would store the override in its CronJobs"
 
 
 def test_a_variable_for_every_job_is_known_and_no_survey_overrides_it() -> None:
@@ -268,7 +282,8 @@ def test_every_playbook_has_a_template_and_none_runs_beside_itself() -> None:
     assert [job["name"] for job in (*JOBS, WORKFLOW) if job["allow_simultaneous"]] == []
 
 
-INCLUDED = {"hibernate": ("backup_",), "recover": ("statefulset_",)}  # roles that run by their own variables
+# Roles that run by their own variables
+INCLUDED = {"hibernate": ("backup_",), "deploy": ("upgrade_",), "recover": ("statefulset_", "upgrade_")}
 
 
 def known(playbook: str) -> list[str]:
@@ -289,6 +304,7 @@ QUESTIONS = [
     (job["name"], PLAYBOOKS[job["playbook"]], q)
     for job in JOBS
     for q in job["related"]["survey_spec"]["spec"]
+    if q["variable"] != "pc_hosts"  # selects the play's hosts, and reaches no role
 ]
 
 
@@ -300,18 +316,15 @@ def test_a_question_is_about_a_variable_and_its_default_is_the_playbooks_own(
 ) -> None:
     concerned = [name for name in known(playbook) if depends(name, question["variable"])]
     assert concerned, "the playbook does not know it"
-    default = question.get("default", "")
+    default = "".join(re.findall(r"The default is (\w+)\.$", question["question_description"]))
     assert as_text(values(concerned, **{question["variable"]: default})) == as_text(values(concerned))
-    assert not question["required"] or default == "", "AWX refuses a launch through its API without it"
-    assert default == "" or isinstance(default, int if question["type"] == "integer" else str), (
-        "AWX refuses another type"
-    )
+    assert not question["required"] or default == ""
     if question["type"] == "multiplechoice":
         assert default in question["choices"]
         known_choices = [CHOICES[name] for name in concerned if name in CHOICES]
         assert all(set(question["choices"]) <= choices for choices in known_choices)
     elif default != "":
-        size = default if question["type"] == "integer" else len(default)
+        size = int(default) if question["type"] == "integer" else len(default)
         assert question["min"] <= size <= question["max"]
 
 
@@ -328,7 +341,7 @@ def test_the_workflow_asks_what_one_of_its_jobs_knows_and_leaves_out_what_differ
         if "unified_job_template" in n
     }
     playbooks = [PLAYBOOKS[job["playbook"]] for job in JOBS if job["name"] in jobs]
-    for variable in asked | yaml.safe_load(WORKFLOW["extra_vars"]).keys():
+    for variable in asked - {"pc_hosts"} | yaml.safe_load(WORKFLOW["extra_vars"]).keys():
         assert any(depends(name, variable) for playbook in playbooks for name in known(playbook)), variable
     assert "pc_canary" not in asked and "pc_image" in asked
 
@@ -357,8 +370,9 @@ def test_the_project_and_image_come_from_the_settings_and_no_secret_is_imported(
     assert (project["scm_url"], project["scm_branch"]) == (settings["source"], settings["revision"])
     assert environment["image"] == settings["image"]
     assert "credentials" not in DATA, "an import would overwrite those that AWX has"
-    (kind,) = DATA["credential_types"]
-    assert [f["secret"] for f in kind["inputs"]["fields"]] == [True]
-    assert kind["injectors"]["file"] == {"template.signing_key": "{{ signing_key }}"}, (
-        "a file, so that no command line and no result has it"
-    )
+    for kind in DATA["credential_types"]:
+        (field,) = kind["inputs"]["fields"]
+        assert field["secret"]
+        assert kind["injectors"]["file"] == {f"template.{field['id']}": "{{ " + field["id"] + " }}"}, (
+            "a file, so that no command line and no result has it"
+        )

@@ -10,12 +10,11 @@ import pathlib
 import typing as t
 
 import pytest
-import yaml
 
 from tests.integration.support.access.operator_account import Operator
-from tests.integration.support.cluster import Cluster, Object, wait_healthy
+from tests.integration.support.cluster import Cluster, wait_healthy
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.playbooks.awx_jobs import ROOT, TEMPLATES, Awx, AwxJob
+from tests.integration.support.playbooks.awx_jobs import SCHEDULED_ANSWERS, Awx
 from tests.integration.support.playbooks.upgrade_runs import (
     IMAGE_PREFIX,
     deploy_cluster,
@@ -74,13 +73,9 @@ def test_the_workflow_goes_through(awx: Awx, cluster: Cluster) -> None:
 
 
 def test_a_scheduled_status_of_two_clusters_fails_and_keeps_both_results(awx: Awx, cluster: Cluster) -> None:
-    schedules = yaml.safe_load((ROOT / "docs/awx/schedules.yml").read_text())["schedules"]
-    template = TEMPLATES["placement-center status"]
-    (schedule,) = (each for each in schedules if each["unified_job_template"]["name"] == template["name"])
-    variables = {**schedule["extra_data"], "pc_namespace": cluster.namespace, "pc_hosts": "all"}
-    hosts: dict[str, Object] = {"eu-1.example.com": {}, "missing": {"pc_name": "no-such-cluster"}}
-    job = AwxJob(awx.folder / "two", template, variables, awx.credential, hosts)
-    assert job.wait_for_exit() == "failed", job.output
+    awx.hosts["eu-1.example.com"] = {"pc_namespace": cluster.namespace}
+    awx.hosts["missing"] = {"pc_namespace": cluster.namespace, "pc_name": "no-such-cluster"}
+    job = awx.run_template("status", "failed", pc_hosts="all:!localhost", **SCHEDULED_ANSWERS["status"])
 
     by_host = job.artifacts["placement_center_clusters"]
     assert {host: (each["status"]["state"], each["status"]["reason"]) for host, each in by_host.items()} == {

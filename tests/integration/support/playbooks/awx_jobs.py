@@ -3,7 +3,7 @@
 """Run job templates the way AWX does, without an AWX server.
 
 Each job runs under ansible-runner in a private data directory, without a terminal. The built-in Kubernetes
-credential is passed in the environment. Only the required survey questions are answered.
+credential is passed in the environment. Variables have the precedence that they have in AWX 24.6.1.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ import time
 import typing as t
 import uuid
 
+import jinja2
 import yaml
 
 from tests.integration.support.cluster import Cluster, Object
@@ -30,6 +31,11 @@ from tests.integration.support.playbooks.upgrade_runs import (
 ROOT = pathlib.Path(__file__).parents[4]
 ASSETS: Object = yaml.safe_load((ROOT / "docs/awx/assets.yml").read_text())
 TEMPLATES: dict[str, Object] = {template["name"]: template for template in ASSETS["job_templates"]}
+SCHEDULED_ANSWERS: dict[str, Object] = {
+    each["unified_job_template"]["name"].removeprefix("placement-center "): each["extra_data"]
+    for each in yaml.safe_load((ROOT / "docs/awx/schedules.yml").read_text())["schedules"]
+}
+(INVENTORY,) = ASSETS["inventory"]
 (WORKFLOW,) = ASSETS["workflow_job_templates"]
 NODE_TEMPLATE_NAMES: dict[str, str] = {
     n["identifier"]: n["unified_job_template"]["name"]
@@ -44,13 +50,45 @@ INHERITED_ENV_NAMES = (
     "LANG",
     "LC_ALL",
 )
-QUICK_ANSWERS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 120}
+QUICK_VARIABLES: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 120}
+
+
+def build_extra_vars(template: Object, answers: Object) -> Object:
+    """Return the extra variables of a launch: the template's, then the survey's defaults, then the answers.
+
+    Fail on an answer that AWX would drop or reject.
+    """
+    questions = {each["variable"]: each for each in template["related"]["survey_spec"]["spec"]}
+    for name, answer in answers.items():
+        assert name in questions and _is_valid_answer(questions[name], answer), (template["name"], name)
+    defaults = {
+        name: each["default"]
+        for name, each in questions.items()
+        if _is_valid_answer(each, each.get("default"))
+    }
+    return {**(yaml.safe_load(template["extra_vars"]) or {}), **defaults, **answers}
+
+
+def _is_valid_answer(question: Object, answer: object) -> bool:
+    if question["type"] == "multiplechoice":
+        return answer in question["choices"]
+    limits = range(question["min"], question["max"] + 1)
+    if question["type"] == "integer":
+        return isinstance(answer, int) and answer in limits
+    return isinstance(answer, str) and len(answer) in limits
+
+
+class _UnsafeDumper(yaml.SafeDumper):
+    """Tags strings as AWX does in extra variables, so that Ansible does not template them."""
+
+
+_UnsafeDumper.add_representer(str, lambda dumper, text: dumper.represent_scalar("!unsafe", text))
 
 
 class AwxJob:
     """One ansible-runner job, which starts when the object is created.
 
-    :param host_vars: the inventory's hosts and their variables. By default there is only localhost.
+    :param hosts: the inventory's hosts and their variables.
     """
 
     def __init__(
@@ -59,21 +97,19 @@ class AwxJob:
         template: Object,
         variables: Object,
         credential: dict[str, str],
-        host_vars: dict[str, Object] | None = None,
+        hosts: dict[str, Object],
     ) -> None:
         self.folder, self.playbook = folder, pathlib.Path(template["playbook"]).stem
-        (inventory_asset,) = ASSETS["inventory"]
-        (host,) = inventory_asset["related"]["hosts"]
-        connection = yaml.safe_load(host["variables"])
-        hosts = {name: connection | own for name, own in (host_vars or {host["name"]: {}}).items()}
-        inventory = {"all": {"hosts": hosts, "vars": yaml.safe_load(inventory_asset["variables"])}}
+        inventory = {
+            "all": {"hosts": hosts, "vars": yaml.safe_load(INVENTORY["variables"]) | QUICK_VARIABLES}
+        }
         for name, content in (
-            ("inventory/hosts.json", inventory),
-            ("env/extravars", variables),
-            ("env/envvars", credential),
+            ("inventory/hosts.json", json.dumps(inventory)),
+            ("env/extravars", yaml.dump(variables, Dumper=_UnsafeDumper)),
+            ("env/envvars", json.dumps(credential)),
         ):
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
-            (folder / name).write_text(json.dumps(content))
+            (folder / name).write_text(content)
         (folder / "project").symlink_to(ROOT)
         self._env_marker = f"{MARKER_VARIABLE}={uuid.uuid4()}"
         env = {name: os.environ[name] for name in INHERITED_ENV_NAMES if name in os.environ}
@@ -143,7 +179,7 @@ class AwxJob:
 
 
 class Awx:
-    """Launches the workflow's jobs, and passes each job's artifacts to the later jobs."""
+    """Launches job templates and the workflow's jobs. The host localhost describes ``cluster``."""
 
     def __init__(self, cluster: Cluster, folder: pathlib.Path, kubeconfig: str) -> None:
         config = json.loads(pathlib.Path(kubeconfig).read_text())
@@ -152,7 +188,9 @@ class Awx:
         (folder / "ca.crt").write_bytes(
             base64.b64decode(data) if data else pathlib.Path(api_server["certificate-authority"]).read_bytes()
         )
-        self.cluster, self.folder, self.artifacts = cluster, folder, dict[str, t.Any]()
+        self.folder, self.artifacts = folder, dict[str, t.Any]()
+        (host,) = INVENTORY["related"]["hosts"]
+        self.hosts = {host["name"]: yaml.safe_load(host["variables"]) | {"pc_namespace": cluster.namespace}}
         self.credential = {
             "K8S_AUTH_HOST": api_server["server"],
             "K8S_AUTH_API_KEY": self.token,
@@ -160,23 +198,31 @@ class Awx:
             "K8S_AUTH_SSL_CA_CERT": str(folder / "ca.crt"),
         }
 
+    def use_kubeconfig_credential(self, kubeconfig: pathlib.Path) -> None:
+        """Replace the token credential with one of the assets' kubeconfig type."""
+        (kind,) = (each for each in ASSETS["credential_types"] if each["name"].endswith("kubeconfig"))
+        filenames = {key.removeprefix("template."): kubeconfig for key in kind["injectors"]["file"]}
+        self.credential = {
+            name: jinja2.Template(value).render(tower={"filename": filenames})
+            for name, value in kind["injectors"]["env"].items()
+        }
+
+    def run_template(self, name: str, status: str = "successful", **answers: t.Any) -> AwxJob:
+        """Run a job template with these survey answers, and assert that the job ends with ``status``."""
+        template = TEMPLATES[f"placement-center {name}"]
+        job = self._start(template, build_extra_vars(template, answers))
+        assert job.wait_for_exit() == status, job.output
+        return job
+
     def launch(self, node: str, **answers: t.Any) -> AwxJob:
-        """Start the job of a workflow node with these survey answers, without waiting for it."""
+        """Start the job of a workflow node with these answers to the workflow's survey, without waiting."""
         template = TEMPLATES[NODE_TEMPLATE_NAMES[node]]
-        unanswered = {question["variable"]: "" for question in template["related"]["survey_spec"]["spec"]}
-        fixed = {
-            **(yaml.safe_load(template["extra_vars"]) or {}),
-            **self.artifacts,
-            **yaml.safe_load(WORKFLOW["extra_vars"]),
-        }
-        variables = {
-            **unanswered,
-            **fixed,
-            "pc_namespace": self.cluster.namespace,
-            **QUICK_ANSWERS,
-            **answers,
-        }
-        return AwxJob(self.folder / f"{node}-{uuid.uuid4().hex[:6]}", template, variables, self.credential)
+        variables = build_extra_vars(template, {}) | self.artifacts | build_extra_vars(WORKFLOW, answers)
+        return self._start(template, variables)
+
+    def _start(self, template: Object, variables: Object) -> AwxJob:
+        folder = self.folder / f"job-{uuid.uuid4().hex[:6]}"
+        return AwxJob(folder, template, variables, self.credential, self.hosts)
 
     def run_job(self, node: str, status: str = "successful", **answers: t.Any) -> Object:
         """Run the job of a workflow node, assert that it ends with ``status``, and return its artifact."""
@@ -185,5 +231,8 @@ class Awx:
         assert self.token not in job.output + json.dumps(job.artifacts)
         self.artifacts |= job.artifacts
         artifact: Object = job.artifacts[f"placement_center_{job.playbook}"]
-        assert job.artifacts["placement_center_clusters"]["localhost"][job.playbook] == artifact
+        assert (
+            job.artifacts["placement_center_clusters"][answers.get("pc_hosts", "localhost")][job.playbook]
+            == artifact
+        )
         return artifact

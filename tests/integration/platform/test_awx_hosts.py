@@ -1,0 +1,113 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""AWX job templates under ansible-runner, with an inventory that describes two clusters."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import typing as t
+import uuid
+
+import pytest
+
+from tests.integration.support.access.operator_account import Operator
+from tests.integration.support.cluster import NAME, Cluster
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.awx_jobs import SCHEDULED_ANSWERS, Awx
+from tests.integration.support.playbooks.upgrade_runs import read_annotation
+
+ROLE_FILES = ("observe", "upgrade", "backup")
+
+
+@pytest.fixture(scope="module")
+def accounts(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[list[Operator]]:
+    """Yield an account for each of two deployed clusters. Only the first account can reach both."""
+    accounts = [
+        Operator(Cluster(f"awx-{name}-{uuid.uuid4().hex[:6]}"), tmp_path_factory.mktemp(name), *ROLE_FILES)
+        for name in ("first", "staging")
+    ]
+    try:
+        for file in ROLE_FILES:
+            accounts[0].grant_in_namespace(accounts[1].cluster.namespace, file)
+        for account in accounts:
+            account.cluster.play_successfully("deploy", pc_replicas=1)
+        yield accounts
+    finally:
+        for account in accounts:
+            account.remove()
+            account.cluster.remove()
+
+
+@pytest.fixture
+def clusters(accounts: list[Operator]) -> list[Cluster]:
+    return [account.cluster for account in accounts]
+
+
+@pytest.fixture
+def awx(accounts: list[Operator], tmp_path: pathlib.Path) -> Awx:
+    first, staging = accounts
+    server = Awx(first.cluster, tmp_path, first.kubeconfig)
+    server.hosts["staging"] = {"pc_namespace": staging.cluster.namespace}
+    return server
+
+
+def test_a_job_for_staging_changes_only_the_staging_cluster(awx: Awx, clusters: list[Cluster]) -> None:
+    first, staging = clusters
+    before = first.read_resource_versions()
+    awx.hosts["staging"]["pc_paused"] = False
+
+    job = awx.run_template("pause", pc_hosts="staging", pc_paused="true")
+    assert list(job.artifacts["placement_center_clusters"]) == ["staging"]
+    assert read_annotation(staging, "paused"), "an answer overrides the host's variable"
+    awx.run_template("pause", pc_hosts="staging")
+    assert not read_annotation(staging, "paused"), "an unanswered question does not"
+    assert first.read_resource_versions() == before
+
+
+def test_without_hosts_a_writing_job_fails_and_a_reading_job_warns(awx: Awx, clusters: list[Cluster]) -> None:
+    before = [cluster.read_resource_versions() for cluster in clusters]
+    output = awx.run_template("pause", "failed").output
+    assert "bad_input" in output and "pc_hosts" in output
+    assert "pc_hosts" in awx.run_template("status", **SCHEDULED_ANSWERS["status"]).output
+    assert [cluster.read_resource_versions() for cluster in clusters] == before
+
+
+def test_a_job_that_names_its_namespace_needs_no_hosts(awx: Awx, clusters: list[Cluster]) -> None:
+    for answer, expected in (("true", [False, True]), ("false", [False, False])):
+        awx.run_template("pause", pc_namespace=clusters[1].namespace, pc_paused=answer)
+        assert [bool(read_annotation(cluster, "paused")) for cluster in clusters] == expected
+
+
+def test_the_schedule_backs_up_the_first_cluster_and_the_workflow_the_selected_one(
+    awx: Awx, clusters: list[Cluster]
+) -> None:
+    def count_snapshots() -> list[int]:
+        return [len(cluster.get("volumesnapshot")["items"]) for cluster in clusters]
+
+    awx.run_template("backup", **SCHEDULED_ANSWERS["backup"])
+    assert count_snapshots() == [1, 0]
+    backup_id = awx.run_job("backup", pc_hosts="staging")["id"]
+    assert count_snapshots() == [1, 1]
+
+    template = "kept backups and volumes"
+    assert backup_id in awx.run_template(template, pc_hosts="staging").output
+    awx.run_template(template, pc_hosts="staging", pc_delete_kept=backup_id, pc_confirm=NAME)
+    wait_until(lambda: count_snapshots() == [1, 0])
+
+
+def test_fleet_checks_every_host_through_its_own_context(
+    awx: Awx, accounts: list[Operator], tmp_path: pathlib.Path
+) -> None:
+    first, config = (json.loads(pathlib.Path(account.kubeconfig).read_text()) for account in accounts)
+    config["users"].append({**first["users"][0], "name": "first"})
+    context = {**first["contexts"][0]["context"], "user": "first"}
+    config["contexts"].append({"name": "first", "context": context})
+    (tmp_path / "kubeconfig").write_text(json.dumps(config))
+    awx.use_kubeconfig_credential(tmp_path / "kubeconfig")
+    awx.hosts["localhost"]["pc_context"] = "first"  # the current context cannot read this host's cluster
+    awx.hosts["staging"]["pc_context"] = config["current-context"]
+
+    output = awx.run_template("fleet", pc_must_pass="true").output
+    assert all(account.cluster.namespace in output for account in accounts), output
+    assert not any(user["user"]["token"] in output for user in config["users"])
