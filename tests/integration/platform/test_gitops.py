@@ -144,10 +144,12 @@ def test_a_manifest_with_min_available_stays_valid_while_evictions_are_blocked(c
     wait_for_allowed_evictions(1)
 
 
-def test_a_monitoring_policy_without_an_owner_is_never_left_as_the_only_policy(cluster: Cluster) -> None:
+def test_a_monitoring_policy_without_an_owner_is_never_left_as_the_only_policy(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     settings: Object = {"pc_replicas": 1, "pc_profile": "v0_4", "pc_image": OLD}
     cluster.play_successfully("deploy", **settings)
-    cluster.play_successfully("monitoring")
+    cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
     policy = gitops.to_manifest(cluster.get("networkpolicy", f"{NAME}-monitoring"))
     del policy["metadata"]["ownerReferences"]
     kubectl("delete", "-f", "-", text=json.dumps(policy))
