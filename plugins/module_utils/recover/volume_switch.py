@@ -8,7 +8,6 @@ on a mixture of both.
 
 from __future__ import annotations
 
-import json
 import time
 import typing as t
 from dataclasses import replace
@@ -29,7 +28,7 @@ from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_
 from ..operation.run_context import RunContext
 from ..operation.steps import PVC_KIND
 from ..volumes import data_annotations, member_pvcs, pvc_writes
-from ..volumes.kept import ClusterVolume
+from ..volumes.kept import ClusterVolume, build_replacement_annotation
 from ..volumes.kept_reader import read_cluster_volumes
 from . import named_volumes, terminating
 
@@ -174,8 +173,8 @@ class _VolumeSwitch:
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(ctx.kube.now()))
         since = next((each.replaced_at for each in volumes if each.replaced_at), now)  # a killed run's time
         for volume in volumes:
-            mark = json.dumps({"since": since, "claim": f"{ctx.namespace}/{volume.pvc}"})
-            self._patch_volume(volume, {"metadata": {"annotations": {names.RETAINED_ANNOTATION: mark}}})
+            annotations = build_replacement_annotation(since, ctx.namespace, volume.pvc)
+            self._patch_volume(volume, {"metadata": {"annotations": annotations}})
 
     def _stop_members(self) -> None:
         """Scale to zero, and record the named volumes as the members' own in the same write."""

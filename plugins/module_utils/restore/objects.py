@@ -10,7 +10,6 @@ the drill's namespace. A NetworkPolicy enforces the same isolation a second time
 from __future__ import annotations
 
 import copy
-import json
 import typing as t
 from dataclasses import dataclass
 
@@ -20,7 +19,6 @@ from ..cluster.broker_names import BROKER_ID, BROKER_LABEL
 from ..cluster.names import (
     KEY_PREFIX,
     POD_NAME_LABEL,
-    RETAINED_ANNOTATION,
     build_selector_labels,
     find_data_pvc_template,
 )
@@ -34,6 +32,7 @@ from ..k8s.storage.volume_specs import build_pvc
 from ..operation.pod_specs import disable_mesh_injection
 from ..server.profiles import Profile
 from ..volumes import data_annotations, member_pvcs
+from ..volumes.kept import build_replacement_annotation
 from . import verify
 from .journal import RestoreJournal, build_restore_labels
 
@@ -133,11 +132,10 @@ def build_label_patch_for_original_volume(
     resource_version: str, journal: RestoreJournal, ordinal: int, is_retained: bool
 ) -> Object:
     """Return the patch that marks an original volume as retained, or that removes the mark."""
-    qualified_pvc_name = f"{journal.namespace}/{journal.member_pvc_name(ordinal)}"
     labels: Object = dict(build_restore_labels(journal.name, journal.backup))
-    annotations: Object = {
-        RETAINED_ANNOTATION: json.dumps({"since": journal.began, "claim": qualified_pvc_name})
-    }
+    annotations = build_replacement_annotation(
+        journal.began, journal.namespace, journal.member_pvc_name(ordinal)
+    )
     if not is_retained:
         labels = dict.fromkeys(labels)
         annotations = dict.fromkeys(annotations)

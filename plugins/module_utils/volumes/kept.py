@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import typing as t
 
 from ..aliases import Object
@@ -55,6 +56,11 @@ def index_cluster_volumes(
                 )
             )
     return {each.name: each for each in sorted(found, key=lambda each: (each.replaced_at, each.pvc))}
+
+
+def build_replacement_annotation(replaced_at: str, namespace: str, pvc_name: str) -> Object:
+    """Return the annotation that records when a volume was replaced, and which PVC used the volume."""
+    return {names.RETAINED_ANNOTATION: json.dumps({"since": replaced_at, "claim": f"{namespace}/{pvc_name}"})}
 
 
 def _read_replacement_time(annotations: t.Mapping[str, str]) -> str:
