@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import typing as t
 from dataclasses import dataclass, field, replace
 
@@ -416,16 +417,16 @@ def _record_pvcs_in_annotations(
     discarded = parse_discard_messages_option(
         ctx, (ctx.params["statefulset"] or {}).get("discard_messages", [])
     )
-    if (
-        discarded
-        and not ctx.check_mode
-        and (broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name))
-    ):
-        planned = pvc_record_act.record_pvcs_on_statefulset(observer, False)
-        if any(each.code == "messages_at_risk" for each in planned.blockers):
-            lifecycle.request_restart(ctx.kube, broker)  # first, because the next write hides the loss
+
+    @functools.cache  # once, even if the write is retried
+    def request_broker_restart() -> None:
+        if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+            lifecycle.request_restart(ctx.kube, broker)
             deploy_plan.warnings.append("broker_outdated: The broker caches offsets of the lost messages.")
-    recorded = pvc_record_act.record_pvcs_on_statefulset(observer, ctx.check_mode, discarded)
+
+    recorded = pvc_record_act.record_pvcs_on_statefulset(
+        observer, ctx.check_mode, discarded, before_accepting_loss=request_broker_restart
+    )
     raise_first([each.to_error() for each in recorded.blockers if each.code == "messages_at_risk"])
     deploy_plan.warnings += shard_loss.format_message_loss_lines(recorded.message_loss, ctx.name)
     return recorded, *data_annotations_act.annotate_member_pvcs(observer, ctx.check_mode)

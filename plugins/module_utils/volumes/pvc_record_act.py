@@ -29,7 +29,11 @@ RETRY_INTERVAL_SECONDS = 0.5
 
 @wait_scope()
 def record_pvcs_on_statefulset(
-    observer: Observer, check_mode: bool, discarded: t.Collection[int] = (), is_vouched_for: bool = False
+    observer: Observer,
+    check_mode: bool,
+    discarded: t.Collection[int] = (),
+    is_vouched_for: bool = False,
+    before_accepting_loss: t.Callable[[], None] = lambda: None,
 ) -> PvcRecordUpdateResult:
     """Record in an annotation on the StatefulSet which PVC each member uses.
 
@@ -42,12 +46,16 @@ def record_pvcs_on_statefulset(
     :param observer: an observer that is configured to compare the data of all members.
     :param discarded: the members whose messages the user has agreed to lose.
     :param is_vouched_for: the user has confirmed that the new volumes have the cluster's data.
+    :param before_accepting_loss: called before each write that accepts a loss of messages. After that write,
+        no later run can detect the loss.
     :raises PcError: the StatefulSet or its PVCs cannot be read.
     """
     deadline = time.monotonic() + MEMBER_CATCH_UP_TIMEOUT_SECONDS
     conflict_count = 0
     while True:
-        result, should_wait = _try_to_record_pvcs_once(observer, check_mode, discarded, is_vouched_for)
+        result, should_wait = _try_to_record_pvcs_once(
+            observer, check_mode, discarded, is_vouched_for, before_accepting_loss
+        )
         had_conflict = any(reason.code == Conflict.reason for reason in result.blockers)
         conflict_count += had_conflict
         if not (had_conflict and conflict_count < MAX_CONFLICT_ATTEMPTS) and not (
@@ -59,7 +67,11 @@ def record_pvcs_on_statefulset(
 
 
 def _try_to_record_pvcs_once(
-    observer: Observer, check_mode: bool, discarded: t.Collection[int], is_vouched_for: bool
+    observer: Observer,
+    check_mode: bool,
+    discarded: t.Collection[int],
+    is_vouched_for: bool,
+    before_accepting_loss: t.Callable[[], None],
 ) -> tuple[PvcRecordUpdateResult, bool]:
     """Make one attempt to record the members' PVCs on the StatefulSet.
 
@@ -100,6 +112,8 @@ def _try_to_record_pvcs_once(
         loss = _find_message_loss(observer, observation, emptied)
         if refusals := pvc_record.check_empty_volumes_accepted(observation, loss, discarded):
             return PvcRecordUpdateResult(unrecorded_pvcs=unrecorded_names, blockers=refusals), False
+        if loss and not check_mode:
+            before_accepting_loss()
         blockers = _write_record(observer, observation, check_mode)
         if not blockers:
             return PvcRecordUpdateResult(changed=True, message_loss=loss), False

@@ -37,6 +37,8 @@ from tests.integration.support.playbooks.restore_runs import run_restore
 from tests.messages import mentions
 from tests.real.support.missing_records import list_followers
 
+from .support import run_status
+
 pytestmark = pytest.mark.long
 
 
@@ -104,6 +106,17 @@ def test_all_pvcs_are_deleted_and_later_a_member_starts_empty(members):
     run_successfully(members, "recover", pc_volumes=volumes[ordinal - 1], pc_confirm=NAME)
     assert list_pv_names(members) == volumes
     assert_messages_kept(broker)
+
+
+def test_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(members):
+    deploy_with_messages(members)
+    pod = f"{NAME}-{list_followers(members)[-1]}"
+    kubectl("delete", f"pvc/data-{pod}", f"pod/{pod}", "-n", members.namespace)
+    assert members.play("deploy").failure()["reason"] == "messages_at_risk"
+    members.play_successfully("deploy", "--check", pc_discard_messages=pod)
+    assert "broker_outdated" not in run_status(members)["codes"]
+    members.play_successfully("deploy", pc_discard_messages=pod)
+    assert "broker_outdated" in run_status(members)["codes"]
 
 
 def test_a_running_cluster_moves_to_another_storage_class(members):
