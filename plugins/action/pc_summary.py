@@ -5,20 +5,28 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import typing as t
 
-from ansible import context
+from ansible import constants, context
 from ansible.parsing.splitter import parse_kv
 from ansible.plugins.action import ActionBase
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
+    ansible_compat,
     commands,
     outcome,
+    run_arguments,
     run_summary,
     terminal,
+    unused_variables,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import is_unset
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
+    find_started_playbook,
 )
 
+DEFAULT_INVENTORY = "/etc/ansible/hosts"
 SPEC: dict[str, t.Any] = {
     "operation": {"type": "str", "default": ""},
     "namespace": {"type": "str", "default": ""},
@@ -80,64 +88,82 @@ class ActionModule(ActionBase):
     def _build_cluster_arguments(
         self, options: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any]
     ) -> commands.ClusterArguments:
-        connection = self._read_connection_options()
-        kubeconfig = connection["kubeconfig"]
-        if isinstance(kubeconfig, t.Mapping) or "\n" in str(kubeconfig):
-            # The content is secret. Name the vault file that it came from, or else leave a placeholder.
-            source = self._templar.template(variables.get("pc_shared_kubeconfig", ""))
-            kubeconfig = (
-                source if source and isinstance(source, str) and "\n" not in source else "KUBECONFIG_FILE"
-            )
-        elif kubeconfig == os.environ.get("KUBECONFIG"):
-            kubeconfig = ""
+        selectors = {f"pc_{name}": str(options[name]) for name in ("namespace", "name") if options[name]}
+        connection = self._describe_connection(options["operation"], variables)
+        if terminal.get_stdout_callback() == "awx_display":
+            return commands.ClusterArguments(selectors, run_arguments.remove_job_files(connection))
 
-        # The inventory and the variable files of an AWX job are deleted when the job ends.
-        is_awx_job = terminal.get_stdout_callback() == "awx_display"
         host = str(variables.get("inventory_hostname", "localhost"))
-        uses_inventory = not is_awx_job and bool(variables.get("group_names") or host != "localhost")
-        values = {
-            "pc_hosts": host if uses_inventory and host != "localhost" else "",
-            "pc_namespace": options["namespace"],
-            "pc_name": options["name"],
-            "pc_kubeconfig": kubeconfig,
-            "pc_context": connection["context"],
-        }
-        is_repeatable = not is_awx_job and self._is_playbook_run_directly(options["operation"])
+        if host != "localhost" or "pc_hosts" in variables:
+            selectors = {"pc_hosts": host, **selectors}
+        sources = map(str, variables.get("ansible_inventory_sources") or ())
+        started = find_started_playbook(context.CLIARGS.get("args") or ())
+        extra_vars = list(self._read_extra_vars())
+        if started.name and run_arguments.is_kubeconfig_stored(variables.get("pc_kubeconfig"), extra_vars):
+            connection = run_arguments.remove_kubeconfig_placeholder(connection)
         return commands.ClusterArguments(
-            variables={name: str(value) for name, value in values.items() if value},
-            inventories=list(variables.get("ansible_inventory_sources") or ()) if uses_inventory else [],
-            api_server=Redactor().redact_text(str(connection["host"] or "")),
-            rerun_arguments=self._list_rerun_arguments() if is_repeatable else None,
+            selectors,
+            connection,
+            playbook_folder=started.folder,
+            inventories=[
+                source for source in sources if source != DEFAULT_INVENTORY or os.path.exists(source)
+            ],
+            vault_options=_list_vault_options(),
+            extra_vars=extra_vars,
+            given_names={
+                name for name in variables if name.startswith("pc_") and not is_unset(variables[name])
+            },
+            is_command_line_complete=started.name == options["operation"],
+            check_mode=bool(self._task.check_mode),
+            list_used_variables=functools.cache(self._list_used_variables),
         )
 
-    def _read_connection_options(self) -> dict[str, t.Any]:
-        """Return the kubeconfig, context and host that the collection's modules get in this play."""
-        defaults: dict[str, t.Any] = {}
-        for entry in self._task.module_defaults or ():
-            defaults |= self._templar.template(entry.get(f"group/{commands.COLLECTION}.all") or {})
+    def _describe_connection(
+        self, operation: str, variables: t.Mapping[str, t.Any]
+    ) -> run_arguments.Connection:
+        """Return the connection that the collection's modules get in this play."""
         task_environment: dict[str, t.Any] = {}
         self._compute_environment_string(task_environment)
-        environment = {**os.environ, **task_environment}
+        environment = {**os.environ, **{name: str(value) for name, value in task_environment.items()}}
+        if operation == "fleet":  # each host has its own options, and only the environment applies to all
+            return run_arguments.describe_environment({}, environment)
 
-        names = ("kubeconfig", "context", "host")
-        options = {name: defaults.get(name) or environment.get(f"K8S_AUTH_{name.upper()}") for name in names}
-        return {**options, "kubeconfig": options["kubeconfig"] or task_environment.get("KUBECONFIG")}
+        defaults: dict[str, t.Any] = {}
+        for entry in self._task.module_defaults or ():
+            rendered = self._templar.template(entry.get(f"group/{commands.COLLECTION}.all") or {})
+            defaults |= ansible_compat.remove_omitted(rendered)
+        if run_arguments.is_inline_kubeconfig(defaults.get("kubeconfig")):
+            vault_file = self._templar.template(variables.get("pc_shared_kubeconfig", ""))
+            defaults["kubeconfig"] = vault_file or defaults["kubeconfig"]
+        return run_arguments.describe_connection(defaults, environment)
 
-    def _is_playbook_run_directly(self, playbook: str) -> bool:
-        """Return whether this playbook is the only one on the ansible-playbook command line.
-
-        Only then does the command line show all the variables that are needed to repeat the run.
-        """
-        named = [str(path) for path in context.CLIARGS.get("args") or ()]
-        endings = (f"{commands.COLLECTION}.{playbook}", f"playbooks/{playbook}.yml")
-        return len(named) == 1 and named[0].endswith(endings)
-
-    def _list_rerun_arguments(self) -> list[str] | None:
-        extra_vars = []
+    def _read_extra_vars(self) -> t.Iterator[run_arguments.ExtraVar]:
         for argument in map(str, context.CLIARGS.get("extra_vars") or ()):
             if argument.startswith("@"):
-                extra_vars.append(argument)
-            else:
-                extra_vars.append(self._loader.load(argument) if argument[:1] == "{" else parse_kv(argument))
-        arguments = commands.list_rerun_arguments(extra_vars)
-        return [*arguments, "--check"] if arguments is not None and self._task.check_mode else arguments
+                is_pipe = argument.startswith(("@/dev/stdin", "@/dev/fd/", "@/proc/"))
+                yield run_arguments.ExtraVar(argument, "" if is_pipe else argument)
+                continue
+            parsed = self._loader.load(argument) if argument[:1] == "{" else parse_kv(argument)
+            for name, value in parsed.items():
+                if "$ANSIBLE_VAULT" in argument:  # printing the value would decrypt it
+                    yield run_arguments.ExtraVar(str(name))
+                else:
+                    yield run_arguments.build_extra_var(str(name), value)
+
+    def _list_used_variables(self, playbook: str) -> set[str]:
+        path = str(unused_variables.ROOT / "playbooks/vars/names.yml")
+        return unused_variables.list_used_variables(
+            playbook, ansible_compat.load_templates(self._loader, path)
+        )
+
+
+def _list_vault_options() -> list[str]:
+    """Return the options that name the run's vault passwords, also those from Ansible's configuration."""
+    typed = context.CLIARGS
+    identities = [*constants.DEFAULT_VAULT_IDENTITY_LIST, *(typed.get("vault_ids") or ())]
+    files = [*(typed.get("vault_password_files") or ()), constants.DEFAULT_VAULT_PASSWORD_FILE]
+    options = [f"--vault-id={identity}" for identity in identities]
+    options += [f"--vault-password-file={file}" for file in files if file]
+    if typed.get("ask_vault_pass"):  # --ask-vault-pass cannot be combined with --vault-password-file
+        options.append("--vault-id=@prompt" if any(files) else "--ask-vault-pass")
+    return list(dict.fromkeys(options))

@@ -13,6 +13,7 @@ import typing as t
 from .aliases import ReadOnlyDict
 from .errors import PcError
 from .k8s.login import auth, kubeconfig
+from .redact import Redactor
 
 T = t.TypeVar("T")
 KUBECTL_VERBS = (
@@ -20,6 +21,15 @@ KUBECTL_VERBS = (
     "rollout|scale|taint|uncordon"
 )
 KUBECTL_COMMAND_PATTERN = re.compile(rf"(?<![\w/-])kubectl(?= (?:{KUBECTL_VERBS}) )")
+KUBECONFIG_PLACEHOLDER = "KUBECONFIG_FILE"
+FLAG_BY_OPTION = {
+    "host": "--server",
+    "context": "--context",
+    "ca_cert": "--certificate-authority",
+    "client_cert": "--client-certificate",
+    "client_key": "--client-key",
+    "impersonate_user": "--as",
+}
 LITERAL = re.compile(r"``([^`]+)``")
 
 
@@ -46,24 +56,29 @@ def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
     An inline kubeconfig, such as one decrypted by ansible-vault, has no path for ``--kubeconfig``. The
     command then uses ``--server`` instead.
     """
-    config, context, host = (
-        auth.get_option(options, env, name) for name in ("kubeconfig", "context", "host")
-    )
+    config, _origin = auth.locate_kubeconfig(options, env)
+    values = {name: auth.get_option(options, env, name) for name in FLAG_BY_OPTION}
     words = ["kubectl"]
     if isinstance(config, t.Mapping):
-        host, context = host or _find_server_url(config, context), ""
-    elif config:
+        values |= {"host": values["host"] or _find_server_url(config, values["context"]), "context": ""}
+    elif config == kubeconfig.CONTENT_PLACEHOLDER or kubeconfig.is_content(str(config)):
+        words.append(f"--kubeconfig={KUBECONFIG_PLACEHOLDER}")
+    else:
         paths = kubeconfig.split_paths(str(config))  # a shell does not expand ~ after "--kubeconfig="
-        default_paths = kubeconfig.split_paths(env.get("KUBECONFIG") or kubeconfig.DEFAULT_PATH)
-        is_default = list(map(os.path.realpath, paths)) == list(map(os.path.realpath, default_paths))
-        if not is_default and len(paths) == 1:
-            words.append(f"--kubeconfig={paths[0]}")
-        elif not is_default:  # the flag takes only one file
+        if len(paths) > 1:  # the flag takes only one file
             words = ["env", f"KUBECONFIG={os.pathsep.join(paths)}", "kubectl"]
-    if host:
-        words.append(f"--server={host}")
-    if context:
-        words.append(f"--context={context}")
+        elif env.get("KUBECONFIG") or paths != kubeconfig.split_paths(kubeconfig.DEFAULT_PATH):
+            words += [f"--kubeconfig={path}" for path in paths]
+
+    for name, value in values.items():
+        if value:
+            words.append(f"{FLAG_BY_OPTION[name]}={Redactor().redact_text(str(value))}")
+    groups = auth.get_option(options, env, "impersonate_groups") or []
+    words += [
+        f"--as-group={group.strip()}" for group in (groups.split(",") if isinstance(groups, str) else groups)
+    ]
+    if auth.get_boolean_option(options, env, "validate_certs") is False and not values["ca_cert"]:
+        words.append("--insecure-skip-tls-verify")
     return shlex.join(words)
 
 

@@ -9,12 +9,15 @@ evaluates a value as a template.
 from __future__ import annotations
 
 import dataclasses
-import json
 import re
 import shlex
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.run_arguments import (
+    Connection,
+    ExtraVar,
+    format_extra_var,
+)
 
 COLLECTION = "robustmq.placement_center"
 PLAYBOOKS = (
@@ -25,10 +28,16 @@ PLAYBOOKS = (
 )
 # A hint never changes these variables, because they select the cluster.
 TARGET_VARIABLES = ("pc_namespace", "pc_name", "pc_kubeconfig", "pc_context", "pc_hosts")
-# The values of these variables can contain secrets, so they are never printed.
-SENSITIVE_VARIABLES = ("pc_env", "pc_config", "pc_kubeconfig", "pc_annotations", "pc_storage_parameters")
+# These variables confirm a risk, or choose what one run does. They never reach a different playbook.
+SINGLE_RUN_VARIABLES = frozenset(
+    {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off", "pc_force"}
+    | {"pc_accept_unsigned", "pc_destroy_claims", "pc_delete_kept", "pc_list_kept", "pc_broker_action"}
+    | {"pc_backup_id", "pc_restore_again", "pc_restore_clone", "pc_restore_rollback", "pc_revision"}
+    | {"pc_ordinal", "pc_node", "pc_lost", "pc_survivor", "pc_volumes", "pc_fence", "pc_paused", "pc_canary"}
+)
 
 # A playbook cannot run without these variables. If the hint has no value, the command shows a placeholder.
+# The cluster's name is known, but destroy shows no plan first, so typing the name is the only confirmation.
 PLACEHOLDERS = {
     "destroy": {"pc_confirm": "CLUSTER_NAME"},
     "expand": {"pc_storage_size": "SIZE"},
@@ -39,13 +48,9 @@ PLACEHOLDERS = {
 }
 # Without the variables that a cluster was deployed with, deploy would reset its settings to the defaults.
 DEPLOY_VARIABLES_PLACEHOLDER = "@YOUR_DEPLOY_VARIABLES.yml"
-# These playbooks get the variables files of the current run, which may set the signing key, a repository or
-# health thresholds. Other playbooks do not, because a file could confirm a destructive step with pc_confirm.
-NEED_VARIABLES_FILES = ("backup", "drill", "evidence", "status")
-# Without these, another playbook would not find or trust the backups that this run has used.
-BACKUP_ACCESS_VARIABLES = ("pc_backup_signing_key_file", "pc_backup_repository", "pc_backup_secret")
+SIZE_VARIABLES = frozenset({"pc_replicas", "pc_storage_size"})
+REPEAT_INSTRUCTION = "Repeat this run"
 STATUS_VARIABLES = frozenset({"pc_min_free_percent", "pc_profile"})  # all that hints set and status reads
-PLAIN_VALUE = re.compile(r"[\w.,:/@+%-]*", re.ASCII)
 PLAYBOOK_NAME = re.compile(rf"(?<![\w=./-])({'|'.join(PLAYBOOKS)})(?![\w=/-])(?! (?:option|role|key|value))")
 SETTING = re.compile(r"(?<![\w.])(pc_\w+)=([\w.,:/@+%-]*[\w%]|\[[\w, ]*\])(?=[.,:;)]*(?:\s|$))", re.ASCII)
 SENTENCE_END = re.compile(r"(?<=[.;])\s+")
@@ -55,37 +60,41 @@ SHELL_SYNTAX = re.compile(r"""[;&|$`<>()\\"'\n]""")
 
 @dataclasses.dataclass(frozen=True)
 class ClusterArguments:
-    """The ansible-playbook arguments that select one cluster and connect to it."""
+    """What a command needs to reach the cluster of the current run, with the same settings."""
 
-    variables: t.Mapping[str, str]  # pc_namespace, pc_name and the connection
+    variables: t.Mapping[str, str]  # pc_hosts, pc_namespace and pc_name
+    connection: Connection = dataclasses.field(default_factory=Connection)
+    playbook_folder: str = ""  # empty if playbooks are started by their full names
     inventories: t.Sequence[str] = ()
-    api_server: str = ""  # set if the run named an API server instead of a kubeconfig
-    # The other arguments of this run. None if they are unknown or may contain a secret.
-    rerun_arguments: t.Sequence[str] | None = None
+    vault_options: t.Sequence[str] = ()
+    extra_vars: t.Sequence[ExtraVar] = ()
+    given_names: t.AbstractSet[str] = frozenset()  # the pc_ variables that have a value, from any source
+    # False in AWX and in a user's own playbook, where variables can come from other places.
+    is_command_line_complete: bool = False
+    check_mode: bool = False
+    list_used_variables: t.Callable[[str], t.Container[str]] = lambda _playbook: ()
 
-
-def format_extra_var(name: str, value: str) -> str:
-    """Return the argument of ``-e`` that sets the variable to exactly this string."""
-    if PLAIN_VALUE.fullmatch(value):
-        return f"{name}={value}"
-    return json.dumps({name: {"__ansible_unsafe": value} if "{" in value else value})
+    def list_unprintable_variables(self) -> list[str]:
+        """Return the ``-e`` variables and files that commands leave out."""
+        replaced = {*self.variables, *self.connection.variables}
+        return [each.name for each in self.extra_vars if not each.argument and each.name not in replaced]
 
 
 def build_playbook_command(
-    target: ClusterArguments,
-    playbook: str,
-    settings: t.Mapping[str, str] | None = None,
-    extra: t.Sequence[str] = (),
+    target: ClusterArguments, playbook: str, settings: t.Mapping[str, str], extra_vars: t.Iterable[ExtraVar]
 ) -> str:
     """Return an ansible-playbook command line that runs the playbook on the target cluster."""
-    words = ["ansible-playbook", f"{COLLECTION}.{playbook}"]
-    for inventory in target.inventories:
-        words += ["-i", inventory]
-    words += extra
-    for name, value in {**target.variables, **(settings or {})}.items():
-        words += ["-e", format_extra_var(name, value)]
-    prefix = f"K8S_AUTH_HOST={shlex.quote(target.api_server)} " if target.api_server else ""
-    return prefix + shlex.join(words)
+    folder = target.playbook_folder
+    words = ["ansible-playbook", f"{folder}/{playbook}.yml" if folder else f"{COLLECTION}.{playbook}"]
+    words += [word for inventory in target.inventories for word in ("-i", inventory)]
+    words += target.vault_options
+
+    values = {**target.variables, **target.connection.variables, **settings}
+    arguments = [each.argument for each in extra_vars if each.argument and each.name not in values]
+    arguments += [format_extra_var(name, value) for name, value in values.items()]  # the last -e wins
+    words += [word for argument in arguments for word in ("-e", argument)]
+    assignments = [f"{name}={shlex.quote(value)}" for name, value in target.connection.environment.items()]
+    return " ".join([*assignments, shlex.join(words)])
 
 
 def build_rerun_command(target: ClusterArguments, playbook: str, settings: t.Mapping[str, str]) -> str:
@@ -93,53 +102,21 @@ def build_rerun_command(target: ClusterArguments, playbook: str, settings: t.Map
 
     If the run's own arguments are unknown or may contain a secret, return a sentence that says what to add.
     """
-    if target.rerun_arguments is not None:
-        return build_playbook_command(
-            target, playbook, settings, _drop_overridden(target.rerun_arguments, settings)
-        )
+    if target.is_command_line_complete and not target.list_unprintable_variables():
+        command = build_playbook_command(target, playbook, settings, target.extra_vars)
+        return f"{command} --check" if target.check_mode else command
+    if "pc_hosts" in target.variables:  # a confirmation must not reach the run's other clusters
+        settings = {"pc_hosts": target.variables["pc_hosts"], **settings}
     added = shlex.join(word for item in settings.items() for word in ("-e", format_extra_var(*item)))
-    return f"Repeat this run and add: {added}" if added else "Repeat this run."
+    return f"{REPEAT_INSTRUCTION} and add: {added}" if added else f"{REPEAT_INSTRUCTION}."
 
 
-def _drop_overridden(arguments: t.Sequence[str], settings: t.Container[str]) -> list[str]:
-    """Return the arguments without each ``-e NAME=VALUE`` whose variable gets a new value."""
-    kept: list[str] = []
-    for argument in arguments:
-        if kept[-1:] == ["-e"] and argument.partition("=")[0] in settings:
-            kept.pop()
-        else:
-            kept.append(argument)
-    return kept
-
-
-def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) -> list[str] | None:
-    """Return the ``-e`` arguments that repeat a run, or None if one of them may contain a secret.
-
-    :param extra_vars: for each ``-e`` of the run, either ``@FILE`` or the parsed variables.
-    """
-    words = []
-    for entry in extra_vars:
-        if isinstance(entry, str):
-            words += ["-e", entry]
-            continue
-        for name, value in entry.items():
-            if name in TARGET_VARIABLES:
-                continue
-            text = (
-                format_extra_var(name, value)
-                if isinstance(value, str)
-                else json.dumps({name: value}, default=str)
-            )
-            # These variables name a file or a Secret, although the redactor takes them for credentials.
-            shown = str(value) if name in BACKUP_ACCESS_VARIABLES else text
-            if (
-                not name.startswith("pc_")
-                or name in SENSITIVE_VARIABLES
-                or Redactor().redact_text(shown) != shown
-            ):
-                return None
-            words += ["-e", text]
-    return words
+def describe_omitted_settings(target: ClusterArguments, offered: t.Iterable[str]) -> str:
+    """Return a sentence that names the run's settings that the offered commands lack; empty if none."""
+    names = [*target.connection.secret_names, *(f"-e {name}" for name in target.list_unprintable_variables())]
+    if not names or all(command.startswith(REPEAT_INSTRUCTION) for command in offered):
+        return ""
+    return f"Also pass these settings of this run, whose values may be secret: {', '.join(names)}."
 
 
 def build_commands_from_hint(
@@ -164,7 +141,7 @@ def build_commands_from_hint(
     for sentence in SENTENCE_END.split(hint):
         for playbook, settings in _find_playbooks_in_sentence(sentence, literals, current):
             if playbook != current:
-                command = build_follow_up_command(target, playbook, settings)
+                command = build_follow_up_command(target, playbook, settings, current)
             elif current != "status" or settings.keys() <= STATUS_VARIABLES:
                 command = build_rerun_command(target, playbook, settings)
             else:
@@ -173,23 +150,47 @@ def build_commands_from_hint(
     return list(dict.fromkeys(command for _position, command in sorted(positioned, key=lambda item: item[0])))
 
 
-def build_follow_up_command(target: ClusterArguments, playbook: str, settings: t.Mapping[str, str]) -> str:
-    """Return the command line for a playbook other than the running one.
+def build_follow_up_command(
+    target: ClusterArguments, playbook: str, settings: t.Mapping[str, str], current: str
+) -> str:
+    """Return the command line for a playbook other than the running one, which is ``current``.
 
-    Required variables that are not in ``settings`` get placeholder values, such as ``ORDINAL``.
+    Required variables whose values are unknown get placeholders, such as ``ORDINAL``.
     """
-    placeholders = {} if "pc_restore_rollback" in settings else PLACEHOLDERS.get(playbook, {})
-    needs_variables = playbook == "deploy" and not target.inventories
-    extra = ["-e", DEPLOY_VARIABLES_PLACEHOLDER] if needs_variables else []
-    if playbook in NEED_VARIABLES_FILES:
-        files = [argument for argument in target.rerun_arguments or () if argument.startswith("@")]
-        extra = [word for file in files for word in ("-e", file)]
-    if playbook in ("backup", "drill", "restore"):
-        typed = [
-            each for each in target.rerun_arguments or () if each.partition("=")[0] in BACKUP_ACCESS_VARIABLES
-        ]
-        extra += [word for argument in typed for word in ("-e", argument)]
-    return build_playbook_command(target, playbook, {**placeholders, **settings}, extra)
+    extra_vars = [each for each in target.extra_vars if _is_passed_on(target, each, playbook)]
+    cancelled = {}  # an empty value overrides the value in a file or an inventory
+    if target.inventories or any(each.is_file for each in extra_vars):
+        stored = sorted(SINGLE_RUN_VARIABLES & target.given_names)
+        cancelled = {name: "" for name in stored if name in target.list_used_variables(playbook)}
+    if playbook == "deploy" and not _has_deploy_variables(target):
+        extra_vars.append(ExtraVar(DEPLOY_VARIABLES_PLACEHOLDER, DEPLOY_VARIABLES_PLACEHOLDER))
+
+    required = {} if "pc_restore_rollback" in settings else PLACEHOLDERS.get(playbook, {})
+    # deploy refers to scale or expand for a size that the user has asked for.
+    known = (
+        SIZE_VARIABLES & target.given_names if current == "deploy" and target.is_command_line_complete else ()
+    )
+    placeholders = {name: word for name, word in required.items() if name not in known}
+    return build_playbook_command(target, playbook, {**cancelled, **placeholders, **settings}, extra_vars)
+
+
+def _is_passed_on(target: ClusterArguments, variable: ExtraVar, playbook: str) -> bool:
+    """Return whether a different playbook gets this ``-e`` argument of the current run."""
+    if variable.is_file or variable.name in TARGET_VARIABLES:
+        return True
+    # deploy would apply the image or the size that the current run was asked for.
+    if playbook == "deploy" or variable.name in SINGLE_RUN_VARIABLES:
+        return False
+    return variable.name in target.list_used_variables(playbook)
+
+
+def _has_deploy_variables(target: ClusterArguments) -> bool:
+    """Return whether the cluster is an inventory host, or the run's files have its image and storage."""
+    if target.variables.get("pc_hosts", "localhost") != "localhost":
+        return True
+    stored = target.given_names - {each.name for each in target.extra_vars}
+    has_storage = "pc_storage_class" in stored or "pc_storage_size" in stored
+    return target.is_command_line_complete and "pc_image" in stored and has_storage
 
 
 def _find_playbooks_in_sentence(

@@ -44,7 +44,7 @@ NEXT_BY_OPERATION = {
 # After a success, the hint of the first of these warnings is the next step.
 URGENT_WARNINGS = ("brokers_several", "broker_outdated", "mqtt_published")
 UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the rollback playbook."
-FLEET_ADVICE = "For all findings of one cluster, run the status playbook with -e pc_hosts=HOST."
+FLEET_ADVICE = "For all findings of a cluster, run the status playbook on its host. For the worst cluster:"
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
 READ_ONLY = ("history", "status")
 
@@ -87,8 +87,11 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
         advice, to_paste = _suggest_next_step_after_failure(run, failure)
     else:
         advice, to_paste = _suggest_next_step_after_success(run, results[-1], warnings)
-    rows += [SummaryRow("Next", advice), *(SummaryRow("", command) for command in to_paste)]
-    return [SummaryRow(label, sanitize_line(text)) for label, text in rows if text]
+    rows = [SummaryRow(label, sanitize_line(text)) for label, text in [*rows, ("Next", advice)]]
+    # A command is never truncated, because its last arguments select the cluster.
+    rows += [SummaryRow("", sanitize_line(command, len(command))) for command in to_paste]
+    rows.append(SummaryRow("", sanitize_line(commands.describe_omitted_settings(run.target, to_paste))))
+    return [row for row in rows if row.text]
 
 
 def format_row(row: SummaryRow) -> str:
@@ -229,6 +232,10 @@ def _format_lost_raft_entries(groups: t.Iterable[Result]) -> str:
 def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple[str, list[str]]:
     """Return advice on what to do after a failed run, and the commands to paste for it."""
     hint, reason = failure.get("hint") or "", failure.get("reason")
+    if run.operation == "fleet" and any(
+        entry["health"].get("reason") == reason for entry in failure.get("clusters", ())
+    ):
+        return _suggest_step_for_fleet(run, failure)
     if reason in NO_CONNECTION or run.operation in ("", "fleet"):  # fleet has no single cluster to name
         return hint or "Correct the error and run the playbook again.", []
 
@@ -243,7 +250,7 @@ def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple
 
     playbook = "evidence" if run.operation == "status" else "status"
     purpose = "To collect a support bundle:" if playbook == "evidence" else "To check the cluster:"
-    command = commands.build_follow_up_command(run.target, playbook, {})
+    command = commands.build_follow_up_command(run.target, playbook, {}, run.operation)
     return f"{end_sentence(hint)} {purpose}".strip(), [command]
 
 
@@ -264,8 +271,7 @@ def _suggest_next_step_after_success(
     """Return advice on what to do after a successful run, and the commands to paste for it."""
     state = result.get("state")
     if run.operation == "fleet":
-        has_findings = any(entry["reason"] for entry in result.get("clusters", ()))
-        return FLEET_ADVICE if has_findings else "No action is needed.", []
+        return _suggest_step_for_fleet(run, result)
     if run.check_mode and run.operation not in READ_ONLY:
         return "To apply the changes, run the playbook without check mode.", []
     if state == "planned":
@@ -292,6 +298,15 @@ def _suggest_next_step_after_success(
     return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)
 
 
+def _suggest_step_for_fleet(run: PlaybookRun, result: Result) -> tuple[str, list[str]]:
+    worst = next((entry["host"] for entry in result.get("clusters", ()) if entry["reason"]), None)
+    if worst is None:
+        return "No action is needed.", []
+    return FLEET_ADVICE, [
+        commands.build_follow_up_command(run.target, "status", {"pc_hosts": worst}, "fleet")
+    ]
+
+
 def _suggest_step_after_backup(result: Result) -> str:
     if "listed" in result:
         return "Name items in pc_delete_kept to delete them, or volumes in pc_volumes to recover from them."
@@ -299,7 +314,8 @@ def _suggest_step_after_backup(result: Result) -> str:
         return "Review the warnings." if result.get("warnings") else "No action is needed."
     if result.get("level") == 0:
         return "Run the backup playbook with pc_backup_verify=true to create a usable backup."
-    return "To test that the backup can be restored, run the drill playbook."
+    backup_id = result.get("id") or "latest"
+    return f"To test that the backup can be restored, run the drill playbook with pc_backup_id={backup_id}."
 
 
 def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: t.Sequence[str]) -> str:

@@ -222,7 +222,7 @@ def test_a_kubectl_command_is_valid_and_has_a_namespace(said: MessageText) -> No
 def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:
     """Such a step is offered for pasting only if it is the one way out, never as an alternative."""
     risky = re.compile(r"\.(destroy|rollback)\b|pc_(restore_rollback|restore_clone|discard\w*|confirm\w*)=")
-    target = commands.ClusterArguments({}, rerun_arguments=[])
+    target = commands.ClusterArguments({}, is_command_line_complete=True)
     codes = {
         code
         for code, rule in RULES.items()

@@ -4,23 +4,36 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime
 import pathlib
 import shlex
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import kubectl_commands
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, run_arguments
 
-TARGET = commands.ClusterArguments({"pc_namespace": "ns"}, rerun_arguments=["-e", "@vars.yml"])
+FILE = run_arguments.ExtraVar("@vars.yml", "@vars.yml")
+TARGET = commands.ClusterArguments({"pc_namespace": "ns"}, extra_vars=[FILE], is_command_line_complete=True)
 
 
-def derive(hint, target=TARGET):
+def build_target(stored=(), **typed):
+    """Return a run with variables in a file and on the command line. Every playbook uses all of them."""
+    return commands.ClusterArguments(
+        {},
+        extra_vars=[FILE, *(run_arguments.build_extra_var(*item) for item in typed.items())],
+        given_names={*stored, *typed},
+        is_command_line_complete=True,
+        list_used_variables=lambda _playbook: {*stored, *typed},
+    )
+
+
+def derive(hint, target=TARGET, current="upgrade"):
     found = commands.build_commands_from_hint(
         kubectl_commands.strip_backticks(hint),
         kubectl_commands.list_backticked_texts(hint),
         target,
-        "upgrade",
+        current,
     )
     return [command.removeprefix("ansible-playbook robustmq.placement_center.") for command in found]
 
@@ -36,17 +49,23 @@ def test_every_playbook_is_known():
         ("Run the ``status`` playbook.", ["status -e @vars.yml -e pc_namespace=ns"]),
         (
             "Run ``deploy`` and ``restart``.",
-            ["deploy -e @YOUR_DEPLOY_VARIABLES.yml -e pc_namespace=ns", "restart -e pc_namespace=ns"],
+            [
+                "deploy -e @vars.yml -e @YOUR_DEPLOY_VARIABLES.yml -e pc_namespace=ns",
+                "restart -e @vars.yml -e pc_namespace=ns",
+            ],
         ),
-        ("Run the ``expand`` playbook.", ["expand -e pc_namespace=ns -e pc_storage_size=SIZE"]),
+        ("Run the ``expand`` playbook.", ["expand -e @vars.yml -e pc_namespace=ns -e pc_storage_size=SIZE"]),
         (
             "Run ``restore`` with ``pc_restore_rollback=true``.",
-            ["restore -e pc_namespace=ns -e pc_restore_rollback=true"],
+            ["restore -e @vars.yml -e pc_namespace=ns -e pc_restore_rollback=true"],
         ),
         ("Set ``pc_gather=true``.", ["upgrade -e @vars.yml -e pc_namespace=ns -e pc_gather=true"]),
         (
             "Run the ``fence`` playbook with ``pc_ordinal=1``, then the ``status`` playbook.",
-            ["fence -e pc_namespace=ns -e pc_ordinal=1", "status -e @vars.yml -e pc_namespace=ns"],
+            [
+                "fence -e @vars.yml -e pc_namespace=ns -e pc_ordinal=1",
+                "status -e @vars.yml -e pc_namespace=ns",
+            ],
         ),
         ("Run ``kubectl scale statefulset pc -n ns``.", ["kubectl scale statefulset pc -n ns"]),
         ("Check the status of the backup, or set the ``restart`` option.", []),
@@ -72,51 +91,103 @@ def test_status_is_repeated_only_with_a_variable_that_it_reads(setting, count):
 
 
 def test_a_repeated_run_sets_a_changed_variable_only_once():
-    target = commands.ClusterArguments(
-        {}, rerun_arguments=["-e", "pc_replicas=1", "-e", "@vars.yml", "--check"]
-    )
+    target = dataclasses.replace(build_target(pc_replicas=1), check_mode=True)
     command = commands.build_rerun_command(target, "scale", {"pc_replicas": "3"})
-    assert command.endswith(".scale -e @vars.yml --check -e pc_replicas=3")
+    assert command.endswith(".scale -e @vars.yml -e pc_replicas=3 --check")
 
 
 def test_a_date_in_a_variable_is_repeated_as_text():
-    arguments = commands.list_rerun_arguments([{"pc_labels": {"release": datetime.date(2026, 1, 1)}}])
-    assert arguments == ["-e", '{"pc_labels": {"release": "2026-01-01"}}']
+    variable = run_arguments.build_extra_var("pc_labels", {"release": datetime.date(2026, 1, 1)})
+    assert variable.argument == '{"pc_labels": {"release": "2026-01-01"}}'
 
 
 def test_a_value_is_neither_shell_syntax_nor_a_template():
     target = commands.ClusterArguments(
         {"pc_context": "a b;'c", "pc_name": "{{ x }}"}, inventories=["my hosts"]
     )
-    assert shlex.split(commands.build_playbook_command(target, "status"))[2:] == [
+    assert shlex.split(commands.build_playbook_command(target, "status", {}, ()))[2:] == [
         *("-i", "my hosts", "-e", """{"pc_context": "a b;'c"}"""),
         *("-e", '{"pc_name": {"__ansible_unsafe": "{{ x }}"}}'),
     ]
 
 
 @pytest.mark.parametrize(
-    "given", [{"pc_env": {"A": "b"}}, {"mine": "x"}, {"pc_x": "s3:https://a:hunter22@h"}]
+    "name, value",
+    [
+        ("pc_env", {"A": "b"}),
+        ("mine", "x"),
+        ("pc_backup_repository", "s3:https://a:hunter22@h"),
+        ("pc_image", "{{ mine }}"),
+    ],
 )
-def test_arguments_that_may_contain_a_secret_are_not_repeated(given):
-    assert commands.list_rerun_arguments([{"pc_image": "pc:1"}]) == ["-e", "pc_image=pc:1"]
-    assert commands.list_rerun_arguments([{"pc_image": "pc:1"}, given]) is None
+def test_a_variable_that_may_be_secret_is_named_without_its_value(name, value):
+    target = build_target(**{name: value})
+    assert derive("Set ``pc_force=true``.", target) == ["Repeat this run and add: -e pc_force=true"]
+    offered = derive("Run the drill playbook.", target)
+    assert offered == ["drill -e @vars.yml"]
+    assert commands.describe_omitted_settings(target, offered).endswith(f"-e {name}.")
 
 
-def test_without_the_arguments_a_rerun_is_an_instruction():
-    assert derive("Set ``pc_force=true``.", commands.ClusterArguments({})) == [
-        "Repeat this run and add: -e pc_force=true"
+def test_an_instruction_to_repeat_a_run_confirms_only_one_host():
+    assert derive("Set ``pc_confirm=pc``.", commands.ClusterArguments({"pc_hosts": "eu"})) == [
+        "Repeat this run and add: -e pc_hosts=eu -e pc_confirm=pc"
     ]
 
 
-def test_only_playbooks_without_a_confirmation_get_the_variables_files_of_the_run():
-    target = commands.ClusterArguments({}, rerun_arguments=["-e", "@vars.yml", "-e", "pc_canary=true"])
-    for playbook in ("backup", "drill", "evidence", "status"):
-        assert derive(f"Run the {playbook} playbook.", target) == [f"{playbook} -e @vars.yml"]
-    assert derive("Run the recover playbook.", target) == ["recover"]
+def test_a_confirmation_never_reaches_a_different_playbook():
+    target = build_target(["pc_confirm"], pc_discard_messages="pc-1")
+    assert derive("Run the recover playbook.", target) == [
+        "recover -e @vars.yml -e pc_confirm= -e pc_discard_messages="
+    ]
 
 
-def test_the_offered_drill_keeps_the_key_file_but_no_password():
-    arguments = commands.list_rerun_arguments([{"pc_backup_signing_key_file": "/keys/pc.key"}])
-    target = commands.ClusterArguments({}, rerun_arguments=arguments)
-    assert commands.build_follow_up_command(target, "drill", {}).endswith("signing_key_file=/keys/pc.key")
-    assert commands.list_rerun_arguments([{"pc_backup_repository": "rest:http://me:password@host/"}]) is None
+@pytest.mark.parametrize("name", run_arguments.REFERENCE_VARIABLES)
+def test_the_name_of_a_secret_or_key_file_is_passed_on(name):
+    target = build_target(**{name: "production-key"})
+    assert derive("Run the drill playbook.", target) == [f"drill -e @vars.yml -e {name}=production-key"]
+
+
+@pytest.mark.parametrize(
+    "target, is_known",
+    [
+        (build_target(["pc_image", "pc_storage_class"], pc_replicas="5"), True),
+        (build_target(["pc_image"]), False),
+        (build_target(["pc_storage_class"], pc_image="pc:2"), False),
+    ],
+)
+def test_deploy_asks_for_its_variables_unless_the_files_have_them(target, is_known):
+    placeholder = "" if is_known else f" -e {commands.DEPLOY_VARIABLES_PLACEHOLDER}"
+    assert derive("Run the deploy playbook.", target) == [f"deploy -e @vars.yml{placeholder}"]
+
+
+@pytest.mark.parametrize("current, count", [("deploy", "5"), ("status", "COUNT")])
+def test_scale_gets_the_count_that_deploy_was_asked_for(current, count):
+    offered = derive("Run the scale playbook.", build_target(pc_replicas="5"), current)
+    assert offered == [f"scale -e @vars.yml -e pc_replicas={count}"]
+
+
+SECRET = "s3cr3t-value"
+
+
+@pytest.mark.parametrize(
+    "options, env",
+    [
+        ({"kubeconfig": {"users": [{"user": {"token": SECRET}}]}}, {}),
+        ({}, {"KUBECONFIG": f"users:\n- token: {SECRET}"}),
+        ({}, {"K8S_AUTH_KUBECONFIG": SECRET * 100}),
+        ({"api_key": SECRET, "host": f"https://me:{SECRET}@h"}, {"K8S_AUTH_PASSWORD": SECRET}),
+        ({"proxy_headers": {"basic_auth": SECRET}}, {"K8S_AUTH_PROXY": f"me:{SECRET}@proxy:3128"}),
+        ({}, {"K8S_AUTH_PROXY_HEADERS_BASIC_AUTH": SECRET}),
+        ({"client_key": f"-----BEGIN PRIVATE KEY-----\n{SECRET}\n-----END PRIVATE KEY-----"}, {}),
+    ],
+)
+def test_no_credential_of_the_connection_is_printed(options, env):
+    connection = run_arguments.describe_connection(options, env)
+    assert any(connection) and SECRET not in str(connection)
+    assert SECRET not in kubectl_commands.build_kubectl_prefix(options, env)
+
+
+def test_the_temporary_files_of_an_awx_job_are_not_offered():
+    env = {"KUBECONFIG": "/runner/env/tmp1", "K8S_AUTH_SSL_CA_CERT": "/runner/env/tmp2"}
+    connection = run_arguments.remove_job_files(run_arguments.describe_connection({}, env))
+    assert connection == ({"pc_kubeconfig": "KUBECONFIG_FILE"}, {}, ["K8S_AUTH_CA_CERT"])

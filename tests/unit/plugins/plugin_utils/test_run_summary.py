@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, run_summary
 
-TARGET = commands.ClusterArguments({"pc_name": "pc"}, rerun_arguments=[])
+TARGET = commands.ClusterArguments({"pc_name": "pc"}, is_command_line_complete=True)
 
 
 def summarize(operation, *results, **options):

@@ -1,0 +1,145 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An offered command, pasted into a new shell, reaches the API server that the run used.
+
+Both API servers are counting proxies for the test cluster. Their kubeconfigs have the same context name, and
+the shell's default is the wrong server.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import pathlib
+import re
+import subprocess
+
+import pytest
+
+from tests.integration.support.access.api_proxy import ProxyFaults, faulty_api_proxy
+from tests.integration.support.cluster import COLLECTION, NAME
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks import playbook_runs
+from tests.integration.support.playbooks.user import SHORT_WAITS
+
+SECRET = "never-print-this-value"
+COMMAND = re.compile(r"^ +((?:env )?(?:\w+=\S+ )*(?:ansible-playbook|kubectl) .*)$", re.MULTILINE)
+PLAY = f"ansible-playbook {COLLECTION}"
+# This run fails without a change, and offers the status playbook.
+FAILING = f"{PLAY}.restart -e pc_ordinal=9 -e @settings.yml"
+VAULT = "--vault-password-file password"
+
+
+@dataclasses.dataclass
+class Shell:
+    """Runs each command line in a new shell, in a folder with the user's files."""
+
+    folder: pathlib.Path
+    right: ProxyFaults
+    wrong: ProxyFaults
+
+    def run(self, line: str) -> str:
+        """Return the output of a command line that must reach only the right server and print no secret."""
+        env = playbook_runs.make_environment({"KUBECONFIG": str(self.folder / "wrong.yml")})
+        env.pop("K8S_AUTH_KUBECONFIG", None)
+        before = self.right.requests
+        run = subprocess.run(
+            ["bash", "-c", line],
+            cwd=self.folder,
+            env=env,
+            input="",
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        output = run.stdout + run.stderr
+        print(line, output.rpartition("Summary of")[2], sep="\n")
+        assert self.right.requests > before and self.wrong.requests == 0 and SECRET not in output
+        return output
+
+    def paste(self, output: str, text: str) -> str:
+        """Run the command in a run's output that contains ``text``, and return its output."""
+        (command,) = (line for line in COMMAND.findall(output) if text in line)
+        return self.run(command)
+
+
+@pytest.fixture
+def shell(request, tmp_path):
+    user = request.getfixturevalue(getattr(request, "param", "user"))
+    with faulty_api_proxy() as (right, right_counts), faulty_api_proxy() as (wrong, wrong_counts):
+        config = right["kubeconfig"]
+        config["users"].append({"name": "other", "user": {"token": SECRET}})
+        hosts = {"staging": {"pc_kubeconfig": "wrong.yml"}, "prod": {"pc_kubeconfig": "right.yml"}}
+        files = {
+            "right.yml": config,
+            "wrong.yml": wrong["kubeconfig"],
+            "settings.yml": {"pc_namespace": user.cluster.namespace, **SHORT_WAITS},
+            "inline.yml": {"pc_kubeconfig": config},
+            "hosts.yml": {"all": {"hosts": hosts}},
+            "all.yml": {"all": {"vars": {"pc_kubeconfig": config, "pc_backup_signing_key_file": "key"}}},
+            "password": SECRET,
+            "key": "0123456789abcdef" * 4,
+            "url": config["clusters"][0]["cluster"]["server"],
+        }
+        for name, content in files.items():
+            (tmp_path / name).write_text(content if isinstance(content, str) else json.dumps(content))
+        yield Shell(tmp_path, right_counts, wrong_counts)
+
+
+RUNS = {
+    "KUBECONFIG": f"KUBECONFIG=$PWD/right.yml {FAILING}",
+    "two_files": f"KUBECONFIG=right.yml:wrong.yml {FAILING}",
+    "K8S_AUTH_KUBECONFIG": f"K8S_AUTH_KUBECONFIG=$PWD/right.yml {FAILING}",
+    "K8S_AUTH_HOST": f"K8S_AUTH_HOST=$(cat url) K8S_AUTH_PASSWORD={SECRET} {FAILING}",
+    "own_variable": f"{FAILING} -e pc_kubeconfig=right.yml -e ticket={SECRET}",
+    "host": f"{FAILING} -i hosts.yml -e pc_hosts=all --limit prod",
+    "all_vars": f"{FAILING} -i all.yml",
+    "vault_file": f"ansible-vault encrypt {VAULT} inline.yml && {FAILING} -e @inline.yml {VAULT}",
+    "vault_id": f"ansible-vault encrypt {VAULT} right.yml"
+    f" && KUBECONFIG=right.yml {FAILING} --vault-id a@password",
+    "vault_environment": "export ANSIBLE_VAULT_PASSWORD_FILE=password; ansible-vault encrypt inline.yml"
+    f" && {FAILING} -e @inline.yml",
+}
+
+
+@pytest.mark.parametrize("line", RUNS.values(), ids=RUNS)
+def test_the_offered_playbook_reaches_the_same_server(shell, line):
+    assert "healthy: 3 members" in shell.paste(shell.run(line), "@settings.yml")
+
+
+def test_a_playbook_that_is_started_by_path_offers_a_path(shell):
+    folder = playbook_runs.ROOT / "playbooks"
+    output = shell.run(RUNS["KUBECONFIG"].replace(f"{COLLECTION}.restart", f"{folder}/restart.yml"))
+    assert "healthy: 3 members" in shell.paste(output, f"{folder}/status.yml")
+
+
+def test_fleet_offers_the_status_of_its_worst_host(shell):
+    output = shell.run(
+        f"KUBECONFIG=right.yml {PLAY}.fleet -i eu, -e pc_hosts=all -e @settings.yml -e pc_name=x"
+    )
+    assert "set_missing" in shell.paste(output, "pc_hosts=eu")
+
+
+@pytest.mark.parametrize("paths", ["$PWD/right.yml", "right.yml:wrong.yml"])
+def test_the_offered_kubectl_command_reaches_the_same_server(shell, user, paths):
+    (shell.folder / "deploy-vars.yml").write_text(json.dumps({**user.variables, "pc_env": {"A": "b"}}))
+    user.cluster.scale(0)
+    wait_until(lambda: not user.cluster.find("pod", f"{NAME}-0"))
+    output = shell.run(f"KUBECONFIG={paths} {PLAY}.deploy -e @deploy-vars.yml -e @settings.yml")
+    assert "scaled" in shell.paste(output, "kubectl")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("shell", ["new_user"], indirect=True)
+def test_the_offered_backup_drill_and_restore_use_the_same_backup_and_key(shell, new_user):
+    new_user.succeed("deploy")
+    arguments = "-i all.yml -e @settings.yml"
+    # With this stored choice, the offered backup would only list the backups.
+    (shell.folder / "listing.yml").write_text(json.dumps({"pc_list_kept": True, "pc_env": {"C": "d"}}))
+    refusal = shell.run(f"{PLAY}.upgrade {arguments} -e @listing.yml -e pc_backup_max_age=24 --check")
+    output = shell.paste(refusal, ".backup")
+    backup_id = re.search(r"Created backup ([\w-]+)", output)[1]
+    assert "failed=0" in shell.paste(output, f"pc_backup_id={backup_id}")
+
+    plan = shell.run(f"{PLAY}.restore {arguments} -e pc_backup_id=latest")
+    assert "done, changed" in shell.paste(plan, f"pc_confirm_backup={backup_id}")
