@@ -3,8 +3,7 @@
 
 """Update the "What to do" lines on the page of reason codes from the table in ``reasons.py``.
 
-The playbooks print their hints from the same table. A code without a hint in the table keeps its line on the
-page, because each error with that code has its own hint.
+The playbooks print their hints from the same table.
 """
 
 import re
@@ -31,9 +30,9 @@ def update_page() -> None:
 
 
 def read_next_steps() -> dict[str, str]:
-    """Map each reason code that has a hint to that hint, without importing the collection."""
+    """Map each reason code to its hint, without importing the collection."""
     rules = runpy.run_path(str(REASONS_FILE))["RULES"]
-    return {code: rule.hint for code, rule in rules.items() if rule.hint}
+    return {code: rule.hint for code, rule in rules.items()}
 
 
 def replace_next_steps(page: str, steps: Mapping[str, str]) -> str:

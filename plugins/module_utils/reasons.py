@@ -8,21 +8,22 @@ search for ``"CODE"``.
 The run summary turns a hint into commands to paste (see ``plugin_utils/commands.py``). It builds one for each
 playbook that is quoted by its short name, and adds each ``pc_x=value``. A step that is right only after the
 operator has made a decision must not become such a command. For that step, a hint gives the playbook's full
-name, and writes "set ``pc_x`` to true".
+name, and writes "set ``pc_x`` to true". An upper-case word, as in ``pc_ordinal=ORDINAL``, is a
+placeholder that ``get_hint`` can fill in.
 """
 
 from __future__ import annotations
 
+import re
+import shlex
 import typing as t
-
-DEFAULT_HINT = 'See the documentation page "Reason codes" for what to do.'
 
 
 class Rule(t.NamedTuple):
     """The hint for one reason code, and how operations treat that code."""
 
-    # What the operator should do. Empty if each error with this code brings its own hint.
-    hint: str = ""
+    # What the operator should do. An error or a finding can bring a more specific hint.
+    hint: str
     # Lower ranks are reported first: possible data loss, then problems that block writes.
     sort_rank: int = 50
     # Recreating the pod may fix it. Never set if the member's data, identity or node is in doubt.
@@ -56,9 +57,15 @@ class Rule(t.NamedTuple):
 
 
 _REPLACE_FROM_COPY_HINT = (
-    "Run the ``replace_member`` playbook with ``pc_ordinal`` set to the affected member, to give it a copy"
+    "Run the ``replace_member`` playbook with ``pc_ordinal=ORDINAL``, to give that member a copy"
     " of a healthy member's volume. On RobustMQ 0.4, any message shard that is stored only on the affected"
     " member is lost, however you repair it. The playbook lists those shards and asks for confirmation first."
+)
+_NEW_PVC_HINT = (
+    "When the other members are healthy, give the member a new PVC: run"
+    " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member and"
+    " ``pc_discard`` set to the name of its pod. The new PVC gets the settings of the"
+    " volumeClaimTemplate, which a deployment cannot change."
 )
 _TRY_OTHER_BACKUP_HINT = (
     "Roll back by running the ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different"
@@ -151,8 +158,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_metrics_dest``."
     ),
     "last_run_failed": Rule(
-        'Look up the failure\'s reason code on the documentation page "Reason codes", and fix its cause. This'
-        " warning disappears after the next successful run."
+        "Fix the cause that the failed run's output names, and repeat that run. For a scheduled run, the"
+        " output is in the Job's log. This warning disappears after the next successful run."
     ),
     "set_missing": Rule(
         "Check ``pc_name`` and ``pc_namespace``. If both are correct, run the ``deploy`` playbook to create"
@@ -187,7 +194,7 @@ RULES: t.Mapping[str, Rule] = {
         is_transient=True,
     ),
     "replacement_unfinished": Rule(
-        "Run the ``replace_member`` playbook again with ``pc_ordinal`` set to the member that was being"
+        "Run the ``replace_member`` playbook again with ``pc_ordinal=ORDINAL``, the member that was being"
         " replaced. It resumes the replacement."
     ),
     "nothing_unfinished": Rule(
@@ -257,7 +264,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "member_held": Rule(
         "If no member replacement is running, finish the interrupted one now: run the ``replace_member``"
-        " playbook with ``pc_ordinal`` set to the member that is being replaced.",
+        " playbook with ``pc_ordinal=ORDINAL``, the member that is being replaced.",
         sort_rank=5,
     ),
     "pause_required": Rule(
@@ -485,14 +492,17 @@ RULES: t.Mapping[str, Rule] = {
         "Wait for the member to catch up. If its lag grows, check its disk and network.",
         fixable_by_new_pod=True,
     ),
-    "not_caught_up": Rule(silent_in_operations=("replace",)),
+    "not_caught_up": Rule(
+        "Wait for the member to catch up. If its lag does not shrink, check its disk and network.",
+        silent_in_operations=("replace",),
+    ),
     "lag_unknown": Rule(
         "Check again shortly. The member has not applied any raft entry yet, or did not report its index.",
         fixable_by_new_pod=True,
     ),
     "membership_differs": Rule(
-        "Finish the interrupted join or removal: run the ``replace_member`` playbook with ``pc_ordinal`` set"
-        " to the member that is a voter in only some raft groups.",
+        "Finish the interrupted join or removal: run the ``replace_member`` playbook with"
+        " ``pc_ordinal=ORDINAL``, the member that is a voter in only some raft groups.",
         blocks_backup=True,
         is_transient=True,
     ),
@@ -538,8 +548,8 @@ RULES: t.Mapping[str, Rule] = {
         unsafe_for_writes=True,
     ),
     "snapshot_unfinished": Rule(
-        "If the member does not catch up, run the ``replace_member`` playbook with ``pc_ordinal`` set to"
-        " that member, to give it a copy of a healthy member's volume.",
+        "If the member does not catch up, run the ``replace_member`` playbook with ``pc_ordinal=ORDINAL``,"
+        " to give it a copy of a healthy member's volume.",
         sort_rank=15,
         is_stuck=True,
     ),
@@ -618,8 +628,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "claim_lost": Rule(
         "Do not restart any member: the other members still have the data. Bring the lost volume back, or"
-        " run the ``replace_member`` playbook with ``pc_ordinal`` set to this member to give it a new"
-        " volume. If the member is still running, also set ``pc_discard`` to the name of its pod.",
+        " run the ``replace_member`` playbook with ``pc_ordinal=ORDINAL`` to give this member a new volume."
+        " If the member is still running, also set ``pc_discard`` to the name of its pod.",
         sort_rank=6,
         unsafe_for_writes=True,
     ),
@@ -875,8 +885,8 @@ RULES: t.Mapping[str, Rule] = {
         " create the namespace first. Or set ``pc_backup_secret`` to an existing Secret."
     ),
     "restore_unfinished": Rule(
-        "Run the ``restore`` playbook again with the same ``pc_backup_id`` as the unfinished run. To undo"
-        " that run instead, set ``pc_restore_rollback`` to true."
+        "Run the ``restore`` playbook again with ``pc_backup_id=BACKUP_ID``, the backup of the unfinished"
+        " run. To undo that run instead, set ``pc_restore_rollback`` to true."
     ),
     "rollback_unfinished": Rule(
         "Run the ``restore`` playbook again with ``pc_restore_rollback=true`` to finish rolling back."
@@ -945,7 +955,11 @@ RULES: t.Mapping[str, Rule] = {
         "No action is needed. The restore read the backup manifest from the copy that is stored with the"
         " backup's data, and later restores can do the same."
     ),
-    "claim_size": Rule(fixed_by_expansion=True),
+    "claim_size": Rule(
+        "Run the ``expand`` playbook with ``pc_storage_size=SIZE``, the size in the volumeClaimTemplate. The"
+        " StorageClass must allow volume expansion.",
+        fixed_by_expansion=True,
+    ),
     "resize_pending": Rule(
         "Wait for the volume to expand. If the PVC has the condition ``FileSystemResizePending``, its file"
         " system may grow only after the pod is restarted.",
@@ -984,7 +998,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "member_fenced": Rule(
         "To let the member start again, run the ``fence`` playbook with ``pc_fence=false`` and"
-        " ``pc_ordinal`` set to that member. To discard its volume instead, use the"
+        " ``pc_ordinal=ORDINAL``. To discard its volume instead, use the"
         " ``robustmq.placement_center.replace_member`` playbook.",
         sort_rank=18,
         is_stuck=True,
@@ -1030,9 +1044,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "quorum_lives": Rule(
         "The cluster still has a quorum, so run the ``replace_member`` playbook once for each member that"
-        " has lost its volume, with ``pc_ordinal`` set to that member. To rebuild the cluster from one"
-        " volume anyway, scale the StatefulSet to zero and run the ``robustmq.placement_center.recover``"
-        " playbook again."
+        " has lost its volume, starting with ``pc_ordinal=ORDINAL``. To rebuild the cluster from one volume"
+        " anyway, scale the StatefulSet to zero and run the ``robustmq.placement_center.recover`` playbook"
+        " again."
     ),
     "survivor_foreign": Rule(
         "Add the member's ordinal to ``pc_lost`` so that its volume is not used, or restore a backup instead."
@@ -1061,8 +1075,246 @@ RULES: t.Mapping[str, Rule] = {
     "abandoned": Rule(
         "Run the playbook again; it resumes from the cluster's current state.", control_lost=True
     ),
+    "content_unknown": Rule(
+        "If ``pc_content`` is off, unset it, so that the members' records are compared. Otherwise run the"
+        " playbook again. If a member still cannot list its records, read that member's log."
+    ),
+    "not_expandable": Rule(
+        "If the CSI driver can expand volumes, set ``allowVolumeExpansion: true`` on the StorageClass."
+    ),
+    "claim_shrink": Rule(
+        "Set ``pc_storage_size`` to more than the current size. After a failed expansion you can request"
+        " less than before, but it must be more than the PVC's capacity."
+    ),
+    "recreate_pending": Rule(
+        "Run the ``expand`` playbook again with the same ``pc_storage_size``. It recreates the StatefulSet"
+        " from the saved definition."
+    ),
+    "volumes_left": Rule(
+        "To use the volumes, run ``robustmq.placement_center.recover`` with the deployment's variables and"
+        " the image that wrote the data. To start without the data, run ``robustmq.placement_center.destroy``"
+        " with ``pc_destroy_claims`` set to true, which marks the volumes as no longer wanted, and then"
+        " deploy again."
+    ),
+    "bad_input": Rule("Correct the value that the message names, and run the playbook again."),
+    "variable_overruled": Rule(
+        "Set the variable that the message recommends, and remove the role variable from your extra"
+        " variables and facts."
+    ),
+    "variable_unread": Rule(
+        "Pass the variable as an extra variable, for example with ``-e @FILE``. If Ansible ignores your"
+        " directory of group or host variables, you can instead move that directory next to the inventory."
+    ),
+    "name_invalid": Rule(
+        "Use lower-case letters, digits and dashes, and start and end with a letter or digit."
+    ),
+    "replicas_even": Rule("Set ``pc_replicas`` to an odd number, such as 1, 3, 5 or 7."),
+    "image_unpinned": Rule("Specify the image with a version tag or a complete digest."),
+    "size_invalid": Rule("Write the size with a unit, for example ``20Gi`` or ``512Mi``."),
+    "probes_invalid": Rule(
+        "Set ``pc_probes`` to one of the presets ``tcp``, ``basic``, ``tuned``, ``update`` and ``quick``, or"
+        " to a dictionary with the keys preset, readiness, liveness and startup."
+    ),
+    "class_parameter": Rule("Correct or remove the parameter that the message names."),
+    "not_confirmed": Rule(
+        "Correct the variable that the message names. Set ``pc_confirm`` to the cluster's name,"
+        " ``pc_discard`` to the name of the member's pod, ``pc_discard_messages`` to the pods whose messages"
+        " may be lost, or ``pc_confirm_backup`` to the ID of the selected backup."
+    ),
+    "missing_library": Rule(
+        "Install the dependency that the message names on the host that runs the task. Or set"
+        " ``ansible_python_interpreter`` to a Python interpreter that has the package."
+    ),
+    "internal": Rule("Run the playbook again with ``-vvv``, and report the bug with that output."),
+    "config_unknown_key": Rule(
+        "Use the key that the message suggests. If the key belongs to a different server version, check"
+        " ``pc_profile``."
+    ),
+    "config_invalid": Rule(
+        "Correct the value as the message describes. Do not quote numbers and booleans, but do quote a"
+        " string that looks like one."
+    ),
+    "admin_unknown": Rule(
+        "Unset ``pc_admin_secret``, or set it to the original Secret. If the server does have an"
+        " administrator account, correct ``pc_profile``."
+    ),
+    "admin_secret_in_config": Rule(
+        "Move the credentials to a Secret, and set ``pc_admin_secret`` to that Secret's name."
+    ),
+    "invalid_object": Rule("Correct the field or value that the message names."),
+    "field_conflict": Rule(
+        "Keep the other field manager's value, or set ``pc_force`` to true to overwrite it. If a schedule"
+        " needs a name that is taken, delete or rename the existing object."
+    ),
+    "operation_running": Rule(
+        "Wait until the other operation has ended. To stop a rolling update before its next member, use"
+        " ``robustmq.placement_center.pause``. If the other process was killed, its Lease expires within 15"
+        " seconds."
+    ),
+    "timeout": Rule("Check the object that the message names. To keep waiting, run the playbook again."),
+    "step_timeout": Rule(
+        "Run the ``status`` playbook, and fix what the operation was waiting for. Then repeat the operation;"
+        " it resumes where it stopped. If the step is only slow, increase ``pc_step_timeout``."
+    ),
+    "foreign_change": Rule(
+        "Find out which user or tool changed the StatefulSet, and stop further changes. Then revert the"
+        " change, or run the playbook again with the settings that you want. To undo an unfinished update,"
+        " use ``robustmq.placement_center.rollback``."
+    ),
+    "namespace_terminating": Rule(
+        "To get back a cluster that was in the namespace, run the ``recover`` playbook. Otherwise wait until"
+        " the namespace is gone, or set another ``pc_namespace``. PVCs that have this collection's finalizer"
+        " (``pc_guard_claims``) keep the namespace in Terminating until you run ``recover``."
+    ),
+    "domain_differs": Rule(
+        "Set ``pc_cluster_domain`` to the domain that the message names. If that domain is"
+        " ``cluster.local``, you can unset the variable."
+    ),
+    "kubernetes_too_old": Rule("Upgrade Kubernetes to 1.30 or later, or deploy with ``pc_protect=false``."),
+    "driver_missing": Rule(
+        "Install the CSI driver, or set another ``pc_storage_provisioner``. If that provisioner is not a CSI"
+        " driver, also set ``pc_storage_require_driver`` to false. To use an existing StorageClass instead,"
+        " name it in ``pc_storage_class`` and set ``pc_storage_class_managed`` to false."
+    ),
+    "class_differs": Rule(
+        "Choose another name with ``pc_storage_class``. Or set ``pc_storage_class_managed=false`` to use the"
+        " existing StorageClass as it is."
+    ),
+    "class_missing": Rule(
+        "Set ``pc_storage_class`` to an existing StorageClass, or set ``pc_storage_class_managed`` to true"
+        " so that a deployment creates the missing one. If the cluster's PVCs already use the StorageClass,"
+        " recreate it with its original settings."
+    ),
+    "config_missing": Rule("Run the config role, with the cluster's profile, before the statefulset role."),
+    "quota_exceeded": Rule("Raise the ResourceQuota, or request fewer resources."),
+    "node_too_small": Rule("Lower the requests in ``pc_resources``, or add a larger node."),
+    "image_unnamed": Rule(
+        "Set ``pc_image`` to the image that wrote the PVCs' data. If an image update is unfinished, set it"
+        " to the image that all members should run. To start again without the data, first run"
+        " ``robustmq.placement_center.destroy`` with ``pc_destroy_claims`` set to true."
+    ),
+    "members_orphaned": Rule(
+        "Deploy with the image and settings that the pods run now, and change them afterwards. Or run"
+        " ``robustmq.placement_center.destroy``, which keeps the PVCs, and deploy again."
+    ),
+    "claim_taken": Rule(
+        "To keep the data, set ``pc_storage_size`` and ``pc_storage_class`` to the values that the message"
+        " recommends. If you no longer need the data, delete the PVC."
+    ),
+    "replicas_changed": Rule(
+        "Set ``pc_replicas`` to the cluster's number of members. If the StatefulSet was scaled by hand,"
+        " scale it back to that number. To add or remove members, use ``robustmq.placement_center.scale``."
+    ),
+    "claim_template_changed": Rule(
+        "Set ``pc_storage_size`` and ``pc_storage_class`` to the current values. To enlarge the volumes, run"
+        " the ``expand`` playbook. Volumes cannot shrink."
+    ),
+    "set_immutable": Rule(
+        "Keep the current value, or deploy a new cluster under another name. To take over a StatefulSet that"
+        " another tool created and keep its pod template, set ``pc_adopt`` to true."
+    ),
+    "template_changed": Rule(
+        "If the StatefulSet is scaled down, scale it back up first. Then run the ``deploy`` playbook with"
+        " all of the cluster's variables, which restarts the members one at a time."
+    ),
+    "version_unknown": Rule(
+        "Use an image tag that contains a version. If you know that the versions are compatible, set"
+        " ``pc_allow_unknown_version=true``."
+    ),
+    "version_skew": Rule("Upgrade to each intermediate minor release first."),
+    "downgrade": Rule(
+        "To undo an upgrade, run ``robustmq.placement_center.rollback``. To downgrade anyway, set"
+        " ``pc_allow_downgrade=true``."
+    ),
+    "storage_format_moved": Rule(
+        "Keep the current version, or deploy a new cluster and move the clients there."
+    ),
+    "image_unavailable": Rule("Check the image name, the registry and the image pull secret."),
+    "image_not_brought": Rule(
+        "Increase ``pc_image_timeout``, or fix the node, ResourceQuota or admission policy that the message"
+        " names. To let each member pull the image when it restarts, set ``pc_bring_image=false``."
+    ),
+    "paused": Rule(
+        "Run the ``pause`` playbook with ``pc_paused=false``. Then run the interrupted playbook again."
+    ),
+    "write_gap": Rule(
+        "Read the members' logs to find out why writes were blocked for so long, or increase"
+        " ``pc_max_write_gap_ms``. Then run the playbook again; it continues with the next member."
+    ),
+    "write_lost": Rule(
+        "Stop all writes, keep every volume, and do not restart any member. Run the ``status`` playbook, and"
+        " look for two leaders or a member that has lost data. Save the members' logs with the ``evidence``"
+        " playbook."
+    ),
+    "write_unverified": Rule(
+        "Run the ``status`` playbook, and fix the problems that keep the cluster from accepting writes."
+    ),
+    "revision_missing": Rule("Set ``pc_revision`` to a revision that the ``history`` playbook lists."),
+    "signing_key_invalid": Rule(
+        "Restore the Secret from your copy of the key, or set ``pc_backup_signing_key_file``. To replace the"
+        " key, move the old key to another entry of the Secret, where it still verifies older backups. Then"
+        " store a new key in the entry 'key'. If there are no backups yet, you can instead delete the Secret;"
+        " the next backup creates a new key."
+    ),
+    "signing_key_legacy": Rule(
+        "Take a new backup, which is signed with a proper key. When you no longer need the older backups,"
+        " remove the comments and short keys from the key file or the Secret."
+    ),
+    "signing_key_new": Rule(
+        "Add your saved copy of the old key to the Secret NAME-backup-key, as an additional entry with any"
+        " name. Without the old key, the existing backups cannot be verified."
+    ),
+    "object_foreign": Rule(
+        "Do not restore this backup, because its manifest was tampered with. Use a different backup."
+    ),
+    "pod_privileged": Rule(
+        "If these privileges are intended, create the StatefulSet yourself with 0 replicas and run the"
+        " playbook again. The privileges of an existing StatefulSet are accepted."
+    ),
+    "journal_foreign": Rule(
+        "Check who can write ConfigMaps in this namespace. If no restore of this cluster is in progress,"
+        " delete the journal's ConfigMap."
+    ),
+    "journal_unproven": Rule(
+        "Set ``pc_backup_signing_key_file`` to the key with which the restore was started. If an earlier"
+        " version of the collection started the restore, the journal has no signature. In that case set"
+        " ``pc_accept_unsigned`` to true, read the plan, and confirm only if every volume in it is correct."
+    ),
+    "namespace_in_use": Rule(
+        "For a temporary namespace, remove the restore test's labels from the namespace, or move its"
+        " workloads elsewhere. For a name conflict, choose another ``pc_drill_namespace``, or wait if another"
+        " cluster's restore test is using it. Then run the playbook again."
+    ),
+    "no_claim_template": Rule(
+        "A volumeClaimTemplate cannot be added to an existing StatefulSet. Save the members' data, then"
+        " deploy a new cluster with PVCs."
+    ),
+    "claim_unused": Rule(
+        "Save the members' data before any pod is deleted. Then mount the volume at the server's data"
+        " directory."
+    ),
+    "claim_foreign": Rule("Find out whose data the PVC contains before a member starts on it."),
+    "claim_larger": Rule(
+        "Run the ``expand`` playbook with ``pc_storage_size`` set to the size of the largest PVC. It also"
+        " updates the volumeClaimTemplate."
+    ),
+    "claim_class": Rule(_NEW_PVC_HINT),
+    "claim_mode": Rule(_NEW_PVC_HINT),
+    "orphan": Rule("Delete the PVC when you no longer need its data."),
+    "reclaim_delete": Rule(
+        "To keep the data if the PVC is deleted, run ``kubectl patch pv VOLUME -p"
+        """ '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'``."""
+    ),
+    "receipt_not_stored": Rule("Grant your account the RBAC verbs get, create and patch on configmaps."),
+    "receipt_not_written": Rule(
+        "Set ``pc_receipt_dest`` to a directory that your user can write to, or free up disk space."
+    ),
+    "event_not_written": Rule(
+        "Grant your account the RBAC verb create on events. Or read the progress lines and the receipt"
+        " instead."
+    ),
 }
-DEFAULT_RULE = Rule()
+DEFAULT_RULE = Rule("")
 
 
 def get_rule(code: str) -> Rule:
@@ -1070,6 +1322,10 @@ def get_rule(code: str) -> Rule:
     return RULES.get(code, DEFAULT_RULE)
 
 
-def get_hint(code: str) -> str:
-    """Return the hint for a reason code, or a pointer to the documentation if the table has none."""
-    return get_rule(code).hint or DEFAULT_HINT
+def get_hint(code: str, **values: object) -> str:
+    """Return the hint for a reason code; empty for a code that this release does not have.
+
+    :param values: the known values of placeholders, such as ``ordinal=2`` for ORDINAL. None means unknown.
+    """
+    known = {name.upper(): shlex.quote(str(value)) for name, value in values.items() if value is not None}
+    return re.sub(r"\b[A-Z_]+\b", lambda word: known.get(word[0], word[0]), get_rule(code).hint)

@@ -25,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
 from testbed import packages
-from tools import reason_page, reference
+from tools import reference
 from tools.options.table import OptionTable
 from tools.role_options import ROLES, list_module_calls, load_yaml, read_module_options, read_role_options
 
@@ -68,7 +68,7 @@ EXTERNAL_NAMES = {
     "my_variable": "an example of a user's own variable",
     "api_key ca_cert client_cert client_key impersonate_user": "options of kubernetes.core",
     "default_user default_password broker_id cluster_name meta_addrs": "keys of the server's configuration",
-    "K8S_AUTH_CA_CERT": "an environment variable of kubernetes.core",
+    "K8S_AUTH_CA_CERT K8S_AUTH_VERIFY_SSL": "environment variables of kubernetes.core",
     "KUBECONFIG ANSIBLE_DISPLAY_TRACEBACK": "environment variables of kubectl and Ansible",
     "jwt_secret": "a key of the administrator's Secret",
     "exec tokenFile": "kinds of credentials in a kubeconfig",
@@ -81,7 +81,7 @@ EXTERNAL_NAMES = {
 }
 PROGRAMS = (
     *("ansible-vault", "curl", "date", "dos2unix", "echo", "kubeadm", "kubectl", "ls", "openssl", "printf"),
-    *("ansible-galaxy", "restic", "sed"),
+    *("ansible-galaxy", "base64", "restic", "sed"),
 )
 # Quoted texts whose name is filled in at run time, so that it cannot be checked here.
 DYNAMIC_NAMES = {PLACEHOLDER, f"pc_{PLACEHOLDER}", f'{PLACEHOLDER}: ""'}
@@ -163,15 +163,8 @@ def for_each_text(texts: t.Iterable[MessageText]) -> t.Any:
     return pytest.mark.parametrize("said", texts, ids=lambda said: f"{said.path}: {said.text[:50]}")
 
 
-NEXT_STEPS = reason_page.read_next_steps()
-DOCUMENTED_ONLY = [  # the documentation's advice for codes that have no hint in the table
-    MessageText(reason_page.PAGE.name, entry["step"])
-    for entry in reason_page.ENTRY.finditer(reason_page.PAGE.read_text())
-    if entry["code"] not in NEXT_STEPS
-]
 # The log hold's script is Bash code, not a message.
-MESSAGE_TEXTS = [text for text in list_message_texts() if not text.path.endswith("log_hold_script.py")]
-ALL_TEXTS = [*MESSAGE_TEXTS, *DOCUMENTED_ONLY]
+ALL_TEXTS = [text for text in list_message_texts() if not text.path.endswith("log_hold_script.py")]
 TEXTS_WITH_NAMES = [said for said in ALL_TEXTS if find_names(said.text)]
 TEXTS_WITH_SETTINGS = [
     said for said in ALL_TEXTS if any(name in VARIABLES for name, _value in SETTING.findall(said.text))
@@ -182,12 +175,7 @@ TEXTS_WITH_COMMANDS = [said for said in ALL_TEXTS if "kubectl " in said.text]
 def test_the_texts_are_found() -> None:
     """The scan of the source must find every hint of the table."""
     assert {rule.hint for rule in RULES.values() if " " in rule.hint} <= {said.text for said in ALL_TEXTS}
-    assert (
-        len(DOCUMENTED_ONLY) > 50
-        and len(TEXTS_WITH_NAMES) > 80
-        and len(TEXTS_WITH_SETTINGS) > 10
-        and len(TEXTS_WITH_COMMANDS) > 5
-    )
+    assert len(TEXTS_WITH_NAMES) > 80 and len(TEXTS_WITH_SETTINGS) > 10 and len(TEXTS_WITH_COMMANDS) > 5
 
 
 @for_each_text(TEXTS_WITH_NAMES)
@@ -205,7 +193,7 @@ def test_a_text_that_names_an_option_also_names_its_playbook_variable(said: Mess
 @for_each_text(TEXTS_WITH_SETTINGS)
 def test_a_value_fits_its_variable(said: MessageText) -> None:
     for name, value in SETTING.findall(said.text):
-        if name in VARIABLES and value != PLACEHOLDER:
+        if name in VARIABLES and value not in (PLACEHOLDER, "ORDINAL"):
             spec = {key: VARIABLES[name][key] for key in ("type", "choices") if key in VARIABLES[name]}
             assert ArgumentSpecValidator({name: spec}).validate({name: value}).error_messages == []
 

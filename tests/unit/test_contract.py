@@ -224,28 +224,8 @@ def codes_on_page() -> set[str]:
     return set(re.findall(r"^``([a-z_]+)``$", PAGE.read_text(), re.MULTILINE))
 
 
-def test_the_next_step_on_the_screen_is_the_one_of_the_page() -> None:
-    page = dict(
-        re.findall(r"^``([a-z_]+)``\n.*?\*What to do:\* (.*?)\n", PAGE.read_text(), re.MULTILINE | re.DOTALL)
-    )
-    table = {code: rule.hint for code, rule in reasons.RULES.items() if rule.hint}
-    assert {code: page[code] for code in table} == table
-
-
-def looked_up() -> t.Iterator[str]:
-    """Codes whose next step a refusal takes from the table."""
-    for path in (ROOT / "plugins").rglob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text())):
-            if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "Refused":
-                given = len(node.args) > 2 or any(k.arg == "hint" for k in node.keywords)
-                if not given and isinstance(node.args[0], ast.Constant):
-                    yield str(node.args[0].value)
-
-
-def test_a_refusal_without_a_hint_finds_its_next_step_in_the_table() -> None:
-    codes = set(looked_up())
-    assert len(codes) > 30
-    assert {code for code in codes if not reasons.get_rule(code).hint} == set()
+def test_every_reason_code_has_a_hint_in_the_table() -> None:
+    assert {code for code in codes_in_source() if not reasons.get_hint(code)} == set()
 
 
 def test_every_code_of_the_table_is_one_that_the_source_says() -> None:

@@ -263,7 +263,16 @@ def _check_raft_groups_agree(observation: Observation, groups: tuple[GroupHealth
     groups_with_leader = [group for group in groups if group.leader is not None]
     if len({group.voters for group in groups_with_leader}) > 1:
         details = "; ".join(f"{group.name} has raft ids {list(group.voters)}" for group in groups_with_leader)
-        yield Reason("membership_differs", f"The raft groups have different voters: {details}.")
+        partial_voters = (
+            member.ordinal
+            for member in observation.members
+            if len({member.id in group.voters for group in groups_with_leader}) > 1
+        )
+        yield Reason(
+            "membership_differs",
+            f"The raft groups have different voters: {details}.",
+            hint_values={"ordinal": next(partial_voters, None)},
+        )
 
     leaders = {group.leader for group in groups}
     if len(leaders) > 1 and _has_absent_member(observation, groups):

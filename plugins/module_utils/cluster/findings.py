@@ -237,7 +237,7 @@ def _report_member_stopped_for_cloning(
                 f" {replacement.ordinal}. The cluster accepts no writes until the stopped member starts"
                 " again."
             )
-            yield Reason("member_held", text, member.ordinal)
+            yield Reason("member_held", text, member.ordinal, hint_values={"ordinal": replacement.ordinal})
 
 
 def _check_services(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:

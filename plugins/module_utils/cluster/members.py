@@ -156,7 +156,7 @@ def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[
         text = (
             f"{member} is fenced (kept from starting), so the cluster cannot afford to lose another member."
         )
-        yield Reason("member_fenced", text)
+        yield Reason("member_fenced", text, hint_values={"ordinal": ordinal})
 
 
 def read_fenced_ordinal(annotations: t.Mapping[str, str]) -> int | None:

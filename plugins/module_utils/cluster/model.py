@@ -11,6 +11,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..errors import Refused
+from ..reasons import get_hint
 from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, RaftSnapshotBehavior
@@ -193,10 +194,16 @@ class Reason:
     group: str | None = None
     pvc: str | None = None
     hint: str = ""
+    # The values of the placeholders in the code's hint. The default for ``ordinal`` is ``member``.
+    hint_values: t.Mapping[str, object] = field(default_factory=dict, compare=False)
+
+    def format_hint(self) -> str:
+        """Return this finding's own hint, or else its code's hint with the known values filled in."""
+        return self.hint or get_hint(self.code, **{"ordinal": self.member, **self.hint_values})
 
     def to_error(self) -> Refused:
         """Return the error for a precondition that fails for this reason."""
-        return Refused(self.code, self.message, self.hint or None)
+        return Refused(self.code, self.message, self.format_hint())
 
     def to_dict(self, *fields: str) -> dict[str, t.Any]:
         """Return the given fields for a module result; by default code, member, group and message."""

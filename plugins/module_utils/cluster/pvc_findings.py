@@ -42,9 +42,9 @@ PROVISIONING_FAILED = "ProvisioningFailed"  # event reason; the provisioner retr
 TRANSIENT_GRPC_ERROR = re.compile(r"code = (Aborted|Canceled|DeadlineExceeded|Unavailable)")
 
 
-def build_pvc_finding(pvc: Pvc, code: str, message: str) -> Reason:
+def build_pvc_finding(pvc: Pvc, code: str, message: str, **hint_values: object) -> Reason:
     """Return a finding that carries the PVC's name and ordinal."""
-    return Reason(code, message, pvc.ordinal, pvc=pvc.name)
+    return Reason(code, message, pvc.ordinal, pvc=pvc.name, hint_values=hint_values)
 
 
 def check_retention_policy(deletion_triggers: t.Iterable[str]) -> t.Iterator[Reason]:
@@ -80,7 +80,8 @@ def build_unfinished_replacement_finding(replacement: ReplacementRecord) -> Reas
             f"Cannot parse the StatefulSet's annotation {names.REPLACING_ANNOTATION}, which records a member"
             " replacement."
         )
-    return Reason("replacement_unfinished", text)
+        return Reason("replacement_unfinished", text)
+    return Reason("replacement_unfinished", text, hint_values={"ordinal": replacement.ordinal})
 
 
 def is_deleted_by_replacement(pvc: Pvc, replacement: ReplacementRecord | None) -> bool:

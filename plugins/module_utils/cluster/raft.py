@@ -324,7 +324,8 @@ def _check_agreement_with_leader(
             f"{subject} reports voters {_format_voter_sets(view.voters)}, but the leader reports"
             f" {_format_voter_sets(leader_view.voters)}."
         )
-        yield Reason("membership_differs", text, raft_id, group)
+        # The member that reports other voters is not necessarily the member to replace.
+        yield Reason("membership_differs", text, raft_id, group, hint_values={"ordinal": None})
 
 
 def _check_lag(

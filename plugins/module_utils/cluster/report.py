@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ..reasons import get_rule
 from ..redact import sanitize_line
 from ..server.content import RecordComparison
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, PROFILES
@@ -180,14 +179,13 @@ def format_health_summary(observation: Observation, health: Health) -> str:
 def format_reasons_with_hints(reasons: tuple[Reason, ...]) -> list[str]:
     """Return one line per finding, grouped by reason code and hint. Each group ends with its hint."""
     lines: list[str] = []
-    for code, own_hint in dict.fromkeys((reason.code, reason.hint) for reason in reasons):
+    for code, hint in dict.fromkeys((reason.code, reason.format_hint()) for reason in reasons):
         lines += [
             f"{code}: {reason.message}"
             for reason in reasons
-            if (reason.code, reason.hint) == (code, own_hint)
+            if (reason.code, reason.format_hint()) == (code, hint)
         ]
-        if hint := own_hint or get_rule(code).hint:
-            lines.append(f"    next: {hint}")
+        lines.append(f"    next: {hint}")
     return lines
 
 
@@ -255,7 +253,7 @@ def _build_record_comparison_result(comparison: RecordComparison | None) -> dict
 
 def format_finding_for_result(reason: Reason) -> dict[str, t.Any]:
     """Return a finding for a module result, with its hint under the key ``next``."""
-    return {**reason.to_dict(), "next": reason.hint or get_rule(reason.code).hint}
+    return {**reason.to_dict(), "next": reason.format_hint()}
 
 
 def _build_event_result(event: Event) -> dict[str, t.Any]:

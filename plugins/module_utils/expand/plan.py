@@ -55,7 +55,7 @@ def check_preconditions(
     pvc_problems = findings.evaluate_pvcs(storage, 0).reasons
     if storage.sts is None or find_data_pvc_template(storage) is None:
         return [
-            Refused(finding.code, finding.message)
+            finding.to_error()
             for finding in pvc_problems
             if finding.code in ("set_missing", "no_claim_template")
         ]
@@ -65,7 +65,7 @@ def check_preconditions(
     ]
     return [
         *_check_no_shrinking(storage, options),
-        *(Refused(finding.code, finding.message) for finding in remaining_problems),
+        *(finding.to_error() for finding in remaining_problems),
         *_check_storage_classes(state, options),
         *_check_storage_quota(state, options, quotas),
         *_check_pvc_retention_policy(storage),

@@ -20,6 +20,7 @@ from ..aliases import Object
 from ..cluster import formats, names
 from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
+from ..reasons import get_hint
 from . import disruption_budget
 from .client_access import is_blocking_clients
 from .lease_rules import (
@@ -56,7 +57,7 @@ def check_for_unfinished_restore(kube: Kube, namespace: str, name: str, operatio
         if not (policy and is_blocking_clients(policy)):  # the backup would store the blocking policy
             return []
     text = f"Cannot change the cluster: a restore from backup {backup_id} is unfinished."
-    return [Refused("restore_unfinished", text)]
+    return [Refused("restore_unfinished", text, get_hint("restore_unfinished", backup_id=backup_id))]
 
 
 class LeaseHolder(t.Protocol):

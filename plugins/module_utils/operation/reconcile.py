@@ -20,7 +20,7 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..errors import ApiServerFailing, Conflict, PcError, Refused, Unauthorized, Unreachable
+from ..errors import ApiServerFailing, Conflict, PcError, Unauthorized, Unreachable
 from ..timing import Timing
 from ..wait import describe_wait_by_reasons, format_api_outage, observe_or_sleep_on_outage, wait_scope
 from .lease import LeaseHolder
@@ -222,7 +222,7 @@ class ReconcileLoop(t.Generic[S]):
 
     def _stop_or_roll_back(self, state: S, hold: Hold) -> Iteration[S] | LoopResult[S]:
         reason = hold.reasons[0]
-        failure = Refused(reason.code, reason.message)
+        failure = reason.to_error()
         rollback_state = self.operation.start_rollback(state, failure)
         if rollback_state is None:
             return LoopResult(hold, state, self.write_count, self.rollback_cause)

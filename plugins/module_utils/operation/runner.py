@@ -250,6 +250,6 @@ def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
     return Refused(
         main_reason.code,
         message,
-        main_reason.hint or None,
+        main_reason.format_hint(),
         partial_result={"reasons": [reason.to_dict() for reason in reasons]},
     )

@@ -274,7 +274,7 @@ class VolumeReplacement(Operation[ReplaceState]):
         member = self._get_member_to_replace(state)
         loss = find_message_loss(self.observer, state.observation, member)
         refusals = message_shards.check_message_loss(loss, member, state.observation, self.options)
-        raise_first([Refused(reason.code, reason.message) for reason in refusals])
+        raise_first([reason.to_error() for reason in refusals])
 
     def _apply_volume_clone_action(
         self, action: CopyVolume | ReserveClonedVolume | DiscardCopy, state: ReplaceState

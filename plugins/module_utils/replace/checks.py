@@ -34,10 +34,7 @@ def check_preconditions(
 
     :param statefulset: the raw API object; None if it does not exist.
     """
-    return [
-        Refused(reason.code, reason.message, reason.hint or None)
-        for reason in _list_failed_preconditions(state, options, statefulset)
-    ]
+    return [reason.to_error() for reason in _list_failed_preconditions(state, options, statefulset)]
 
 
 def _list_failed_preconditions(

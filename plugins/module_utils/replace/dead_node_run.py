@@ -13,7 +13,6 @@ from ..cluster.evaluation import evaluate_health
 from ..cluster.model import Observation
 from ..cluster.scheduling import OUT_OF_SERVICE_TAINT, is_out_of_service
 from ..context import ModuleContext
-from ..errors import Refused
 from ..k8s.client import require_statefulset
 from ..nodes.observe import read_node_layout
 from ..operation import model
@@ -164,7 +163,7 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
         evacuation, options = self._evacuation, self._evacuation.options
         state = evacuation.observe(None)
         if reason := dead_node.check_preconditions(state, options):
-            raise Refused(reason.code, reason.message)
+            raise reason.to_error()
         message_steps = (
             [] if dead_node.can_keep_volume(state, options) else self._check_message_loss(state.observation)
         )

@@ -150,7 +150,11 @@ def build_unfinished_replacement_reason(record: ReplacementRecord) -> Reason:
     problem = f"the replacement of member {record.ordinal} has not finished"
     if record.ordinal < 0:
         problem = "an earlier replacement left an annotation on the StatefulSet that cannot be parsed"
-    return Reason("replacement_unfinished", f"Cannot start another replacement: {problem}.")
+    return Reason(
+        "replacement_unfinished",
+        f"Cannot start another replacement: {problem}.",
+        hint_values={"ordinal": record.ordinal if record.ordinal >= 0 else None},
+    )
 
 
 def _is_data_completeness_known(member: Member, observation: Observation) -> bool:

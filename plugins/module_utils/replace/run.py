@@ -249,7 +249,7 @@ def _assess_message_loss(
         return MessageLoss(), []
     loss = find_message_loss(observer, observation, member)
     reasons = [] if record else message_shards.check_message_loss(loss, member, observation, options)
-    return loss, [Refused(reason.code, reason.message) for reason in reasons]
+    return loss, [reason.to_error() for reason in reasons]
 
 
 def _find_earlier_retained_volumes(

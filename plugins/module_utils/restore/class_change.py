@@ -39,7 +39,12 @@ def check_class_can_be_used(journal: RestoreJournal, requested: str) -> list[Ref
         return []
     text = f"Cannot restore to StorageClass {requested}"
     if journal.stopped:
-        return [Refused("restore_unfinished", f"{text}: an unfinished restore uses StorageClass {current}.")]
+        text += f": an unfinished restore uses StorageClass {current}."
+        hint = (
+            f"Finish that restore with ``pc_restore_storage_class={current}``. To undo it instead, set"
+            " ``pc_restore_rollback`` to true."
+        )
+        return [Refused("restore_unfinished", text, hint)]
     hint = (
         "Delete the StatefulSet with ``robustmq.placement_center.destroy``, which keeps the PVCs. Then repeat"
         " the restore."

@@ -23,6 +23,7 @@ from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
 from ..operation.steps import PVC_KIND
 from ..progress import Progress
+from ..reasons import get_hint
 from ..server.calls import KeyValueClient
 from ..server.profiles import Profile, find_server_container
 from ..server.shard_calls import read_shards
@@ -224,7 +225,7 @@ def _check_restore_can_resume(journal: RestoreJournal, requested_backup_id: str)
     if journal.back:
         raise Refused("rollback_unfinished", message)
     if requested_backup_id not in ("latest", journal.backup):
-        raise Refused("restore_unfinished", message)
+        raise Refused("restore_unfinished", message, get_hint("restore_unfinished", backup_id=journal.backup))
 
 
 def _build_plan_from_cluster_state(
@@ -334,7 +335,7 @@ def _observe_cluster_and_check_volume_ownership(observer: RestoreObserver, is_ro
     state = observer.observe()
     reason = check_volumes_belong_to_cluster(state, is_rollback)
     if reason is not None:
-        raise Refused(reason.code, reason.message)
+        raise reason.to_error()
     return state
 
 

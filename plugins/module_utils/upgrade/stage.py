@@ -159,7 +159,7 @@ def check_pods_can_start(
         kube, patched["metadata"]["namespace"], references, planned_config_maps, template_description
     )
     refusals += [
-        Refused(reason.code, reason.message)
+        reason.to_error()
         for reason in check_unfinished_operations(staged.statefulset["metadata"].get("annotations") or {})
     ]
     if admission_error := admission_checks.find_pod_admission_error(kube, patched):

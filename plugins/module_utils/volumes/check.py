@@ -52,5 +52,5 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
     if ctx.params["must_pass"] and evaluation.reasons:
         first_reason = evaluation.reasons[0]
         message = f"The PVC check failed: {first_reason.code}: {first_reason.message}"
-        raise Refused(first_reason.code, message, partial_result=result)
+        raise Refused(first_reason.code, message, first_reason.format_hint(), result)
     return result

@@ -156,6 +156,7 @@ def _check_pvc_matches_template(pvc: Pvc, template: PvcTemplate) -> t.Iterator[R
             "claim_size",
             f"PVC {name} requests {pvc.requested_size}, less than the {template.size} in its"
             " volumeClaimTemplate.",
+            size=template.size,
         )
 
     if template.storage_class is not None and pvc.storage_class != template.storage_class:

@@ -104,7 +104,8 @@ RUNS = {
 
 @pytest.mark.parametrize("line", RUNS.values(), ids=RUNS)
 def test_the_offered_playbook_reaches_the_same_server(shell, line):
-    assert "healthy: 3 members" in shell.paste(shell.run(line), "@settings.yml")
+    output = shell.paste(shell.run(line), "@settings.yml")
+    assert "healthy: 3 members" in output and "extra variable" not in output
 
 
 def test_a_playbook_that_is_started_by_path_offers_a_path(shell):

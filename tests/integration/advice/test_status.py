@@ -50,7 +50,7 @@ def test_member_fenced(user):
     user.succeed("fence", pc_ordinal=2)
     advice = user.diagnose("member_fenced")
     assert "2" in advice.message
-    user.paste(advice, "pc_fence=false", ORDINAL=2)
+    user.paste(advice, "pc_ordinal=2 -e pc_fence=false")
     user.assert_no_problem()
 
 

@@ -35,9 +35,7 @@ def test_reason_code_page_is_up_to_date() -> None:
 
 
 def test_next_steps_match_the_imported_reason_table() -> None:
-    assert reason_page.read_next_steps() == {
-        code: rule.hint for code, rule in reasons.RULES.items() if rule.hint
-    }
+    assert reason_page.read_next_steps() == {code: rule.hint for code, rule in reasons.RULES.items()}
 
 
 def test_only_the_what_to_do_line_of_a_listed_code_is_replaced() -> None:

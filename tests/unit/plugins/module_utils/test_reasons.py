@@ -4,9 +4,19 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+    names,
+    pvc_findings,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.runner import (
+    build_stop_error,
+)
 
 # These codes are reported first, in this order.
 RANKED = [
@@ -81,7 +91,7 @@ def test_the_most_serious_codes_are_ranked_first() -> None:
     lowest = {
         code: rule.sort_rank
         for code, rule in reasons.RULES.items()
-        if rule.sort_rank < reasons.Rule().sort_rank
+        if rule.sort_rank < reasons.DEFAULT_RULE.sort_rank
     }
     assert sorted(lowest, key=lowest.__getitem__) == RANKED
     assert len(set(lowest.values())) == len(lowest), "two codes have the same rank"
@@ -105,8 +115,6 @@ def test_every_rule_property_is_tested() -> None:
 
 def test_an_error_without_a_hint_takes_it_from_the_table() -> None:
     assert Refused("no_leader", "words").hint == reasons.RULES["no_leader"].hint
-    assert Refused("of_no_row", "words").hint == reasons.DEFAULT_HINT
-    assert Refused("claim_size", "words").hint == reasons.DEFAULT_HINT  # its rule has no hint
     unreadable = BadInput("files", "x", "is no receipt", reason="receipt_unreadable")
     assert unreadable.hint == reasons.RULES["receipt_unreadable"].hint
 
@@ -114,3 +122,27 @@ def test_an_error_without_a_hint_takes_it_from_the_table() -> None:
 @pytest.mark.parametrize("words", ["in other words", ""])
 def test_an_explicit_hint_overrides_the_table(words: str) -> None:
     assert Refused("no_leader", "words", words).hint == words
+
+
+@pytest.mark.parametrize("code", reasons.RULES)
+def test_a_stopped_operation_gives_advice_before_any_pointer_to_the_documentation(code: str) -> None:
+    hint = build_stop_error("the upgrade", [Reason(code, "words")]).hint
+    assert hint.endswith(".") and not re.search("documentation|runbook|:doc:", re.split(r"\. | \(", hint)[0])
+
+
+@pytest.mark.parametrize(
+    "finding, ordinal",
+    [
+        (Reason("content_missing", "words", 0), "0"),
+        (Reason("claim_lost", "words", 2), "2"),
+        (
+            pvc_findings.build_unfinished_replacement_finding(
+                names.UNREADABLE_REPLACEMENT._replace(ordinal=1)
+            ),
+            "1",
+        ),
+        (pvc_findings.build_unfinished_replacement_finding(names.UNREADABLE_REPLACEMENT), "ORDINAL"),
+    ],
+)
+def test_a_hint_has_a_placeholder_only_if_the_member_is_unknown(finding: Reason, ordinal: str) -> None:
+    assert f"``pc_ordinal={ordinal}``" in finding.to_error().hint

@@ -438,7 +438,7 @@ def test_what_a_snapshot_does_not_carry_is_told_where_one_may_have_been_taken(
     assert verdict.healthy == (SILENT not in {m.raft_error for m in seen.members})
 
 
-def test_it_is_one_line_and_the_last() -> None:
+def test_the_content_warning_comes_last_with_its_hint() -> None:
     seen = dataclasses.replace(
         three_groups(1, 2), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), pdbs=()
     )
@@ -451,7 +451,8 @@ def test_it_is_one_line_and_the_last() -> None:
     seen = dataclasses.replace(seen, members=members)
     verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     assert [r.code for r in verdict.concerns] == ["budget_missing", "leaders_apart", "content_unknown"]
-    assert report.build_status_screen(seen, verdict)[-1]["text"].startswith("content_unknown: ")
+    warning, hint = (line["text"] for line in report.build_status_screen(seen, verdict)[-2:])
+    assert warning.startswith("content_unknown: ") and "pc_content" in hint
 
 
 @pytest.mark.parametrize("defect", [SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED])
