@@ -140,8 +140,8 @@ class ActionModule(ActionBase):
     def _read_extra_vars(self) -> t.Iterator[run_arguments.ExtraVar]:
         for argument in map(str, context.CLIARGS.get("extra_vars") or ()):
             if argument.startswith("@"):
-                is_pipe = argument.startswith(("@/dev/stdin", "@/dev/fd/", "@/proc/"))
-                yield run_arguments.ExtraVar(argument, "" if is_pipe else argument)
+                can_be_read_again = os.path.isfile(argument[1:])  # a pipe cannot
+                yield run_arguments.ExtraVar(argument, argument if can_be_read_again else "")
                 continue
             parsed = self._loader.load(argument) if argument[:1] == "{" else parse_kv(argument)
             for name, value in parsed.items():

@@ -104,7 +104,7 @@ RUNS = {
 
 @pytest.mark.parametrize("line", RUNS.values(), ids=RUNS)
 def test_the_offered_playbook_reaches_the_same_server(shell, line):
-    output = shell.paste(shell.run(line), "@settings.yml")
+    output = shell.paste(shell.run(line), "/settings.yml")
     assert "healthy: 3 members" in output and "extra variable" not in output
 
 
