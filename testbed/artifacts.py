@@ -53,7 +53,9 @@ _OPERATOR_CRDS_SCRIPT = """
 module=github.com/prometheus-operator/prometheus-operator
 folder=$(go mod download -json "$module" | sed -n 's/^.*"Dir": "\\(.*\\)",$/\\1/p')
 cd "$folder/example/prometheus-operator-crd"
-cat monitoring.coreos.com_*.yaml > "$1"
+for kind in podmonitors probes prometheuses prometheusrules servicemonitors thanosrulers; do
+  cat "monitoring.coreos.com_$kind.yaml"
+done > "$1"
 """
 
 
@@ -178,7 +180,7 @@ KUBE_STATE_METRICS = Artifact(
 )
 PROMETHEUS_OPERATOR = Artifact(
     "prometheus-operator",
-    "the Prometheus Operator, unoptimized (once, about 8 min)",
+    "the Prometheus Operator, unoptimized (once, about 4 min)",
     "builds/prometheus-operator",
     _go_build_command(
         "github.com/prometheus-operator/prometheus-operator/cmd/operator", "-gcflags=all=-N -l -dwarf=false"

@@ -41,9 +41,24 @@ options:
       - If set, the module needs no Prometheus Operator, and ignores the PodMonitors, the PrometheusRule and
         the dashboard's ConfigMap.
     type: path
+  selector_labels:
+    description:
+      - Labels by which Prometheus selects the PrometheusRule and the PodMonitors. No other object gets them.
+      - If unset, those objects keep their labels, and get the labels that the Prometheus objects require.
+      - An empty dictionary discards the kept labels, and detects the required ones again.
+    type: dict
+    version_added: "0.3.0"
+  inventory_host:
+    description:
+      - The alerts and the dashboard ignore status metrics whose label C(inventory_host) has another value.
+      - The default is the host's name if the inventory's C(pc_*) variables describe another cluster with the
+        same namespace and name.
+    type: str
+    version_added: "0.3.0"
   http_clients:
-    description: NetworkPolicy peers that may scrape the members' HTTP port. If empty, these are the pods with
-      the label C(app.kubernetes.io/name=prometheus) in the namespace C(monitoring).
+    description: NetworkPolicy peers that may scrape the members' HTTP port and the Pushgateway. If empty,
+      these are the pods with the label C(app.kubernetes.io/name=prometheus) in the namespace C(monitoring),
+      and on OpenShift also in C(openshift-user-workload-monitoring).
     type: list
     elements: dict
     default: []
@@ -68,7 +83,7 @@ EXAMPLES = r"""
 - name: Apply the monitoring objects
   robustmq.placement_center.pc_monitoring:
     namespace: robustmq
-    labels: {release: kube-prometheus-stack}
+    selector_labels: {release: kube-prometheus-stack}
     apply: true
 """
 
@@ -107,6 +122,8 @@ SPEC: dict[str, t.Any] = {
     "apply": {"type": "bool", "default": False},
     "enabled": {"type": "bool", "default": True},
     "dest": {"type": "path"},
+    "selector_labels": {"type": "dict"},
+    "inventory_host": {"type": "str"},
     "http_clients": {"type": "list", "elements": "dict", "default": []},
     "backup_max_age": {"type": "int", "default": 26},
     "proof_max_age": {"type": "int", "default": 8},

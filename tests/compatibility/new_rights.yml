@@ -119,6 +119,12 @@ optional:
     without: Only the schedule playbook needs these rights, and no earlier release has that playbook.
   - rights: ["monitoring: *"]
     without: Only the monitoring playbook needs these rights, and no earlier release has that playbook.
+  - rights:
+      - "monitoring: cluster get namespaces"
+      - "monitoring: cluster list prometheusagents.monitoring.coreos.com"
+      - "monitoring: cluster list prometheuses.monitoring.coreos.com"
+      - "monitoring: cluster list thanosrulers.monitoring.coreos.com"
+    without: monitoring writes the same objects, and warns that it cannot check whether Prometheus selects them (monitoring/selection_run.py).
   - rights: ["port-forward: *"]
     without: Members are reached only through the pod proxy, as before. If that is blocked, the error names this right (k8s/http/pod_routes.py).
   - rights: ["broker: *"]

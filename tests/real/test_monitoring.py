@@ -13,7 +13,7 @@ from tests.real.support.members import RealCluster
 
 from .conftest import RecordFigure
 
-PANELS_WITHOUT_DATA = {"Firing alerts", "Time since last restore test"}
+PANELS_WITHOUT_DATA = {"Firing alerts"}
 
 
 def test_the_dashboard_has_data_and_an_upgrade_fires_no_alert(

@@ -146,6 +146,7 @@ IO_FILES = {
     "membership.sleep_run",
     "module",
     "monitoring.run",
+    "monitoring.selection_run",
     "nodes.observe",
     "operation.clients.broker_lookup",
     "operation.clients.mqtt_connection",

@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..k8s.api_server_peers import OPENSHIFT_API_GROUP
 from ..k8s.client import Kube
 from .names import DEFAULT_SCRAPER_PEER, OPENSHIFT_SCRAPER_PEER
 
@@ -15,5 +16,5 @@ def choose_scrapers(kube: Kube, configured: t.Sequence[Object]) -> list[Object]:
     """Return the configured peers, or else the Prometheus pods in the platform's usual namespaces."""
     if configured:
         return list(configured)
-    is_openshift = kube.has_api_group("config.openshift.io")
+    is_openshift = kube.has_api_group(OPENSHIFT_API_GROUP)
     return [DEFAULT_SCRAPER_PEER, *([OPENSHIFT_SCRAPER_PEER] if is_openshift else [])]

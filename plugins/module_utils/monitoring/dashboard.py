@@ -8,12 +8,13 @@ import hashlib
 import typing as t
 
 from ..aliases import Object
-from .rules import ALERT_PREFIX
-from .target import Target
+from .rules import ALERT_PREFIX, DAY_SECONDS, HOUR_SECONDS
+from .target import STATUS_MAX_AGE_SECONDS, Target
 
 GRID_COLUMNS = 24
 SIZE_BY_PANEL_TYPE = {"stat": (4, 4), "timeseries": (8, 8)}  # width and height in grid cells
 DATASOURCE = {"type": "prometheus", "uid": "${datasource}"}
+NEVER = -1  # the age of a backup or restore test that has never succeeded
 
 
 class Panel(t.NamedTuple):
@@ -23,6 +24,8 @@ class Panel(t.NamedTuple):
     query: str
     unit: str = "none"
     legend: str = ""
+    # For one number: each colour, and the value from which it applies. The first value is None.
+    colours: t.Sequence[tuple[str, int | None]] = ()
 
 
 def build_dashboard(target: Target) -> Object:
@@ -40,8 +43,8 @@ def build_dashboard(target: Target) -> Object:
                 "title": panel.title,
                 "datasource": DATASOURCE,
                 "gridPos": {"x": column, "y": row, "w": width, "h": height},
-                "fieldConfig": {"defaults": {"unit": panel.unit}, "overrides": []},
-                "options": {} if panel.legend else {"colorMode": "none", "graphMode": "none"},
+                "fieldConfig": {"defaults": _build_field_defaults(panel), "overrides": []},
+                "options": {} if panel.legend else {"colorMode": "value", "graphMode": "none"},
                 "targets": [query],
             }
         )
@@ -63,17 +66,57 @@ def build_dashboard(target: Target) -> Object:
     }
 
 
+def _build_field_defaults(panel: Panel) -> Object:
+    if panel.legend:
+        return {"unit": panel.unit}
+    steps = [{"color": colour, "value": value} for colour, value in panel.colours]
+    return {
+        "unit": panel.unit,
+        "color": {"mode": "thresholds"},
+        "thresholds": {"mode": "absolute", "steps": steps},
+        "mappings": [
+            {"type": "value", "options": {str(NEVER): {"text": "never", "color": "red"}}},
+            {"type": "special", "options": {"match": "null", "result": {"text": "unknown", "color": "text"}}},
+        ],
+    }
+
+
+def _build_age_panel(title: str, query: str, limit_seconds: int) -> Panel:
+    """Return a panel that turns red at the limit. With a limit of 0, the age has no colour."""
+    limits = (("green", 0), ("red", limit_seconds)) if limit_seconds else ()
+    return Panel(title, query, "s", colours=(("text", None), *limits))
+
+
+def _list_health_panels(target: Target) -> t.Iterator[Panel]:
+    ready, replicas = (
+        f"max({target.select(f'kube_statefulset_{name}')})" for name in ("status_replicas_ready", "replicas")
+    )
+    colours = (("text", None), ("red", 0), ("orange", 51), ("green", 100))
+    yield Panel("Ready members", f"100 * {ready} / clamp_min({replicas}, 1)", "percent", colours=colours)
+    for title, metric, if_no, if_yes in (
+        ("Healthy at last status", "healthy", "red", "green"),
+        ("Quorum at risk at last status", "quorum_at_risk", "green", "red"),
+    ):
+        query = f"max({target.query_status(metric)})"
+        yield Panel(title, query, "bool_yes_no", colours=(("text", None), (if_no, 0), (if_yes, 1)))
+
+    status_age = f"time() - max({target.select_status('status_timestamp_seconds')})"
+    yield _build_age_panel("Time since last status", status_age, STATUS_MAX_AGE_SECONDS)
+    for title, lease, limit_seconds in (
+        ("Time since last backup", "last-backup", target.backup_max_age_hours * HOUR_SECONDS),
+        ("Time since last restore test", "last-drill", target.restore_test_max_age_days * DAY_SECONDS),
+    ):
+        never = f"{NEVER} * group({target.select_lease('kube_lease_owner', lease)})"
+        yield _build_age_panel(
+            title, f"clamp_min({target.query_lease_age(lease)}, 0) or {never}", limit_seconds
+        )
+
+
 def _list_panels(target: Target) -> t.Iterator[Panel]:
-    def query_status(metric: str, labels: str = "") -> str:
-        return f"max by ({labels}) ({target.select_status(metric)})"
+    def query_status(metric: str, labels: str) -> str:
+        return f"max by ({labels}) ({target.query_status(metric)})"
 
-    yield Panel("Ready members", f"max({target.select('kube_statefulset_status_replicas_ready')})")
-    yield Panel("Healthy at last status", query_status("healthy"), "bool_yes_no")
-    yield Panel("Quorum at risk at last status", query_status("quorum_at_risk"), "bool_yes_no")
-    yield Panel("Time since last status", f"time() - {query_status('status_timestamp_seconds')}", "s")
-    yield Panel("Time since last backup", target.query_lease_age("last-backup"), "s")
-    yield Panel("Time since last restore test", target.query_lease_age("last-drill"), "s")
-
+    yield from _list_health_panels(target)
     firing = target.select("ALERTS", f'alertname=~"{ALERT_PREFIX}.*"', 'alertstate="firing"')
     yield Panel("Firing alerts", f"count by (alertname) ({firing})", legend="{{alertname}}")
     yield Panel("Problems and warnings", query_status("reason", "code, pod"), legend="{{code}} {{pod}}")

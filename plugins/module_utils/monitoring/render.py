@@ -36,9 +36,10 @@ class ObjectKey(t.NamedTuple):
 
 BACKUP_LEASE, DRILL_LEASE = ObjectKey("Lease", "last-backup"), ObjectKey("Lease", "last-drill")
 POLICY = ObjectKey("NetworkPolicy", names.MONITORING_POLICY_SUFFIX)
+PUSHGATEWAY_POLICY = ObjectKey("NetworkPolicy", "metrics-scrapers")
 MEMBERS_MONITOR, STATUS_MONITOR = ObjectKey("PodMonitor", "members"), ObjectKey("PodMonitor", "status")
 RULES, DASHBOARD = ObjectKey("PrometheusRule", "alerts"), ObjectKey("ConfigMap", "dashboard")
-COMMON_KEYS = (BACKUP_LEASE, DRILL_LEASE, POLICY)
+COMMON_KEYS = (BACKUP_LEASE, DRILL_LEASE, POLICY, PUSHGATEWAY_POLICY)
 OPERATOR_KEYS = (MEMBERS_MONITOR, STATUS_MONITOR, RULES, DASHBOARD)  # plain files replace these
 
 
@@ -76,23 +77,27 @@ def build_lease(target: Target, key: ObjectKey, renew_time: str | None, existing
     return lease
 
 
-def build_policy(target: Target, cluster_policy: Object, scrapers: t.Sequence[Object], port: int) -> Object:
-    """Return the NetworkPolicy that admits the scrapers to the HTTP port.
+def list_peers(policy: Object) -> list[Object]:
+    """Return the peers of all ingress rules of a NetworkPolicy."""
+    return [peer for rule in policy["spec"].get("ingress") or () for peer in rule.get("from") or ()]
 
-    Alone, this policy would block all other traffic to the members. The cluster's own policy therefore owns
-    this one, and Kubernetes deletes both together.
+
+def build_policy(
+    target: Target, key: ObjectKey, main_policy: Object, scrapers: t.Sequence[Object], port: int
+) -> Object:
+    """Return a NetworkPolicy that admits the scrapers to a port of the pods that ``main_policy`` protects.
+
+    Alone, the new policy would block all other traffic to those pods. The main policy therefore owns the new
+    one, and Kubernetes deletes both together.
     """
-    rule = {
-        "from": list(scrapers) or [names.DEFAULT_SCRAPER_PEER],
-        "ports": [{"port": port, "protocol": "TCP"}],
-    }
+    rule = {"from": list(scrapers), "ports": [{"port": port, "protocol": "TCP"}]}
     spec = {
-        "podSelector": cluster_policy["spec"]["podSelector"],
+        "podSelector": main_policy["spec"]["podSelector"],
         "policyTypes": ["Ingress"],
         "ingress": [rule],
     }
-    policy = _build_object(target, POLICY, spec=spec)
-    owner = {key: cluster_policy["metadata"][key] for key in ("name", "uid")}
+    policy = _build_object(target, key, spec=spec)
+    owner = {field: main_policy["metadata"][field] for field in ("name", "uid")}
     policy["metadata"]["ownerReferences"] = [
         {"apiVersion": policy["apiVersion"], "kind": policy["kind"], **owner}
     ]

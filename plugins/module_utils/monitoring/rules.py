@@ -16,7 +16,7 @@ from ..aliases import Object
 from ..cluster.names import get_cronjob_name
 from ..errors import BadInput
 from ..server import log_hold
-from .target import Target
+from .target import STATUS_MAX_AGE_SECONDS, Target
 
 RUNBOOK_PAGE = "docs/docsite/rst/alerts.rst"  # relative to the installed collection
 ALERT_PREFIX = "PlacementCenter"
@@ -25,7 +25,6 @@ MEMBERS_JOB = "placement-center-members"  # the ``job`` label of the server's ow
 HOUR_SECONDS, DAY_SECONDS = 3600, 86400
 MEMBER_SETTLE_SECONDS = 180  # a leader can take 140 s to reconnect to a restarted member
 OPERATION_LEASE_SECONDS = 180  # a live holder renews within seconds; the rest allows for scrapes and clocks
-STATUS_MAX_AGE_SECONDS = 2 * HOUR_SECONDS + 600  # an hourly schedule may miss one run
 CREDENTIALS_WARNING_DAYS = 7
 LOOKBACK_AGE_LIMITS = 5  # enough to add up the running time of a cluster that runs only in office hours
 STEPS_PER_AGE_LIMIT = 100  # the running time is sampled this often
@@ -120,11 +119,13 @@ def _query_operation_running(target: Target) -> str:
 def _ignore_disturbed_status(target: Target, expression: str) -> str:
     """Return the expression, without a result if the last ``status`` run did not see a settled cluster."""
     checked_at = f"max({target.select_status('status_timestamp_seconds')})"
+    # OpenShift drops every kube_*_created metric. A pod has a start time only after it is scheduled.
+    started_at = " or ".join(map(target.select_pods, ("kube_pod_created", "kube_pod_start_time")))
     return _unless(
         expression,
-        f"{target.select_status('hibernated')} == 1",
-        f"{target.select_status('operation_running')} == 1",
-        f"{checked_at} - max({target.select_pods('kube_pod_created')}) < {MEMBER_SETTLE_SECONDS}",
+        f"{target.query_status('hibernated')} == 1",
+        f"{target.query_status('operation_running')} == 1",
+        f"{checked_at} - max({started_at}) < {MEMBER_SETTLE_SECONDS}",
     )
 
 
@@ -132,7 +133,7 @@ def _list_member_alerts(target: Target) -> t.Iterator[Alert]:
     replicas, ready = _query_replicas(target), _query_ready(target)
     planned = (f"{replicas} == 0", _query_operation_running(target))
 
-    no_leader = _ignore_disturbed_status(target, f"min({target.select_status('raft_leaders')}) == 0")
+    no_leader = _ignore_disturbed_status(target, f"min({target.query_status('raft_leaders')}) == 0")
     yield Alert(
         "NoLeader",
         "critical",
@@ -142,7 +143,7 @@ def _list_member_alerts(target: Target) -> t.Iterator[Alert]:
     )
 
     bare_majority = f"{ready} == floor({replicas} / 2) + 1 and {ready} < {replicas}"
-    at_risk = f"max({target.select_status('quorum_at_risk')}) == 1"
+    at_risk = f"max({target.query_status('quorum_at_risk')}) == 1"
     at_risk = _unless(_ignore_disturbed_status(target, at_risk), f"{replicas} < 3")
     yield Alert(
         "QuorumAtRisk",
@@ -183,8 +184,8 @@ def _list_member_alerts(target: Target) -> t.Iterator[Alert]:
 
 def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
     hibernating = f"{_query_replicas(target)} == 0"
-    findings = target.select_status("reason", 'code=~"content_missing|content_surplus|content_stale"')
-    incomplete = f"max by (pod) ({target.select_status('missing_records')} > 0 or {findings} > 0)"
+    findings = target.query_status("reason", 'code=~"content_missing|content_surplus|content_stale"')
+    incomplete = f"max by (pod) ({target.query_status('missing_records')} > 0 or {findings} > 0)"
     yield Alert(
         "MemberIncomplete",
         "critical",
@@ -193,7 +194,7 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "member {{ $labels.pod }} does not have the same records as the other members.",
     )
 
-    several = target.select_status("reason", 'code="brokers_several"')
+    several = target.query_status("reason", 'code="brokers_several"')
     yield Alert(
         "SeveralBrokers",
         "critical",
@@ -201,7 +202,7 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         _unless(f"max({several}) > 0", hibernating),
         "more than one broker is registered, so clients can receive other clients' messages.",
     )
-    stalled = f"min({target.select_status('messages_flow')}) == 0"
+    stalled = f"min({target.query_status('messages_flow')}) == 0"
     yield Alert(
         "MessagesNotFlowing",
         "critical",
@@ -210,7 +211,7 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "MQTT test messages were refused, not delivered, or delivered under the wrong topic.",
     )
 
-    room = f"min by (group) ({target.select_status('log_hold_room_entries')})"
+    room = f"min by (group) ({target.query_status('log_hold_room_entries')})"
     yield Alert(
         "LogHoldFilling",
         "critical",
@@ -243,11 +244,11 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "BackupIncomplete",
         "warning",
         "15m",
-        f"min({target.select_status('backup_complete')}) == 0",
+        f"min({target.query_status('backup_complete')}) == 0",
         "the newest backup is missing the messages of a volume.",
     )
 
-    results = target.select_status(
+    results = target.query_status(
         "operation_success", 'operation=~"backup|drill"', f'reason!~"{"|".join(TRANSIENT_BACKUP_FAILURES)}"'
     )
     yield Alert(
@@ -291,13 +292,11 @@ def _list_process_alerts(target: Target) -> t.Iterator[Alert]:
         "OperationUnfinished",
         "warning",
         "15m",
-        _unless(
-            f"max({target.select_status('operation_unfinished')}) == 1", _query_operation_running(target)
-        ),
+        _unless(f"max({target.query_status('operation_unfinished')}) == 1", _query_operation_running(target)),
         "an operation stopped halfway, and no run is finishing it.",
     )
     # Other operations are started by a person, who logs in again for the next run.
-    expiry = target.select_status("credentials_expiry_timestamp_seconds", 'used_by=~"status|backup|drill"')
+    expiry = target.query_status("credentials_expiry_timestamp_seconds", 'used_by=~"status|backup|drill"')
     yield Alert(
         "CredentialsExpiring",
         "warning",
@@ -323,7 +322,7 @@ def _query_silent_sources(target: Target) -> dict[str, str]:
     window = f"[{STATUS_MAX_AGE_SECONDS}s]"
     checked_at = target.select_status("status_timestamp_seconds")
     cron_job_name = get_cronjob_name(target.name, "status")
-    cron_job = target.select_in_namespace("kube_cronjob_created", f'cronjob="{cron_job_name}"')
+    cron_job = target.select_in_namespace("kube_cronjob_info", f'cronjob="{cron_job_name}"')
     queries = {
         "kube-state-metrics": _any_of(
             f"absent({target.select('kube_statefulset_replicas')})",
@@ -331,10 +330,12 @@ def _query_silent_sources(target: Target) -> dict[str, str]:
         ),
         "status": _any_of(
             f"time() - max({checked_at}) > {STATUS_MAX_AGE_SECONDS}",
-            f"max(max_over_time({target.select_status('status_success')}{window})) == 0",
+            target.keep_newest_source(
+                f"max_over_time({target.select_status('status_success')}{window}) == 0"
+            ),
             # A Pushgateway that has restarted is empty until the next run.
             f"absent_over_time({checked_at}{window})"
-            f" and on () time() - {cron_job} > {STATUS_MAX_AGE_SECONDS}",
+            f" and on () {cron_job} and on () {cron_job} offset {STATUS_MAX_AGE_SECONDS}s",
         ),
     }
     if target.metrics_path:

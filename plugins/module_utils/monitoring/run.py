@@ -12,6 +12,7 @@ from ansible.module_utils.common.yaml import HAS_YAML, yaml_dump
 from ..aliases import Object
 from ..cluster import names
 from ..cluster.names import is_monitoring_object
+from ..cluster.scrapers import choose_scrapers
 from ..context import ModuleContext
 from ..errors import BadInput, FieldConflict, Forbidden, MissingLibrary, PcError, Refused
 from ..k8s.client import require_statefulset
@@ -19,11 +20,14 @@ from ..k8s.core_writer import CoreWriter
 from ..k8s.objects import strip_server_fields
 from ..local_files import write_atomically
 from ..operation.lease_rules import format_kubernetes_microtime
+from ..schedule.render import PUSHGATEWAY_PORT
 from ..server.profiles import Profile, find_server_container
 from ..status.protection_reader import read_last_successes
 from . import render
 from .render import ObjectKey
 from .rules import build_rule_groups, parse_runbook_url
+from .selection import warn_about_blocked_scrapers
+from .selection_run import label_for_prometheus
 from .target import Target
 
 
@@ -42,10 +46,17 @@ def run_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
         profile = ctx.choose_server_profile(statefulset)
         target = _build_target(ctx, statefulset, profile)
         desired = _build_leases(ctx, target, existing, warnings) | _build_policy(ctx, target, profile)
+        gateway_policy = ctx.kube.get("NetworkPolicy", names.get_pushgateway_name(ctx.name), ctx.namespace)
+        desired |= _build_pushgateway_policy(ctx, target, gateway_policy)
         if dest:
             files = {**_format_files(target)}
         else:
             desired |= render.build_operator_objects(target)
+            label_warnings, scrapers = label_for_prometheus(ctx, desired, existing)
+            warnings += label_warnings
+            if not ctx.params["http_clients"]:
+                policies = filter(None, (desired.get(render.POLICY), gateway_policy))
+                warnings += warn_about_blocked_scrapers(scrapers, policies)
         if not target.metrics_path:
             warnings.append(
                 f"The server (profile {profile.name}) exports no metrics. The members are not scraped, and"
@@ -129,6 +140,7 @@ def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> 
         backup_max_age_hours=ctx.params["backup_max_age"],
         restore_test_max_age_days=ctx.params["proof_max_age"],
         runbook_url=parse_runbook_url(ctx.params["runbook_url"]),
+        inventory_host=ctx.params["inventory_host"] or "",
     )
 
 
@@ -157,7 +169,18 @@ def _build_policy(ctx: ModuleContext, target: Target, profile: Profile) -> dict[
     policy = ctx.kube.get("NetworkPolicy", ctx.name, ctx.namespace)
     if not policy or "Ingress" not in (policy["spec"].get("policyTypes") or ()):
         return {}
-    return {render.POLICY: render.build_policy(target, policy, ctx.params["http_clients"], profile.http_port)}
+    scrapers = choose_scrapers(ctx.kube, ctx.params["http_clients"])
+    return {render.POLICY: render.build_policy(target, render.POLICY, policy, scrapers, profile.http_port)}
+
+
+def _build_pushgateway_policy(
+    ctx: ModuleContext, target: Target, main_policy: Object | None
+) -> dict[ObjectKey, Object]:
+    """Return a NetworkPolicy for the configured scrapers, unless the policy of ``schedule`` admits them."""
+    key, scrapers = render.PUSHGATEWAY_POLICY, ctx.params["http_clients"]
+    if not main_policy or all(peer in render.list_peers(main_policy) for peer in scrapers):
+        return {}
+    return {key: render.build_policy(target, key, main_policy, scrapers, PUSHGATEWAY_PORT)}
 
 
 def _test_writes(

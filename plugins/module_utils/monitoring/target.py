@@ -4,13 +4,29 @@
 
 from __future__ import annotations
 
+import json
+import re
 import typing as t
 from dataclasses import dataclass
+
+STATUS_MAX_AGE_SECONDS = 2 * 3600 + 600  # an hourly schedule may miss one run
+# These labels distinguish the samples of one status run. All other labels identify the run's source.
+SAMPLE_LABELS = (
+    "code",
+    "severity",
+    "pod",
+    "exported_pod",
+    "group",
+    "operation",
+    "state",
+    "reason",
+    "used_by",
+)
 
 
 @dataclass(frozen=True)
 class Target:
-    """One cluster. All names come from a stored StatefulSet, so they need no quoting in PromQL."""
+    """One cluster. Its names come from a stored StatefulSet, so they need no quoting in PromQL."""
 
     namespace: str
     name: str
@@ -21,14 +37,30 @@ class Target:
     backup_max_age_hours: int  # 0: no limit
     restore_test_max_age_days: int  # 0: no limit
     runbook_url: str = ""  # the address of the manual's page of alerts; empty if it has none
+    inventory_host: str = ""  # set if a cluster in another Kubernetes cluster has the same names
 
     def select(self, metric: str, *matchers: str) -> str:
         """Return a selector for a metric that has the labels ``namespace`` and ``statefulset``."""
         return self.select_in_namespace(metric, f'statefulset="{self.name}"', *matchers)
 
     def select_status(self, metric: str, *matchers: str) -> str:
-        """Return a selector for a metric that the ``status`` playbook publishes."""
+        """Return a selector for a metric of ``status`` and ``fleet``, from all sources and of any age."""
+        if self.inventory_host:
+            own_host_or_none = json.dumps(f"{re.escape(self.inventory_host)}|", ensure_ascii=False)
+            matchers = (f"inventory_host=~{own_host_or_none}", *matchers)
         return self.select(f"placement_center_{metric}", *matchers)
+
+    def query_status(self, metric: str, *matchers: str) -> str:
+        """Return a query for a metric of the newest status check."""
+        return self.keep_newest_source(self.select_status(metric, *matchers))
+
+    def keep_newest_source(self, query: str) -> str:
+        """Limit a query to the source of the newest status check; to nothing if that check is too old.
+
+        A Pushgateway or a text file keeps exporting the last result of every source.
+        """
+        recent = f"{self.select_status('status_timestamp_seconds')} > time() - {STATUS_MAX_AGE_SECONDS}"
+        return f"({query} and ignoring ({', '.join(SAMPLE_LABELS)}) topk(1, {recent}))"
 
     def select_in_namespace(self, metric: str, *matchers: str) -> str:
         """Return a selector for a metric in the cluster's namespace."""

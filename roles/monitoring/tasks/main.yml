@@ -11,6 +11,7 @@
         apply: true
         enabled: "{{ monitoring_enabled }}"
         dest: "{{ monitoring_dest | default(omit) }}"
+        selector_labels: "{{ monitoring_selector_labels | default(omit) }}"
         http_clients: "{{ monitoring_http_clients }}"
         backup_max_age: "{{ monitoring_backup_max_age | default(omit) }}"
         proof_max_age: "{{ monitoring_proof_max_age | default(omit) }}"

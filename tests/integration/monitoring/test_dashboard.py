@@ -15,9 +15,6 @@ from tests.integration.support.playbooks.monitoring_runs import schedule_every_m
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.integration.support.services.monitoring import Monitoring
 
-# No restore test runs here. That panel has the backup panel's query, and its absence fires an alert.
-PANELS_WITHOUT_DATA = {"Time since last restore test"}
-
 
 @pytest.mark.long
 def test_every_panel_shows_data(cluster: Cluster, tmp_path: pathlib.Path) -> None:
@@ -29,5 +26,5 @@ def test_every_panel_shows_data(cluster: Cluster, tmp_path: pathlib.Path) -> Non
     schedule_every_minute(cluster, "status")
 
     with Monitoring(cluster.namespace, tmp_path) as monitoring, Writer(cluster, pause=0.05):
-        monitoring.wait_for_dashboard_data(except_for=PANELS_WITHOUT_DATA)
+        monitoring.wait_for_dashboard_data(except_for=set())
         assert monitoring.list_active_alerts() == {"RestoreTestTooOld"}

@@ -9,8 +9,6 @@ import contextlib
 import json
 import pathlib
 import re
-import socket
-import subprocess
 import threading
 import time
 import typing as t
@@ -22,11 +20,16 @@ import yaml
 from testbed import artifacts, conda, execution_environment, images, packages, paths
 from tests.integration.support.cluster import Object, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.services.local_programs import (
+    LOOPBACK,
+    find_free_port,
+    run_program,
+    run_server,
+)
 
 ALERT_PREFIX = "PlacementCenter"
 SPEEDUP = 15  # the rules' ``for`` times and the scrape intervals are divided by this
 SCRAPE_SECONDS = 30 // SPEEDUP
-_LOOPBACK = "127.0.0.1"
 _UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600}
 _KUBE_STATE_RESOURCES = "cronjobs,jobs,leases,persistentvolumeclaims,pods,statefulsets"
 # Debian's Alertmanager reads its templates from /usr/share. Only that process sees this mount.
@@ -45,11 +48,19 @@ def load_image_without_collection() -> str:
 
 
 def install_operator_crds() -> None:
-    """Install the Prometheus Operator's PodMonitor and PrometheusRule CRDs. The Operator does not run."""
+    """Install the Prometheus Operator's CRDs, without starting the Operator."""
     with packages.lock_cache("operator-crds"):
         (crds,) = artifacts.ensure_built([artifacts.OPERATOR_CRDS]).values()
         kubectl("apply", "--server-side", "-f", str(crds))
     kubectl("wait", "--for=condition=Established", "-f", str(crds))
+
+
+def run_prometheus_operator(folder: pathlib.Path, *namespaces: str) -> t.ContextManager[str]:
+    """Return a context in which the Prometheus Operator runs on the host, and watches these namespaces."""
+    install_operator_crds()
+    with packages.lock_cache("prometheus-operator"):
+        (binary,) = artifacts.ensure_built([artifacts.PROMETHEUS_OPERATOR]).values()
+    return run_server("operator", [str(binary), f"--namespaces={','.join(namespaces)}"], folder, "/healthz")
 
 
 class Notification(t.NamedTuple):
@@ -65,7 +76,7 @@ class _WebhookReceiver(ThreadingHTTPServer):
     daemon_threads = True
 
     def __init__(self) -> None:
-        super().__init__((_LOOPBACK, 0), _WebhookHandler)
+        super().__init__((LOOPBACK, 0), _WebhookHandler)
         self.notifications: list[Notification] = []
 
 
@@ -164,46 +175,28 @@ class Monitoring:
         path.write_text(yaml.safe_dump(content))
         return path
 
-    def _start(self, name: str, command: list[str], ready_url: str) -> None:
-        """Start a program and wait until the URL responds. The program is killed when the context ends."""
-        log_file = self._work_dir / f"{name}.log"
-        log = self._stack.enter_context(log_file.open("w"))
-        process = self._stack.enter_context(
-            subprocess.Popen(command, cwd=self._work_dir, stdout=log, stderr=subprocess.STDOUT)
-        )
-        self._stack.callback(process.kill)
-
-        def is_ready() -> bool:
-            assert process.poll() is None, log_file.read_text()
-            with contextlib.suppress(urllib3.exceptions.HTTPError):
-                return self._http.request("GET", ready_url).status == 200
-            return False
-
-        wait_until(is_ready, message=f"{name} did not become ready; see {log_file}")
-
     def _start_server(self, name: str, command: list[str], config: Object) -> str:
         """Start Prometheus or Alertmanager, and return its address."""
-        address, config_file = f"{_LOOPBACK}:{_find_free_port()}", self._write(f"{name}.yml", config)
-        command = [*command, f"--web.listen-address={address}", f"--config.file={config_file}"]
-        self._start(name, command, f"http://{address}/-/ready")
-        return address
+        command = [*command, f"--config.file={self._write(f'{name}.yml', config)}"]
+        return self._stack.enter_context(run_server(name, command, self._work_dir))
 
     def _start_kube_state_metrics(self) -> str:
         with packages.lock_cache("kube-state-metrics"):
             (binary,) = artifacts.ensure_built([artifacts.KUBE_STATE_METRICS]).values()
-        port = _find_free_port()
+        port = find_free_port()
         command = [str(binary), f"--kubeconfig={paths.ADMIN_KUBECONFIG}", f"--namespaces={self._namespace}"]
-        command += [f"--resources={_KUBE_STATE_RESOURCES}", f"--host={_LOOPBACK}", f"--port={port}"]
-        command += [f"--telemetry-host={_LOOPBACK}", f"--telemetry-port={_find_free_port()}"]
-        self._start("kube-state-metrics", command, f"http://{_LOOPBACK}:{port}/metrics")
-        return f"{_LOOPBACK}:{port}"
+        command += [f"--resources={_KUBE_STATE_RESOURCES}", f"--host={LOOPBACK}", f"--port={port}"]
+        command += [f"--telemetry-host={LOOPBACK}", f"--telemetry-port={find_free_port()}"]
+        url = f"http://{LOOPBACK}:{port}/metrics"
+        self._stack.enter_context(run_program("kube-state-metrics", command, url, self._work_dir))
+        return f"{LOOPBACK}:{port}"
 
     def _start_alertmanager(self) -> str:
         receiver = self._stack.enter_context(_WebhookReceiver())
         threading.Thread(target=receiver.serve_forever, daemon=True).start()
         self._stack.callback(receiver.shutdown)
         self.notifications = receiver.notifications
-        webhook = {"url": f"http://{_LOOPBACK}:{receiver.server_port}/", "send_resolved": True}
+        webhook = {"url": f"http://{LOOPBACK}:{receiver.server_port}/", "send_resolved": True}
         config = {
             "route": {"receiver": "test", "group_by": ["..."], "group_wait": "0s", "group_interval": "1s"},
             "receivers": [{"name": "test", "webhook_configs": [webhook]}],
@@ -280,9 +273,3 @@ class Monitoring:
 def _shorten(duration: str) -> int:
     """Return the seconds of a Prometheus duration such as ``10m``, divided by ``SPEEDUP``."""
     return int(duration[:-1]) * _UNIT_SECONDS[duration[-1]] // SPEEDUP
-
-
-def _find_free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind((_LOOPBACK, 0))
-        return int(probe.getsockname()[1])

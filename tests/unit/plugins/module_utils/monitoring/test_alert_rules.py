@@ -14,8 +14,15 @@ import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring import render, rules
-from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.target import Target
+from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring import (
+    dashboard,
+    render,
+    rules,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.target import (
+    SAMPLE_LABELS,
+    Target,
+)
 
 from testbed.packages import ensure_program
 
@@ -58,14 +65,14 @@ FAILURES = name_series("raft_write_failures_total", statefulset="pc")
 CHECKED_AT, LEADERS = name_status("status_timestamp_seconds"), name_status("raft_leaders", group="data_0")
 AT_RISK, MISSING = name_status("quorum_at_risk"), name_status("missing_records", pod="pc-1")
 EXPIRY = name_status("credentials_expiry_timestamp_seconds", used_by="backup")
-CRON_JOB = name_series("kube_cronjob_created", cronjob="pc-status")
+CRON_JOB = name_series("kube_cronjob_info", cronjob="pc-status")
 
 HEALTHY: Series = {
     **dict.fromkeys((REPLICAS, READY), always(3)),
-    **dict.fromkeys((CREATED, CRON_JOB), always(-30 * DAY)),
+    CREATED: always(-30 * DAY),
     **dict.fromkeys((BACKUP, DRILL), always(0)),
     **dict.fromkeys((RESTARTS, FAILURES, AT_RISK, MISSING), always(0)),
-    **dict.fromkeys((UP, LEADERS, name_status("status_success")), always(1)),
+    **dict.fromkeys((UP, LEADERS, CRON_JOB, name_status("status_success")), always(1)),
     **{name_series("kube_lease_owner", lease=f"pc-last-{of}"): always(1) for of in ("backup", "drill")},
     FREE: always(900),
     name_series("kubelet_volume_stats_capacity_bytes", persistentvolumeclaim="data-pc-1"): always(1000),
@@ -97,6 +104,15 @@ def recreate_pod(at_minute: int) -> Series:
 
 def fail_writes(minutes: int) -> Series:
     return {FAILURES: lambda minute: 50 * min(max(minute - START, 0), minutes)}
+
+
+def push_from_fleet(checked_at: Values, host: str = "europe", **values: int) -> Series:
+    """Return the series of a second source, which a Pushgateway keeps alongside those of ``status``."""
+    samples = {
+        "status_timestamp_seconds": checked_at,
+        **{name: always(each) for name, each in values.items()},
+    }
+    return {name_status(name, instance="fleet", inventory_host=host): each for name, each in samples.items()}
 
 
 BAD_STATUS: Series = {LEADERS: during(0, 1, 60), AT_RISK: during(1, 0, 60), MISSING: during(5, 0, 60)}
@@ -199,6 +215,29 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "failed restore test": (fail_operation("drill", "drill_failed"), "BackupFailed"),
     "credentials expire": ({EXPIRY: always(6 * DAY)}, "CredentialsExpiring"),
     "the login of a past upgrade": ({EXPIRY.replace("backup", "upgrade"): always(0)}, ""),
+    "an earlier fleet run saw hibernation": (
+        {**push_from_fleet(always(-60), hibernated=1, operation_running=1), **BAD_STATUS},
+        "NoLeader QuorumAtRisk MemberIncomplete",
+    ),
+    "an earlier fleet run saw an outage": (
+        push_from_fleet(
+            always(-60), raft_leaders=0, missing_records=4, backup_complete=0, operation_unfinished=1
+        ),
+        "",
+    ),
+    "a later fleet run sees an outage": (
+        push_from_fleet(lambda minute: 60 * minute + 1, raft_leaders=0),
+        "NoLeader",
+    ),
+    "only an earlier fleet run could read": (
+        {**push_from_fleet(always(-60), status_success=1), name_status("status_success"): always(0)},
+        "MonitoringSilent",
+    ),
+    "the last run saw an outage a day ago": (
+        {CHECKED_AT: always(-DAY), LEADERS: always(0)},
+        "MonitoringSilent",
+    ),
+    "a new status schedule": ({**NO_STATUS, CRON_JOB: during(1, None)}, ""),
     "status has stopped": ({CHECKED_AT: always(0)}, "MonitoringSilent"),
     "status never ran": (NO_STATUS, "MonitoringSilent"),
     "status cannot read": ({name_status("status_success"): always(0)}, "MonitoringSilent"),
@@ -231,6 +270,17 @@ def format_samples(values: Values) -> str:
     )
 
 
+def run_queries(changes: Series, checks: list[t.Any], folder: pathlib.Path, target: Target = TARGET) -> None:
+    series = [{"series": name, "values": format_samples(each)} for name, each in (HEALTHY | changes).items()]
+    tests = [{"interval": "1m", "input_series": series, "promql_expr_test": checks}]
+    run_promtool(
+        folder,
+        *("test", "rules", "tests.yml"),
+        rules=rules.build_rule_groups(target),
+        tests={"rule_files": ["rules.yml"], "evaluation_interval": "1m", "tests": tests},
+    )
+
+
 def assert_alerts_fire(changes: Series, expected: str, folder: pathlib.Path, target: Target = TARGET) -> None:
     fired = f'count_over_time(ALERTS{{alertstate="firing",namespace="mq",statefulset="pc"}}[{MINUTES}m])'
     check = {
@@ -240,14 +290,7 @@ def assert_alerts_fire(changes: Series, expected: str, folder: pathlib.Path, tar
             {"labels": f'{{alertname="{rules.ALERT_PREFIX}{name}"}}', "value": 1} for name in expected.split()
         ],
     }
-    series = [{"series": name, "values": format_samples(each)} for name, each in (HEALTHY | changes).items()]
-    tests = [{"interval": "1m", "input_series": series, "promql_expr_test": [check]}]
-    run_promtool(
-        folder,
-        *("test", "rules", "tests.yml"),
-        rules=rules.build_rule_groups(target),
-        tests={"rule_files": ["rules.yml"], "evaluation_interval": "1m", "tests": tests},
-    )
+    run_queries(changes, [check], folder, target)
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
@@ -269,6 +312,58 @@ def test_the_running_time_between_hibernations_adds_up(
     every_other_25_minutes = dict.fromkeys((REPLICAS, READY), lambda minute: 3 if minute % 50 < 25 else 0)
     target = dataclasses.replace(TARGET, backup_max_age_hours=1)
     assert_alerts_fire({**every_other_25_minutes, BACKUP: backup}, expected, tmp_path, target)
+
+
+@pytest.mark.parametrize("scenario", ["kubectl drain", "status never ran", "status finds no leader"])
+def test_the_alerts_work_without_the_metrics_that_openshift_drops(
+    scenario: str, tmp_path: pathlib.Path
+) -> None:
+    changes, expected = SCENARIOS[scenario]
+    series = HEALTHY | changes
+    series[name_series("kube_pod_start_time", pod="pc-1")] = series[CREATED]
+    dropped = {name: always(None) for name in series if re.match(r"kube_\w+_created", name)}
+    assert_alerts_fire(series | dropped, expected, tmp_path)
+
+
+def test_a_healthy_cluster_of_the_same_name_does_not_silence_an_alert(tmp_path: pathlib.Path) -> None:
+    own = push_from_fleet(lambda minute: 60 * minute + 1, "asia.1", raft_leaders=0)
+    other = push_from_fleet(lambda minute: 60 * minute + 2, "asia-1", raft_leaders=1)
+    assert_alerts_fire(
+        own | other, "NoLeader", tmp_path, dataclasses.replace(TARGET, inventory_host="asia.1")
+    )
+
+
+def test_the_dashboard_colours_the_newest_result(tmp_path: pathlib.Path) -> None:
+    expected = {
+        "Ready members": (80, "orange"),
+        "Healthy at last status": (0, "red"),
+        "Quorum at risk at last status": (0, "green"),
+        "Time since last status": (60, "green"),
+        "Time since last backup": (dashboard.NEVER, "red"),
+        "Time since last restore test": (9 * DAY + 60, "red"),
+    }
+    checks = []
+    for panel in dashboard.build_dashboard(TARGET)["panels"]:
+        if panel["type"] == "stat":
+            value, colour = expected.pop(panel["title"])
+            field = panel["fieldConfig"]["defaults"]
+            reached = [
+                step
+                for step in field["thresholds"]["steps"]
+                if step["value"] is None or step["value"] <= value
+            ]
+            assert field["mappings"][0]["options"].get(str(value), reached[-1])["color"] == colour
+            samples = [{"labels": "{}", "value": value}]
+            checks.append({"expr": panel["targets"][0]["expr"], "eval_time": "1m", "exp_samples": samples})
+    assert not expected
+    values = {REPLICAS: 5, READY: 4, name_status("healthy"): 0, BACKUP: None, DRILL: -9 * DAY}
+    earlier = push_from_fleet(always(-60), healthy=1, quorum_at_risk=1)
+    run_queries(earlier | {name: always(value) for name, value in values.items()}, checks, tmp_path)
+
+
+def test_the_queries_know_every_documented_label_of_a_sample() -> None:
+    cells = re.findall(r"\* - ``\w+``\n     - (``.*)", (ROOT / "docs/docsite/rst/metrics.rst").read_text())
+    assert set(re.findall(r"\w+", " ".join(cells))) == set(SAMPLE_LABELS) - {"exported_pod"}
 
 
 def test_every_alert_fires_in_a_scenario() -> None:

@@ -1,0 +1,139 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The monitoring playbook with the real Prometheus Operator and kube-prometheus-stack's label selectors."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import json
+import pathlib
+import typing as t
+
+import pytest
+import urllib3
+import yaml
+
+from testbed import conda
+from tests.integration.support.access.operator_account import Operator, load_documented_roles
+from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.services.local_programs import run_server
+from tests.integration.support.services.monitoring import (
+    install_operator_crds,
+    load_schedule_images,
+    run_prometheus_operator,
+)
+
+pytestmark = pytest.mark.long
+
+V0_4: Object = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11", "pc_replicas": 1}
+NAMESPACE_LABEL = "kubernetes.io/metadata.name"
+
+
+@pytest.fixture
+def stack(cluster: Cluster) -> t.Iterator[Cluster]:
+    """Yield another namespace, with a Prometheus object that has no pods."""
+    install_operator_crds()
+    home = Cluster(f"{cluster.namespace}-stack")
+    spec: Object = {"replicas": 0}
+    for kind in ("rule", "podMonitor"):
+        spec[f"{kind}Selector"] = {"matchLabels": {"release": "stack"}}
+        # The chart selects all namespaces, which would change the labels in tests that run at the same time.
+        spec[f"{kind}NamespaceSelector"] = {"matchLabels": {NAMESPACE_LABEL: cluster.namespace}}
+    prometheus = {
+        "apiVersion": "monitoring.coreos.com/v1",
+        "kind": "Prometheus",
+        "metadata": {"name": "main"},
+        "spec": spec,
+    }
+    kubectl("create", "namespace", home.namespace)
+    kubectl("create", "-n", home.namespace, "-f", "-", text=json.dumps(prometheus))
+    yield home
+    home.remove()
+
+
+def read_generated_config(stack: Cluster) -> tuple[list[str], list[str]]:
+    """Return the rule files that the Operator has written, and the PodMonitors that became scrape jobs."""
+    secret = wait_until(lambda: stack.find("secret", "prometheus-main"))
+    config = yaml.safe_load(gzip.decompress(base64.b64decode(secret["data"]["prometheus.yaml.gz"])))
+    files = stack.find("configmap", "prometheus-main-rulefiles-0").get("data", {})
+    return list(files.values()), sorted(job["job_name"].split("/")[2] for job in config["scrape_configs"])
+
+
+def list_alerts_in_prometheus(rule_file: str, folder: pathlib.Path) -> set[str]:
+    (folder / "rules.yml").write_text(rule_file)
+    (folder / "prometheus.yml").write_text("rule_files: [rules.yml]")
+    with run_server("prometheus", [str(conda.install_prometheus())], folder) as address:
+        (group,) = urllib3.request("GET", f"http://{address}/api/v1/rules", timeout=30).json()["data"][
+            "groups"
+        ]
+    return {rule["name"] for rule in group["rules"]}
+
+
+def has_warning(run: PlaybookResult, text: str) -> bool:
+    output = " ".join(run.output.split())
+    return text in output and "No action is needed" not in output
+
+
+def test_the_operator_loads_the_rule_and_later_runs_keep_it(
+    cluster: Cluster, stack: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+) -> None:
+    account, (role, cluster_role) = operator(), load_documented_roles("monitoring")
+    account.grant(role)
+    cluster.play_successfully("deploy", **V0_4)
+    generation = cluster.get("statefulset", NAME)["metadata"]["generation"]
+
+    def monitor(**variables: t.Any) -> PlaybookResult:
+        return cluster.play_successfully(
+            "monitoring", quick=False, pc_kubeconfig=account.kubeconfig, **variables
+        )
+
+    assert has_warning(monitor(), "Grant the ClusterRole")
+    with run_prometheus_operator(tmp_path, cluster.namespace, stack.namespace):
+        assert read_generated_config(stack) == ([], [])
+
+        account.grant(cluster_role)
+        assert not has_warning(monitor(), "pc_monitoring_labels")
+        monitors = [f"{NAME}-members", f"{NAME}-status"]
+        loaded = wait_until(
+            lambda: read_generated_config(stack), lambda found: found[0] and found[1] == monitors
+        )
+        (group,) = cluster.get("prometheusrule", f"{NAME}-alerts")["spec"]["groups"]
+        assert list_alerts_in_prometheus(loaded[0][0], tmp_path) == {rule["alert"] for rule in group["rules"]}
+
+        assert has_warning(monitor(pc_monitoring_labels={"release": "wrong"}), "No Prometheus loads")
+        wait_until(lambda: read_generated_config(stack) == ([], []))
+        monitor(pc_monitoring_labels={})
+        wait_until(lambda: read_generated_config(stack) == loaded)
+
+    account.grant({**cluster_role, "rules": []})
+    later = monitor()
+    assert not later.changed and not has_warning(later, "pc_monitoring_labels")
+    cluster.play_successfully("deploy", pc_monitoring_labels={"release": "stack"}, **V0_4)
+    assert cluster.get("statefulset", NAME)["metadata"]["generation"] == generation
+
+
+def test_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(
+    cluster: Cluster, stack: Cluster
+) -> None:
+    cluster.play_successfully("deploy", **V0_4)
+    cluster.play_successfully(
+        "schedule", pc_schedules={"status": "0 0 29 2 *"}, pc_schedule_image=load_schedule_images()
+    )
+    blocked = cluster.play_successfully("monitoring", quick=False)
+    assert all(has_warning(blocked, f"{NAME}-{name} does not admit") for name in ("monitoring", "metrics"))
+
+    peers = [{"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: stack.namespace}}}]
+    assert (
+        "No action is needed"
+        in cluster.play_successfully("monitoring", quick=False, pc_http_clients=peers).output
+    )
+    for suffix, main_name, port in (
+        ("monitoring", NAME, 58080),
+        ("metrics-scrapers", f"{NAME}-metrics", 9091),
+    ):
+        policy, main = (cluster.get("networkpolicy", name) for name in (f"{NAME}-{suffix}", main_name))
+        assert policy["spec"]["podSelector"] == main["spec"]["podSelector"]
+        assert policy["spec"]["ingress"] == [{"from": peers, "ports": [{"port": port, "protocol": "TCP"}]}]
+        assert policy["metadata"]["ownerReferences"][0]["uid"] == main["metadata"]["uid"]
