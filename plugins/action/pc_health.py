@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.zip_impo
     BYTECODE_FOLDER_VARIABLE,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.progress_reader import ProgressAction
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.shared_outputs import separate_outputs
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.terminal import print_line
 
 COLOURS = {"good": constants.COLOR_OK, "bad": constants.COLOR_ERROR, "note": constants.COLOR_VERBOSE}
@@ -23,6 +24,8 @@ class ActionModule(ProgressAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module and return its result."""
+        if failure := separate_outputs(self._task.action, self._task.args, task_vars or {}):
+            return failure
         with self._share_bytecode_between_tasks():
             result = super().run(tmp, task_vars)
         if self._task.args.get("show"):

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible.plugins.action import normal
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import progress_reader, terminal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.shared_outputs import separate_outputs
 
 
 class ActionModule(normal.ActionModule):
@@ -18,6 +19,8 @@ class ActionModule(normal.ActionModule):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module and return its result."""
+        if failure := separate_outputs(self._task.action, self._task.args, task_vars or {}):
+            return failure
         with progress_reader.print_wait_reminders(self):
             result: dict[str, t.Any] = super().run(tmp, task_vars)
         if self._task.args.get("show"):

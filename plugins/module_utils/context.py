@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
 from dataclasses import dataclass
 from functools import cached_property
@@ -15,8 +16,10 @@ from .cluster.object_defaults import LABELS_SPEC
 from .cluster.observe import Observer
 from .cluster.raft import HealthLimits
 from .connection import create_kube_client
+from .errors import PcError
 from .k8s.client import Kube
 from .k8s.http.pod_routes import PodRoutes
+from .k8s.login.auth import read_connection_settings
 from .progress import Progress
 from .server.profiles import PROFILES, Profile
 
@@ -45,6 +48,14 @@ class ModuleContext:
     def name(self) -> str:
         """The StatefulSet's name."""
         return str(self.params["name"])
+
+    def identify_cluster(self) -> tuple[str, str, str]:
+        """Return the API server's URL, the namespace and the name. Unusable settings give an empty URL."""
+        try:
+            url = read_connection_settings(self.params, os.environ).host
+        except PcError:
+            url = ""
+        return url, self.namespace, self.name
 
     @cached_property
     def progress(self) -> Progress:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import os
 import tempfile
 
@@ -34,6 +35,28 @@ def resolve_output_directory(option: str, configured: str | None, kind: str) -> 
             "Set the option to an output directory.",
         )
     return os.path.join(state_home, STATE_DIRECTORY_NAME, kind)
+
+
+def reserve_name(directory: str, name: str, cluster: tuple[str, str, str], check_mode: bool = False) -> str:
+    """Return the path of ``name`` in the directory, with a suffix if another cluster used that name first.
+
+    A hidden file records the first cluster. In check mode, that file is only read.
+
+    :param cluster: the API server's URL, the namespace and the StatefulSet's name. With an empty URL the
+        cluster is unknown, and gets the plain name.
+    """
+    path, marker = os.path.join(directory, name), os.path.join(directory, f".{name}.cluster")
+    if not cluster[0]:
+        return path
+    owner = cluster_id = hashlib.sha256(" ".join(cluster).encode()).hexdigest()[:8].encode()
+    with contextlib.suppress(OSError):  # the caller's own write reports an unusable directory
+        if not check_mode and not (os.path.exists(marker) and os.path.getsize(marker)):
+            _create_private_directories(directory)
+            with open(marker, "ab") as new_file:  # if two runs append at once, the first line wins
+                new_file.write(cluster_id + b"\n")
+        with open(marker, "rb") as file:
+            owner = file.readline().strip() or cluster_id
+    return path if owner == cluster_id else f"{path}_{cluster_id.decode()}"
 
 
 def write_atomically(path: str, text: str, mode: int = 0o600) -> None:

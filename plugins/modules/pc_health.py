@@ -114,6 +114,14 @@ options:
       - Without this option, and in check mode, no metrics are published.
     type: str
     version_added: "0.2.0"
+  inventory_host:
+    description:
+      - Distinguishes the metrics from those of a cluster with the same namespace and name. The value becomes
+        the label C(inventory_host), and part of the Pushgateway group or of the file's name in a folder.
+      - The default is the host's name if the inventory's C(pc_*) variables describe such a cluster.
+      - C(#VALUE) at the end of the URL in O(metrics_dest) takes precedence.
+    type: str
+    version_added: "0.3.0"
   show:
     description: Whether to print the coloured report of the C(status) playbook when the module finishes.
     type: bool

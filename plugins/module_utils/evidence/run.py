@@ -38,7 +38,10 @@ def collect_support_bundle(ctx: ModuleContext) -> dict[str, t.Any]:
     auth_options = {name: params[name] for name in AUTH_SPEC}
     profile = _get_profile_or_default(ctx)
     directory = local_files.resolve_output_directory("dest", params["dest"], "evidence")
-    path = os.path.join(directory, f"{ctx.namespace}-{ctx.name}-{now:%Y%m%dT%H%M%SZ}.tar.gz")
+    base_path = local_files.reserve_name(
+        directory, f"{ctx.namespace}-{ctx.name}", ctx.identify_cluster(), ctx.check_mode
+    )
+    path = f"{base_path}-{now:%Y%m%dT%H%M%SZ}.tar.gz"
     with oc.provide_kubeconfig(auth_options, os.environ) as kubeconfig_path:
         if ctx.check_mode:
             return {

@@ -40,7 +40,7 @@ def save_receipt(kube: Kube, receipt: Receipt, dest: str | None) -> tuple[str, l
         )
 
     try:
-        path = write_receipt_file(receipt, dest)
+        path = write_receipt_file(receipt, dest, kube.host)
     except PcError as error:
         concerns.append(
             Reason(
@@ -97,7 +97,7 @@ def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[Object]:
     return receipts
 
 
-def write_receipt_file(receipt: Receipt, dest: str | None) -> str:
+def write_receipt_file(receipt: Receipt, dest: str | None, api_server_url: str) -> str:
     """Write the receipt (operation record) to a local file, and return the file's path.
 
     An earlier version of the same receipt is replaced, and the oldest receipt files are deleted. Return an
@@ -110,11 +110,9 @@ def write_receipt_file(receipt: Receipt, dest: str | None) -> str:
     if dest == "":
         return ""
 
-    directory = os.path.join(
-        local_files.resolve_output_directory("receipt_dest", dest, "receipts"),
-        receipt.namespace,
-        receipt.name,
-    )
+    parent = local_files.resolve_output_directory("receipt_dest", dest, "receipts")
+    cluster = (api_server_url, receipt.namespace, receipt.name)
+    directory = local_files.reserve_name(os.path.join(parent, receipt.namespace), receipt.name, cluster)
     path = os.path.join(directory, operation_receipt.get_receipt_filename(receipt))
 
     try:

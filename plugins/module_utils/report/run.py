@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 import typing as t
 
@@ -34,8 +33,9 @@ def write_report(ctx: ModuleContext) -> dict[str, t.Any]:
         last_full_hour,
     )
     html, svg = files.render_report(content)
-    base_path = os.path.join(
-        local_files.resolve_output_directory("dest", params["dest"], "reports"), f"{ctx.namespace}-{ctx.name}"
+    directory = local_files.resolve_output_directory("dest", params["dest"], "reports")
+    base_path = local_files.reserve_name(
+        directory, f"{ctx.namespace}-{ctx.name}", ctx.identify_cluster(), ctx.check_mode
     )
     changed = [
         files.write_if_changed(path, text, ctx.check_mode)

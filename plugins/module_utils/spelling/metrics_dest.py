@@ -14,7 +14,7 @@ HINT = (
     " http:// or https://."
 )
 # The playbooks have already put the current directory in front of a value without "://".
-_INCOMPLETE_URL = re.compile(r"(?i)[\w\]]:\d{2,5}(/|/metrics(/.*)?)?([?#].*)?$|(^|/)https?(:|//)")
+_INCOMPLETE_URL = re.compile(r"(?i)[\w\]]:\d{2,5}(/|/metrics(/|/job/.*)?)?([?#].*)?$|(^|/)https?(:|//)")
 
 
 def parse_pushgateway_url(dest: str, option: str = "metrics_dest") -> urllib.parse.SplitResult | None:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import resource
 import time
 import typing as t
@@ -16,6 +17,7 @@ from ..context import CLUSTER_SPEC, ModuleContext
 from ..errors import BadInput, PcError, Refused
 from ..module import run_in_process
 from ..redact import Redactor, sanitize_line
+from ..spelling.metrics_dest import parse_pushgateway_url
 from ..wait import describe_wait, wait_scope
 from . import fleet_table
 from .health import HEALTH_SPEC, check_health
@@ -28,6 +30,8 @@ from .publish import publish_metrics
 MAX_BUSY_CHECKS = 3
 IDLE_SAMPLE_SECONDS, IDLE_PROCESSOR_SHARE = 0.01, 0.2
 MAX_OPEN_FILES = 10240  # the highest limit that macOS accepts
+_DNS_LABEL = "[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?"
+_NAME_PATTERN_BY_OPTION = {"namespace": _DNS_LABEL, "name": rf"{_DNS_LABEL}(\.{_DNS_LABEL})*"}
 
 
 def check_fleet(ctx: ModuleContext) -> Object:
@@ -36,6 +40,8 @@ def check_fleet(ctx: ModuleContext) -> Object:
     :raises Refused: a cluster with ``must_pass`` is not healthy. The error carries the result.
     """
     clusters = _validate_clusters(ctx.params["clusters"])
+    dest = ctx.params["metrics_dest"] or ""
+    parse_pushgateway_url(dest)  # reject an invalid URL before the checks, and in check mode too
     defaults = {
         name: ctx.params[name] for name in (*AUTH_SPEC, *CLUSTER_SPEC) if ctx.params[name] is not None
     }
@@ -50,7 +56,6 @@ def check_fleet(ctx: ModuleContext) -> Object:
         "screen": fleet_table.build_screen(entries, time.time()),
         "clusters": entries,
     }
-    dest = ctx.params["metrics_dest"] or ""
     if (dest or ctx.params["format"] == "openmetrics") and not ctx.check_mode:
         try:
             result["metrics_dest"] = _publish(entries, dest)
@@ -147,7 +152,21 @@ def _raise_variable_error(error: Options) -> t.NoReturn:
     raise Refused(error["reason"], Redactor().redact_text(error["msg"]), "")
 
 
+def _reject_impossible_names(params: Options) -> None:
+    """Raise BadInput for a name that no cluster can have. Such a cluster would be reported as down."""
+    for option, pattern in _NAME_PATTERN_BY_OPTION.items():
+        if not re.fullmatch(pattern, params[option]):
+            raise BadInput(
+                option,
+                params[option],
+                "it is not a valid Kubernetes name.",
+                "Use only lower-case letters, digits and dashes. In an INI inventory, put each comment on a"
+                " line of its own.",
+            )
+
+
 def _check_health_and_disconnect(ctx: ModuleContext) -> Object:
+    _reject_impossible_names(ctx.params)
     try:
         return check_health(ctx)
     finally:

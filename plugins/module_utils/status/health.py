@@ -53,6 +53,7 @@ HEALTH_SPEC: dict[str, t.Any] = {
     "repository": {"type": "str"},
     "signing_key_file": {"type": "path"},
     "metrics_dest": {"type": "str"},
+    "inventory_host": {"type": "str"},
     "show": {"type": "bool", "default": False},
     "must_pass": {"type": "bool", "default": False, "no_log": False},
     "progress_file": {"type": "path"},
@@ -61,14 +62,21 @@ HEALTH_SPEC: dict[str, t.Any] = {
 
 def check_health_and_publish(ctx: ModuleContext) -> dict[str, t.Any]:
     """Run the ``pc_health`` module. Metrics are published after a failure too, so none stay out of date."""
-    if ctx.params["metrics_dest"] is None or ctx.check_mode:
+    if ctx.params["metrics_dest"] is None:
         return check_health(ctx)
     # Imported here, so that a plain health check does not load this code.
+    from ..spelling.metrics_dest import parse_pushgateway_url
     from .metrics import render_metrics
     from .publish import publish_metrics
 
+    url = parse_pushgateway_url(ctx.params["metrics_dest"])
+    if ctx.check_mode:
+        return check_health(ctx)
+    labels = {"namespace": ctx.namespace, "statefulset": ctx.name}
+    if host := (url.fragment if url else "") or ctx.params["inventory_host"]:
+        labels["inventory_host"] = host
+
     def publish(result: dict[str, t.Any]) -> str:
-        labels = {"namespace": ctx.namespace, "statefulset": ctx.name}
         text = render_metrics([(labels, result)], time.time())
         return publish_metrics(ctx.params["metrics_dest"], text, labels)
 

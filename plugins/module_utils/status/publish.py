@@ -14,10 +14,10 @@ import urllib.request
 
 from .. import local_files
 from ..errors import BadInput, Refused
+from ..spelling.metrics_dest import HINT, parse_pushgateway_url
 
 JOB = "placement-center"
 PUSH_TIMEOUT_SECONDS = 10
-HINT = "Set ``pc_metrics_dest`` to a file in a writable folder, or to the http or https URL of a Pushgateway."
 
 
 def publish_metrics(dest: str, text: str, grouping_labels: t.Mapping[str, str]) -> str:
@@ -27,10 +27,10 @@ def publish_metrics(dest: str, text: str, grouping_labels: t.Mapping[str, str]) 
     :param grouping_labels: these identify the metrics that this call replaces, and name a file in a folder.
     :raises PcError: the destination is invalid or did not accept the metrics.
     """
-    if "://" in dest:
-        return _push(dest, text, grouping_labels)
+    if url := parse_pushgateway_url(dest):
+        return _push(url, text, grouping_labels)
     path = local_files.resolve_output_directory("metrics_dest", os.path.expanduser(dest), "metrics")
-    if not dest or os.path.isdir(path):
+    if not dest or dest.endswith("/") or os.path.isdir(path):
         words = [urllib.parse.quote(value, safe="") for value in grouping_labels.values()]
         path = os.path.join(path, "_".join([JOB, *words]) + ".prom")
     try:
@@ -42,21 +42,17 @@ def publish_metrics(dest: str, text: str, grouping_labels: t.Mapping[str, str]) 
     return path
 
 
-def _push(url: str, text: str, grouping_labels: t.Mapping[str, str]) -> str:
-    try:
-        parts = urllib.parse.urlsplit(url)
-        is_valid = parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0
-    except ValueError:
-        is_valid = False
-    if not is_valid:
-        raise BadInput("metrics_dest", url.rpartition("@")[2], "it is not a valid http or https URL.", HINT)
+def _format_group_label(name: str, value: str) -> str:
+    if "/" in value:  # a Pushgateway splits the path even at an encoded slash
+        return f"/{name}@base64/{base64.urlsafe_b64encode(value.encode()).decode()}"
+    return f"/{name}/{urllib.parse.quote(value, safe='')}"
 
+
+def _push(parts: urllib.parse.SplitResult, text: str, grouping_labels: t.Mapping[str, str]) -> str:
     base = (
         f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.rstrip('/').removesuffix('/metrics')}"
     )
-    group = "".join(
-        f"/{name}/{urllib.parse.quote(value, safe='')}" for name, value in grouping_labels.items()
-    )
+    group = "".join(_format_group_label(name, value) for name, value in grouping_labels.items())
     headers = {"Content-Type": "text/plain; version=0.0.4"}
     request = urllib.request.Request(f"{base}/metrics/job/{JOB}{group}", text.encode(), headers, method="PUT")
     if parts.username:

@@ -108,6 +108,15 @@ def test_each_host_gets_a_row_in_all_three_formats(
         assert f"placement_center_status_success{{{labels}}} {value}\n" in dest.read_text()
 
 
+def test_an_impossible_name_is_not_reported_as_a_cluster_that_is_down(cluster: Cluster) -> None:
+    names = ("mq,", "MQ", "\u201cmq\u201d", "mq # production")
+    hosts = [
+        {"host": f"{key} {name}", "options": {key: name}} for key in ("namespace", "name") for name in names
+    ]
+    rows = cluster.run_module("pc_fleet", clusters=hosts)["clusters"]
+    assert [(row["state"], row["reason"]) for row in rows] == [("unknown", "bad_input")] * len(hosts)
+
+
 def test_an_error_in_every_host_fails_the_playbook(play: t.Callable[..., PlaybookResult]) -> None:
     failure = play(pc_must_pas=True).failure()
     assert failure["reason"] == "variable_unknown" and "clusters" not in failure

@@ -55,3 +55,16 @@ def test_a_failed_write_leaves_no_temporary_file(tmp_path: pathlib.Path) -> None
     with pytest.raises(OSError, match="it"):
         local_files.write_atomically(str(tmp_path / "it"), "text")
     assert [p.name for p in tmp_path.iterdir()] == ["it"]
+
+
+def test_only_the_first_cluster_gets_the_plain_name(tmp_path: pathlib.Path) -> None:
+    clusters = [("https://europe", "a", "b-c"), ("https://asia", "a", "b-c"), ("https://europe", "a-b", "c")]
+
+    def reserve(check_mode: bool) -> list[str]:
+        return [local_files.reserve_name(str(tmp_path), "a-b-c", each, check_mode) for each in clusters]
+
+    reserve(check_mode=True)
+    assert not list(tmp_path.iterdir())
+    paths = reserve(check_mode=False)
+    assert paths[0] == str(tmp_path / "a-b-c") and len(set(paths)) == 3
+    assert reserve(check_mode=False) == reserve(check_mode=True) == paths

@@ -1,0 +1,121 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two hosts with the same namespace and name, behind two API server addresses, keep their outputs apart."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import re
+import typing as t
+
+import pytest
+import urllib3
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import Receipt
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipts_and_events import (
+    save_receipt,
+)
+
+from testbed import packages
+from tests.integration.support.access.api_proxy import faulty_api_proxy
+from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult
+from tests.integration.support.services.local_programs import run_server
+
+Play = t.Callable[..., PlaybookResult]
+
+
+@pytest.fixture
+def asia() -> t.Iterator[Object]:
+    """Yield connection options with another address of the API server."""
+    with faulty_api_proxy() as (connection, _faults):
+        yield connection
+
+
+@pytest.fixture
+def play(cluster: Cluster, stateful_set: Object, asia: Object, tmp_path: pathlib.Path) -> Play:
+    """Return a function that runs a playbook with the inventory."""
+    groups = {
+        "sites": {"europe": {}, "asia": {"pc_kubeconfig": asia["kubeconfig"]}},
+        "others": {
+            "down/1": {"pc_context": "missing"},
+            "unique": {"pc_name": "unique"},
+            "invalid": {"pc_name": "{{ not_defined }}"},
+        },
+    }
+    inventory = tmp_path / "hosts.json"
+    inventory.write_text(json.dumps({name: {"hosts": hosts} for name, hosts in groups.items()}))
+
+    def run(playbook: str, hosts: str = "sites", *flags: str, **variables: t.Any) -> PlaybookResult:
+        return cluster.play(playbook, "-i", str(inventory), *flags, quick=False, pc_hosts=hosts, **variables)
+
+    return run
+
+
+def test_a_pushgateway_keeps_the_metrics_of_every_site(play: Play, tmp_path: pathlib.Path) -> None:
+    with run_server(
+        "pushgateway", [str(packages.ensure_program("prometheus-pushgateway"))], tmp_path
+    ) as address:
+        play("status", "down/1,europe,unique", pc_metrics_dest=f"http://{address}")
+        play("status", "localhost", pc_metrics_dest=f"http://{address}#scheduled")
+        groups = urllib3.request("GET", f"http://{address}/api/v1/metrics", timeout=30).json()["data"]
+    assert {
+        group["labels"].get("inventory_host"): group["placement_center_status_success"]["metrics"][0]["value"]
+        for group in groups
+    } == {"down/1": "0", "europe": "1", "scheduled": "1", None: "1"}
+
+
+def test_separate_runs_write_separate_metrics_files(play: Play, space: str, tmp_path: pathlib.Path) -> None:
+    for host in ("europe", "asia"):
+        run = play("status", host, pc_metrics_dest=f"{tmp_path}/new/")
+        assert run.exit_code == 0, run.output
+        text = (tmp_path / f"new/placement-center_{space}_{NAME}_{host}.prom").read_text()
+        assert set(re.findall(r'inventory_host="(\w+)"', text)) == {host}
+
+
+def test_a_schedule_names_its_site(play: Play, cluster: Cluster) -> None:
+    url = f"http://gateway.{cluster.namespace}.svc"
+    run = play(
+        "schedule",
+        "europe",
+        pc_schedules={"status": "0 0 29 2 *"},
+        pc_schedule_image="localhost/ee:1",
+        pc_metrics_dest=url,
+    )
+    assert run.exit_code == 0, run.output
+    assert f"{url}#europe" in json.dumps(cluster.get("cronjob", f"{NAME}-status"))
+
+
+@pytest.mark.parametrize(
+    ("playbook", "variable"), [("status", "pc_metrics_dest"), ("monitoring", "pc_monitoring_dest")]
+)
+def test_one_path_for_two_clusters_is_refused(
+    play: Play, playbook: str, variable: str, tmp_path: pathlib.Path
+) -> None:
+    refused = play(playbook, **{variable: f"{tmp_path}/out"})
+    assert [task["reason"] for task in refused.tasks if task.get("failed")] == ["bad_input"] * 2, (
+        refused.output
+    )
+    assert not (tmp_path / "out").exists()
+    run = play(playbook, "sites", "-f", "1", **{variable: f"{tmp_path}/out/{{{{ inventory_hostname }}}}"})
+    assert run.exit_code == 0, run.output
+    for host in ("europe", "asia"):
+        path = tmp_path / "out" / host
+        assert f'"{host}' in (path / "rules.yml" if path.is_dir() else path).read_text()
+
+
+@pytest.mark.parametrize(("playbook", "suffix"), [("report", ".html"), ("evidence", "-*.tar.gz")])
+def test_each_site_gets_its_own_file(
+    play: Play, space: str, playbook: str, suffix: str, tmp_path: pathlib.Path
+) -> None:
+    run = play(playbook, **{f"pc_{playbook}_dest": str(tmp_path)})
+    assert run.exit_code == 0, run.output
+    assert [len(list(tmp_path.glob(f"{space}-{NAME}{site}{suffix}"))) for site in ("", "_*")] == [1, 1]
+
+
+def test_each_site_gets_its_own_receipt_folder(space: str, asia: Object, tmp_path: pathlib.Path) -> None:
+    receipt = Receipt("upgrade", NAME, space, 1_800_000_000.0, None, "done")
+    first, second, again = (
+        pathlib.Path(save_receipt(Kube(each), receipt, str(tmp_path))[0]) for each in ({}, asia, {})
+    )
+    assert first == again and first.parent == tmp_path / space / NAME != second.parent and second.is_file()
