@@ -13,6 +13,7 @@ from tests.integration.broker.support import (
     deploy_with_messages,
     read_data_pvcs,
     restore,
+    run_status,
     wait_for_payloads,
 )
 from tests.integration.membership.support import (
@@ -36,8 +37,6 @@ from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tests.messages import mentions
 from tests.real.support.missing_records import list_followers
-
-from .support import run_status
 
 pytestmark = pytest.mark.long
 
