@@ -41,6 +41,9 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.inventor
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
     find_current_context,
 )
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
+    find_started_playbook,
+)
 
 PLAYBOOKS = unused_variables.ROOT / "playbooks"
 ROLES = PLAYBOOKS.parent / "roles"
@@ -164,9 +167,7 @@ class ActionModule(ActionBase):
         self, variables: t.Mapping[str, t.Any], own: t.Collection[str]
     ) -> list[str]:
         """Return warnings about variables that the playbook does not use, and about stored confirmations."""
-        playbook = unused_variables.find_playbook_name(
-            [str(path) for path in context.CLIARGS.get("args") or ()]
-        )
+        playbook = find_started_playbook(context.CLIARGS.get("args") or ()).name
         if not playbook:
             return []
         given = variable_checks.select_variables_to_check(variables, self._known_variables, own)
@@ -255,8 +256,10 @@ class ActionModule(ActionBase):
         waves = bool(play.serial) and len(variables.get("ansible_play_hosts_all") or ()) > 1
         groups = variables.get("group_names") or ()
         unset = known.keys() - variables.keys()
+        # Among a task's variables, Ansible replaces the user's "vars" with its own.
+        wrapped = variables["hostvars"].raw_get(variables["inventory_hostname"]).get("vars")
         return [
-            *ignored_variables.check_wrapped_variables(load_extra_vars(self._loader).get("vars"), unset),
+            *ignored_variables.check_wrapped_variables(wrapped, unset),
             *ignored_variables.check_host_selectors_in_inventory(variables, early, waves),
             *ignored_variables.check_ignored_vars_files(
                 pathlib.Path.cwd(), str(variables.get("inventory_hostname", "")), groups, unset

@@ -42,7 +42,6 @@ _raw:
   elements: raw
 """
 
-import os
 import typing as t
 
 from ansible import context
@@ -51,6 +50,9 @@ from ansible.inventory.manager import InventoryManager
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
     require_supported_versions,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
+    find_started_playbook,
 )
 
 
@@ -85,7 +87,6 @@ class LookupModule(LookupBase):
         return terms
 
 
-COLLECTION_PREFIX = "robustmq.placement_center."
 UNTAGGED_SELECTORS = {"all", "untagged"}  # the tags that select untagged tasks
 
 
@@ -97,21 +98,9 @@ def _fail_if_tags_skip_all_tasks(variables: t.Mapping[str, t.Any]) -> None:
     run, skipped = (set(variables.get(f"ansible_{kind}_tags") or ()) for kind in ("run", "skip"))
     excludes_all = bool((run and not run & UNTAGGED_SELECTORS) or skipped & UNTAGGED_SELECTORS)
     # Check the command line, because ``playbook_dir`` is the same for an imported playbook.
-    if excludes_all and any(map(_is_collection_playbook, context.CLIARGS.get("args") or ())):
+    if excludes_all and any(find_started_playbook([path]).name for path in context.CLIARGS.get("args") or ()):
         raise AnsibleError(
             "The tag selection would skip every task, because this playbook's tasks have no tags."
             " Nothing was changed. Run the playbook without --tags, --skip-tags, ANSIBLE_RUN_TAGS,"
             " ANSIBLE_SKIP_TAGS and the [tags] section of ansible.cfg."
         )
-
-
-def _is_collection_playbook(playbook: str) -> bool:
-    """Return whether the name or path refers to a playbook of this collection.
-
-    A copy of the playbook in an AWX project directory counts too.
-    """
-    folder = os.path.dirname(playbook)
-    companion_files = ("tasks/first.yml", "vars/names.yml")
-    return playbook.startswith(COLLECTION_PREFIX) or all(
-        os.path.isfile(os.path.join(folder, name)) for name in companion_files
-    )

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import typing as t
 
 from ansible.errors import AnsibleError
@@ -66,7 +67,10 @@ class InventoryClusters:
         for name, value in selectors.items():
             with contextlib.suppress(AnsibleError):  # the task that uses the variable reports the error
                 selectors[name] = templar.template(value)
-        return {name: _convert_to_text(value) for name, value in selectors.items()}
+        texts = {name: _convert_to_text(value) for name, value in selectors.items()}
+        if texts.get("pc_kubeconfig"):  # a relative and an absolute path can name the same file
+            texts["pc_kubeconfig"] = os.path.abspath(os.path.expanduser(texts["pc_kubeconfig"]))
+        return texts
 
 
 def _convert_to_text(value: object) -> str:

@@ -11,7 +11,7 @@ import pathlib
 import re
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION, PLAYBOOKS
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
     INTERNAL_PREFIX,
     PREFIX,
@@ -42,12 +42,6 @@ FLEET_TEMPLATES = (
     "pc_shared_fleet_health",
     "status_must_pass",
 )
-
-
-def find_playbook_name(arguments: t.Sequence[str]) -> str:
-    """Return the collection's playbook that the command line names; empty for any other, or for several."""
-    name = arguments[0].removeprefix(f"{COLLECTION}.") if len(arguments) == 1 else ""
-    return name if name in PLAYBOOKS and name != arguments[0] else ""
 
 
 def list_used_variables(playbook: str, mapped: t.Mapping[str, t.Any]) -> set[str]:

@@ -125,7 +125,7 @@ def test_a_backup_after_a_restore_is_one_of_the_cluster_that_was_restored() -> N
     called = [
         task
         for task in tasks(ROOT / "roles/restore/tasks/backup.yml")
-        if task.get("ansible.builtin.include_role") == {"name": "robustmq.placement_center.backup"}
+        if task.get("ansible.builtin.include_role", {}).get("name") == "robustmq.placement_center.backup"
     ]
     assert [task["vars"] for task in called] == [
         {f"backup_{part}": f"{{{{ restore_{part} }}}}" for part in ("namespace", "name", "profile")}

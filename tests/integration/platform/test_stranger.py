@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The first commands of the README and the manual, run with only the archive and a kubeconfig."""
+"""The first commands of the README and the manual, run with only a clone and a kubeconfig."""
 
 from __future__ import annotations
 
@@ -62,15 +62,12 @@ def read_readme_commands() -> list[str]:
 def test_the_readme_leads_to_a_healthy_cluster_in_five_commands(home: pathlib.Path) -> None:
     readme = read_readme_commands()
     install, (plan, deploy, status) = read_console_blocks("start")[:2]
-    assert readme == [*install, deploy] and len(readme) <= 5
-    folder = home / "empty"
-    folder.mkdir()
-    subprocess.run(
-        ["ansible-galaxy", "collection", "build", str(ROOT), "--output-path", str(folder)],
-        check=True,
-        capture_output=True,
-    )
-    output = run_in_clean_shell([*install, plan, deploy, status], folder, home)
+    assert readme[:3] == install[:3] and len(readme) <= 5
+    clone = home / "clone"
+    subprocess.run(["git", "clone", "-q", str(ROOT), str(clone)], check=True)
+    from_git = f"ansible-galaxy collection install --force git+file://{clone}"
+    commands = [*readme[:3], f"{readme[3]} --check --diff", *readme[3:]]
+    commands += [*install[3:], "cd", plan, deploy, status, from_git, status]
+    output = run_in_clean_shell(commands, clone, home)
     # Only the status screen starts a line with this. The summary of the deployment has it indented.
-    assert re.search(r"^healthy: 3 members", output, re.MULTILINE), output
-    print(output)
+    assert len(re.findall(r"^healthy: 3 members", output, re.MULTILINE)) == 2, output

@@ -10,6 +10,9 @@ import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import unused_variables
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import PLAYBOOKS
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
+    find_started_playbook,
+)
 
 from tools import reference
 from tools.environment import ROOT
@@ -100,4 +103,4 @@ def test_a_variable_that_another_one_turns_off_is_reported() -> None:
     ],
 )
 def test_only_a_single_playbook_of_the_collection_is_checked(arguments: list[str], expected: str) -> None:
-    assert unused_variables.find_playbook_name(arguments) == expected
+    assert find_started_playbook(arguments).name == expected
