@@ -76,12 +76,8 @@ class _KeptStorage:
         self._runner = listing.build_job_runner(ctx)
         self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
         self.warnings: list[str] = []
-        self.backups = {each.id: each for each in self._store.list_backups(self._keys)}
         requested_ids = set(manifests.BACKUP_ID_PATTERN.findall(" ".join(ctx.params["delete_kept"])))
-        if ctx.params["repository"] and (
-            not ctx.params["delete_kept"] or requested_ids - self.backups.keys()
-        ):
-            self.backups = {each.id: each for each in self._store.list_backups(self._keys, self._runner)}
+        self.backups = {each.id: each for each in self._list_backups(requested_ids)}
         try:
             self._all_volumes = read_cluster_volumes(ctx, self._statefulset)
         except Forbidden as error:
@@ -90,6 +86,15 @@ class _KeptStorage:
             self._all_volumes = {}
             self.warnings.append(f"The kept volumes are unknown. {error}")
         self.volumes = {name: volume for name, volume in self._all_volumes.items() if volume.is_kept}
+
+    def _list_backups(self, requested_ids: set[str]) -> list[manifests.StoredBackup]:
+        """Return the backups. A Job reads the repository, unless the cluster knows every backup to delete."""
+        needs_repository = bool(self._ctx.params["repository"])
+        if needs_repository and self._ctx.params["delete_kept"]:
+            known = self._store.list_backups(self._keys)
+            if requested_ids <= {each.id for each in known}:
+                return known
+        return self._store.list_backups(self._keys, self._runner if needs_repository else None)
 
     def describe(self) -> Object:
         """Print the list, and return its keys of the module's result."""
@@ -131,12 +136,13 @@ class _KeptStorage:
         """Yield an error for each item that is in use, or that is not certainly this cluster's."""
         annotations = (self._statefulset or {}).get("metadata", {}).get("annotations") or {}
         recorded = {each.volume for each in (parse_pvc_bindings_annotation(annotations) or {}).values()}
+        ids_in_use = self._store.list_ids_in_use()
         for name in requested:
             backup, volume = self.backups.get(name), self._all_volumes.get(name)
             if backup and not catalog.is_finished_and_signed(backup, self._keys):
                 text = f"Cannot delete backup {name}: its manifest cannot be trusted to name the right data."
                 yield Refused(catalog.find_problem_code(backup, self._keys), text)
-            elif backup and name in self._store.list_ids_in_use():
+            elif backup and name in ids_in_use:
                 text = f"Cannot delete backup {name}: a restore test is reading it, or was interrupted."
                 yield Refused("operation_running", text, "Let the ``drill`` playbook finish first.")
             elif volume and (
