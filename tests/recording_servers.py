@@ -16,6 +16,7 @@ import threading
 import time
 import typing as t
 from datetime import UTC, datetime, timedelta
+from email.message import Message
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, urlsplit
 
@@ -55,6 +56,13 @@ class Authority:
             Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()
         )
 
+    def build_server_context(self, path: pathlib.Path) -> ssl.SSLContext:
+        """Return the TLS settings of a loopback server, whose certificate and key are written to ``path``."""
+        path.write_bytes(b"".join(self.issue("server")))
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(path)
+        return context
+
     def _sign(
         self, name: str, key: ec.EllipticCurvePrivateKey, extensions: list[x509.ExtensionType]
     ) -> bytes:
@@ -82,6 +90,15 @@ class Request(t.NamedTuple):
     query: dict[str, str]
     accepts_gzip: bool
     received_at: float
+
+
+def list_identity_headers(headers: Message) -> list[str]:
+    """Return a request's credentials and impersonation headers, as ``name: value``."""
+    return [
+        f"{name.lower()}: {value.encode('latin-1').decode()}"
+        for name, value in headers.items()
+        if name.lower().startswith(("authorization", "impersonate-"))
+    ]
 
 
 class _Server(ThreadingHTTPServer):
@@ -118,10 +135,7 @@ class RecordingApiServer(_Server):
         self.requests: list[Request] = []
         self.pod_count = 1
         self.throttled_count = 0  # how many more requests get HTTP 429 with a Retry-After of two seconds
-        path = folder / f"server-{self.server_port}.pem"
-        path.write_bytes(b"".join(authority.issue("server")))
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(path)
+        context = authority.build_server_context(folder / f"server-{self.server_port}.pem")
         context.load_verify_locations(cadata=authority.pem.decode())
         context.verify_mode = ssl.CERT_OPTIONAL
         self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
@@ -162,10 +176,7 @@ class _ApiHandler(_Handler):
     def _read_identity(self) -> tuple[str, ...]:
         subject = (t.cast(ssl.SSLSocket, self.connection).getpeercert() or {}).get("subject", ())
         lines = [f"certificate: {part[0][1]}" for part in subject]
-        for name, value in self.headers.items():
-            if name.lower().startswith(("authorization", "impersonate-")):
-                lines.append(f"{name.lower()}: {value.encode('latin-1').decode()}")
-        return tuple(sorted(lines))
+        return tuple(sorted([*lines, *list_identity_headers(self.headers)]))
 
     def _send(self, status: int, body: bytes, headers: dict[str, str]) -> None:
         self.send_response(status)

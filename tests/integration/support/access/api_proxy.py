@@ -19,6 +19,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import kubernetes
 
 from tests.integration.support.cluster import Object
+from tests.recording_servers import list_identity_headers
 
 DROPPED_HEADERS = {"connection", "transfer-encoding", "content-length", "host", "accept-encoding"}
 ResponseEditor = t.Callable[[str, Object], None]
@@ -35,6 +36,9 @@ class ProxyFaults:
     is_down: bool = False  # close every connection without a response
     edit: ResponseEditor | None = None  # receives the path and the JSON response, and changes the response
     rejects: t.Callable[[str, str, bytes], bool] | None = None  # (method, path, body): True sends a 400
+    rejection_message: str = "BadRequest"
+    # The distinct combinations of credentials and impersonation headers that the requests had.
+    identities: set[frozenset[str]] = field(default_factory=set)
     random: random.Random = field(default_factory=lambda: random.Random(5))
     disrupted_requests: int = 0
     requests: int = 0
@@ -64,10 +68,11 @@ class _Handler(BaseHTTPRequestHandler):
     def _handle(self) -> None:
         faults = self.server.faults
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        faults.identities.add(frozenset(list_identity_headers(self.headers)))
         fault = faults.choose_fault()
         time.sleep(faults.delay_seconds)
         if faults.rejects and faults.rejects(self.command, self.path, body):
-            self._send_status(400, "BadRequest")
+            self._send_status(400, "BadRequest", faults.rejection_message)
         elif fault == "fail" and faults.disrupted_requests % 2:
             self._send_status(429, "TooManyRequests")
         elif fault == "fail":
@@ -112,13 +117,13 @@ class _Handler(BaseHTTPRequestHandler):
         edit(self.path, obj)
         return json.dumps(obj).encode()
 
-    def _send_status(self, status: int, reason: str) -> None:
+    def _send_status(self, status: int, reason: str, message: str = "") -> None:
         body = json.dumps(
             {
                 "kind": "Status",
                 "apiVersion": "v1",
                 "status": "Failure",
-                "message": reason,
+                "message": message or reason,
                 "reason": reason,
                 "code": status,
             }
@@ -159,13 +164,18 @@ class _Server(ThreadingHTTPServer):
 
 
 @contextlib.contextmanager
-def faulty_api_proxy(**faults: t.Any) -> t.Iterator[tuple[Object, ProxyFaults]]:
+def faulty_api_proxy(
+    tls: ssl.SSLContext | None = None, **faults: t.Any
+) -> t.Iterator[tuple[Object, ProxyFaults]]:
     """Start the proxy. Yield the module options that connect through it, and its ``ProxyFaults``."""
     server = _Server(ProxyFaults(**faults))
+    if tls:
+        server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+    scheme = "https" if tls else "http"
     thread = threading.Thread(target=server.serve_forever, daemon=True)
     thread.start()
     try:
-        yield build_connection_options(f"http://127.0.0.1:{server.server_port}"), server.faults
+        yield build_connection_options(f"{scheme}://127.0.0.1:{server.server_port}"), server.faults
     finally:
         server.shutdown()
         server.server_close()
