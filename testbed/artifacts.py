@@ -171,7 +171,13 @@ MULTI_NODE_ARTIFACTS = (
         _go_build_command("github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher"),
     ),
 )
-# Only the monitoring tests need these three, and build them on demand.
+# Only the monitoring tests need these, and build them on demand.
+PUSHGATEWAY = Artifact(
+    "pushgateway",
+    "the Pushgateway (once, about 1 min)",
+    "builds/pushgateway",
+    _go_build_command("github.com/prometheus/pushgateway"),
+)
 KUBE_STATE_METRICS = Artifact(
     "kube-state-metrics",
     "kube-state-metrics (once, about 4 min)",

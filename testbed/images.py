@@ -45,7 +45,7 @@ class Release:
     has_shell: bool = False
 
 
-PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.5.1"
+PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"
 # This name has no tag. execution_environment.py derives each tag from the image's content.
 EXECUTION_ENVIRONMENT_IMAGE = "docker.io/robustmq-testbed/execution-environment"
 
@@ -134,19 +134,9 @@ def build_backup_tool_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]
     ]
 
 
-def build_pushgateway_spec(package_root: Path) -> oci.ImageSpec:
-    """Return the spec of a Pushgateway image with the published image's user and paths.
-
-    :param package_root: the folder of Debian's unpacked package.
-    """
-    binary = package_root / "usr/bin/prometheus-pushgateway"
-    files = read_host_binaries(str(binary))
-    files["bin/pushgateway"] = files.pop(str(binary).lstrip("/"))
-    # Debian's build reads its web page from this folder.
-    for path in (package_root / "usr/share/prometheus").rglob("*"):
-        if path.is_file():
-            files[str(path.relative_to(package_root))] = path.read_bytes()
-    layer = oci.pack_layer(files, {}, {"pushgateway": _NOBODY_ID})
+def build_pushgateway_spec(binary: Path) -> oci.ImageSpec:
+    """Return the spec of a Pushgateway image with the published image's user and paths."""
+    layer = oci.pack_layer({"bin/pushgateway": binary.read_bytes()}, {}, {"pushgateway": _NOBODY_ID})
     return oci.ImageSpec(
         PUSHGATEWAY_IMAGE, layer, ("/bin/pushgateway",), user=str(_NOBODY_ID), working_dir="/pushgateway"
     )

@@ -20,7 +20,6 @@ from testbed.progress import CommandError, log_progress
 UNPACKED_PROGRAMS = {
     "promtool": "prometheus",
     "prometheus-alertmanager": "prometheus-alertmanager",
-    "prometheus-pushgateway": "prometheus-pushgateway",
 }
 # apt-get fails while another apt-get is running, and stages and tests run in parallel.
 _APT_LOCK = "apt"

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# An admission policy that limits the account's writes to the listed namespaces. A cluster administrator applies it.
+# An admission policy that limits the listed accounts' writes to the listed namespaces. A cluster administrator applies it.
 # Some permissions in the other files are cluster-wide, so without this policy they cover every team's volumes and snapshots.
-# Edit the two lines that are marked EDIT.
+# Edit the two lists that are marked EDIT.
 ---
 apiVersion: v1
 kind: List
@@ -19,7 +19,10 @@ items:
           - {apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*/*"]}
       matchConditions:
         - name: who
-          expression: request.userInfo.username in ['system:serviceaccount:robustmq:operator'] # EDIT: the account
+          expression: >- # EDIT: your account, and the accounts that the schedule playbook creates
+            request.userInfo.username in ['system:serviceaccount:robustmq:operator',
+            'system:serviceaccount:robustmq:placement-center-schedule-backup',
+            'system:serviceaccount:robustmq:placement-center-schedule-drill']
       variables:
         - name: allowed
           expression: "['robustmq', 'robustmq-drill']" # EDIT: the cluster's namespace and the drill's namespace

@@ -243,30 +243,20 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import run_backup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import (
+    BACKUP_SPEC,
+    run_backup,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "default": ""},
     "delete_kept": {"type": "list", "elements": "str", "default": []},
     "list_kept": {"type": "bool", "default": False},
-    "method": {"type": "str", "choices": list(METHODS), "default": "snapshot"},
-    "source": {"type": "str", "choices": list(plan.SOURCE_CHOICES), "default": "auto"},
-    "grade_c": {"type": "bool", "default": False},
-    "ordinal": {"type": "int"},
-    "snapshot_class": {"type": "str", "default": ""},
-    "verify": {"type": "bool", "default": True},
-    "allow_small": {"type": "bool", "default": False},
-    "keep_last": {"type": "int", "default": 0},
-    "keep_daily": {"type": "int", "default": 0},
-    "keep_weekly": {"type": "int", "default": 0},
-    **MOVER_SPEC,
+    **BACKUP_SPEC,
     **OBJECT_DEFAULTS_SPEC,
 }
 

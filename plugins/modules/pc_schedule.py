@@ -43,7 +43,7 @@ options:
   pushgateway_image:
     description: Image of the Pushgateway that keeps the metrics of the status Job.
     type: str
-    default: docker.io/prom/pushgateway:v1.5.1
+    default: docker.io/prom/pushgateway:v1.11.3
   network_policy:
     description: Whether a NetworkPolicy limits access to the Pushgateway to the status Job and
       O(http_clients).
@@ -51,7 +51,8 @@ options:
     default: true
   http_clients:
     description: NetworkPolicy peers that may scrape the Pushgateway. If empty, these are the pods with the
-      label C(app.kubernetes.io/name=prometheus) in the namespace C(monitoring).
+      label C(app.kubernetes.io/name=prometheus) in the namespace C(monitoring), and on OpenShift also the
+      platform's Prometheus.
     type: list
     elements: dict
     default: []

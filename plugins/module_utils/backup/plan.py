@@ -260,3 +260,8 @@ def describe_source_pvc(member: Member, pvc: Pvc, driver: str, handle: str) -> O
         "driver": driver,
         "handle": handle,
     }
+
+
+def resolve_source(source: str) -> str:
+    """Return the backup source that a value of the option ``source`` selects."""
+    return "snapshot" if source == "auto" else source

@@ -14,7 +14,7 @@ from ..context import ModuleContext
 from ..copies.commit_index import has_usable_pvc
 from ..copies.job_runner import JobRunner
 from ..copies.jobs import validate_repository
-from ..copies.mover_options import build_data_mover_config
+from ..copies.mover_options import MOVER_SPEC, build_data_mover_config
 from ..copies.verification import retry_after_disk_sync
 from ..errors import BadInput, PcError, raise_first
 from ..k8s.client import require_statefulset
@@ -37,11 +37,25 @@ from .kept_run import list_or_delete_kept_storage
 from .manifests import SigningKeys, StoredBackup
 from .methods import METHODS
 from .plan import BackupOptions
+from .protected_objects import SNAPSHOT_KINDS
 from .source_member import MissingRecordChecker, RaftMonitor
 from .steps import BackupRun, build_manifest, generate_backup_id
 from .store import BackupStore
 
 MAX_CLOCK_SKEW_SECONDS = 60  # a larger difference from the cluster's clock causes a warning
+BACKUP_SPEC: dict[str, t.Any] = {
+    "method": {"type": "str", "choices": list(METHODS), "default": "snapshot"},
+    "source": {"type": "str", "choices": list(plan.SOURCE_CHOICES), "default": "auto"},
+    "grade_c": {"type": "bool", "default": False},
+    "ordinal": {"type": "int"},
+    "snapshot_class": {"type": "str", "default": ""},
+    "verify": {"type": "bool", "default": True},
+    "allow_small": {"type": "bool", "default": False},
+    "keep_last": {"type": "int", "default": 0},
+    "keep_daily": {"type": "int", "default": 0},
+    "keep_weekly": {"type": "int", "default": 0},
+    **MOVER_SPEC,
+}
 
 
 def parse_options(params: Options) -> BackupOptions:
@@ -50,9 +64,7 @@ def parse_options(params: Options) -> BackupOptions:
     :raises BadInput: the parameters are invalid or contradict each other.
     """
     method = METHODS[params["method"]]
-    source = params["source"]
-    if source == "auto":
-        source = "snapshot"
+    source = plan.resolve_source(params["source"])
     method.validate_params(params)
     validate_repository(params["repository"] or "")
 
@@ -329,6 +341,17 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
         return run_and_record_result(run, lambda: _clean_up_and_back_up(run, options))
 
 
+def _list_deletable_leftovers(store: BackupStore, signing_keys: SigningKeys | None) -> list[Object]:
+    """Return the objects of interrupted backups, without snapshots if this account may not delete snapshots.
+
+    The account of a scheduled cold or live backup has no such permission, and its backups must still run.
+    """
+    leftovers = store.list_leftover_objects(signing_keys)
+    others = [obj for obj in leftovers if obj["kind"] not in SNAPSHOT_KINDS]
+    permission = ("delete", "snapshot.storage.k8s.io", "volumesnapshots", store.namespace)
+    return leftovers if others == leftovers or store.kube.is_allowed(*permission) else others
+
+
 def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, t.Any]:
     """Clean up after interrupted runs, check the preconditions, create a backup and return the result."""
     ctx, params = run.ctx, run.ctx.params
@@ -339,11 +362,11 @@ def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, 
     run.raise_if_restore_unfinished()
     backup_run = build_backup_run(run, options, store, signing_keys)
     backup_run.method.check_storage_access(backup_run.runner)
-    leftovers = store.list_leftover_objects(signing_keys)
+    leftovers = _list_deletable_leftovers(store, signing_keys)
     if (leftovers or backup_run.scaler.has_stopped_member()) and not ctx.check_mode:
         run.take_lease()
         # List again: another run may have finished its backup before this run took the Lease.
-        leftovers = store.list_leftover_objects(signing_keys)
+        leftovers = _list_deletable_leftovers(store, signing_keys)
         backup_run.snapshots.delete_objects_and_their_data(leftovers)
         if backup_run.scaler.restart_stopped_member():
             backup_run.raft_monitor.wait_until_healthy()

@@ -17,8 +17,13 @@ ALL_NODES_TOPOLOGY_KEY = "kubernetes.io/os"  # has the same value on every node 
 BLOCKER_CONTAINER_NAME = "hold"
 
 
-# An injected service mesh proxy could not reach its mesh from the isolated pod, and the server would wait
-# for that proxy.
+# Helper pods stay out of a service mesh: its proxy would keep a Job running, and could not reach the mesh
+# from an isolated pod. The exceptions are Jobs that call a service of the user, which may accept only mesh
+# traffic. ``JobRunner`` ends such a Job itself, and a scheduled Job asks for a proxy that the kubelet stops.
+NATIVE_SIDECAR_ANNOTATIONS = {
+    "sidecar.istio.io/nativeSidecar": "true",
+    "config.alpha.linkerd.io/proxy-enable-native-sidecar": "true",
+}
 MESH_OPT_OUT_METADATA = {
     "labels": {"sidecar.istio.io/inject": "false"},
     "annotations": {"sidecar.istio.io/inject": "false", "linkerd.io/inject": "disabled"},

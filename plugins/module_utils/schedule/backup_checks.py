@@ -10,12 +10,12 @@ from ..aliases import Object
 from ..backup import key_files
 from ..backup.catalog import warn_about_unused_repository
 from ..backup.methods import METHODS
-from ..backup.run import parse_options
+from ..backup.run import BACKUP_SPEC, parse_options
 from ..backup.store import BackupStore
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.jobs import DataMoverConfig
-from ..copies.mover_options import MOVER_SPEC, build_data_mover_config
+from ..copies.mover_options import build_data_mover_config
 from ..copies.repository_access import check_repository_access
 from ..errors import Refused
 from ..k8s.storage.snapshots import VolumeSnapshotClient
@@ -34,13 +34,7 @@ def check_backup_settings(ctx: ModuleContext, playbook: str, variables: Object) 
     """
     params = {
         **ctx.params,
-        **{name: option.get("default") for name, option in MOVER_SPEC.items()},
-        "method": "snapshot",
-        "source": "auto",
-        "grade_c": False,
-        "ordinal": None,
-        "allow_small": False,
-        "snapshot_class": "",
+        **{name: option.get("default") for name, option in BACKUP_SPEC.items()},
         **{name.removeprefix("pc_").removeprefix("backup_"): value for name, value in variables.items()},
     }
     params["method"] = normalize_option("method", params["method"], "pc_backup_method", {"choices": METHODS})

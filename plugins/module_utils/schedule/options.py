@@ -10,6 +10,7 @@ from ..aliases import Object, Options
 from ..cluster.names import AUTO_PROFILE
 from ..errors import BadInput
 from ..server.profiles import PROFILES
+from ..spelling.metrics_dest import parse_pushgateway_url
 from ..spelling.options import find_time_unit, normalize_option
 from ..untrusted import parse_non_negative_int
 from . import cron
@@ -90,7 +91,7 @@ def select_variables(playbook: str, variables: Options) -> Object:
         name: _normalize(name, given[name]) for name in VARIABLES_BY_PLAYBOOK[playbook] if name in given
     }
     dest = str(selected.pop("pc_metrics_dest", ""))
-    if dest.lower().startswith(("http://", "https://")):  # a file would vanish with the pod
+    if parse_pushgateway_url(dest, "pc_metrics_dest"):  # a file would vanish with the pod
         if "@" in dest:
             raise BadInput(
                 "pc_metrics_dest",

@@ -8,10 +8,11 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object, Options
-from ..cluster.names import DEFAULT_SCRAPER_PEER, KEY_PREFIX, get_cronjob_name, get_pushgateway_name
+from ..cluster.names import KEY_PREFIX, get_cronjob_name, get_pushgateway_name
 from ..cluster.schedule_names import CLUSTER_LABEL, build_labels
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
-from . import command, rights
+from ..operation.pod_specs import NATIVE_SIDECAR_ANNOTATIONS, disable_mesh_injection
+from . import command, cron, rights
 
 PLAYBOOKS = ("backup", "drill", "status")
 PLAYBOOK_LABEL = f"{KEY_PREFIX}schedule"
@@ -21,7 +22,7 @@ DRILL_NAMESPACE_ANNOTATION = f"{KEY_PREFIX}drill-namespace"
 CONTAINER = "ansible"
 RBAC_GROUP = "rbac.authorization.k8s.io"
 PUSHGATEWAY_PORT = 9091
-DEFAULT_PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.5.1"
+DEFAULT_PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"
 STATUS_DEADLINE_SECONDS, MIN_DEADLINE_SECONDS, STEPS_PER_DEADLINE = 600, 7200, 8
 # The root file system is read-only, and the user may have no entry in /etc/passwd.
 ENVIRONMENT = {
@@ -99,13 +100,12 @@ def _build_account(spec: ScheduleSpec, playbook: str, variables: Options) -> lis
     name = _build_account_name(spec, playbook)
     global_name = f"placement-center-schedule.{spec.namespace}.{spec.name}.{playbook}"
     account = _build_object(spec, "v1", "ServiceAccount", name, spec.namespace)
-    is_cold = variables.get("pc_backup_source") == "cold"
-    own_rules = rights.build_namespace_rules(playbook, spec.name, is_cold, spec.pod_secrets)
+    own_rules = rights.build_namespace_rules(playbook, spec.name, variables, spec.pod_secrets)
     if variables.get("pc_status_probe"):
         own_rules += rights.build_probe_rules(spec.name, variables.get("pc_mqtt_secret", ""))
     roles = [
         ("Role", name, spec.namespace, own_rules),
-        ("ClusterRole", global_name, "", rights.build_cluster_rules(playbook)),
+        ("ClusterRole", global_name, "", rights.build_cluster_rules(playbook, variables)),
     ]
     if playbook == "drill":
         drill_namespace = variables["pc_drill_namespace"]
@@ -123,9 +123,7 @@ def _build_account(spec: ScheduleSpec, playbook: str, variables: Options) -> lis
     return objects
 
 
-def _build_pod_template(
-    spec: ScheduleSpec, labels: t.Mapping[str, str], container: Object, **fields: t.Any
-) -> Object:
+def _build_pod_template(spec: ScheduleSpec, metadata: Object, container: Object, **fields: t.Any) -> Object:
     security_context = {**CONTAINER_SECURITY_CONTEXT, "readOnlyRootFilesystem": True}
     pod_spec = {
         "enableServiceLinks": False,
@@ -133,7 +131,7 @@ def _build_pod_template(
         "containers": [{**container, "securityContext": security_context}],
         **fields,
     }
-    template = {"metadata": {"labels": dict(labels)}, "spec": pod_spec}
+    template = {"metadata": metadata, "spec": pod_spec}
     job = spec.add_defaults({"kind": "Job", "metadata": {}, "spec": {"template": template}})
     return dict(job["spec"]["template"])
 
@@ -150,9 +148,13 @@ def _build_cronjob(spec: ScheduleSpec, playbook: str, variables: Options) -> Obj
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "resources": {"requests": {"cpu": "50m", "memory": "192Mi"}, "limits": {"cpu": "1", "memory": "1Gi"}},
     }
+    if "pc_metrics_dest" in spec.variables.get(playbook, {}):  # the user's Pushgateway may be in a mesh
+        metadata = {"labels": labels, "annotations": NATIVE_SIDECAR_ANNOTATIONS}
+    else:
+        metadata = disable_mesh_injection({"labels": labels})
     template = _build_pod_template(
         spec,
-        labels,
+        metadata,
         container,
         restartPolicy="Never",
         serviceAccountName=_build_account_name(spec, playbook),
@@ -173,12 +175,17 @@ def _build_cronjob(spec: ScheduleSpec, playbook: str, variables: Options) -> Obj
         "podFailurePolicy": {"rules": [ignore_eviction]},
         "template": template,
     }
+    max_delay_seconds = 300 if playbook == "status" else 3600
+    # ``status`` reports a failed Job until the next Job has ended. If the failed Job stayed for longer, it
+    # would keep alerts such as KubeJobFailed firing.
+    if gap_seconds := cron.find_longest_gap_seconds(spec.schedules[playbook]):
+        job_spec["ttlSecondsAfterFinished"] = gap_seconds + max_delay_seconds + deadline_seconds
     job = spec.add_defaults({"kind": "JobTemplate", "metadata": {"labels": labels}})
     cronjob_spec = {
         "schedule": spec.schedules[playbook],
         "timeZone": spec.time_zone,
         "concurrencyPolicy": "Forbid",
-        "startingDeadlineSeconds": 300 if playbook == "status" else 3600,
+        "startingDeadlineSeconds": max_delay_seconds,
         "successfulJobsHistoryLimit": 1,
         "failedJobsHistoryLimit": 1,
         "jobTemplate": {"metadata": job["metadata"], "spec": job_spec},
@@ -202,7 +209,8 @@ def _build_pushgateway(spec: ScheduleSpec, name: str) -> list[Object]:
             "limits": {"cpu": "200m", "memory": "128Mi"},
         },
     }
-    template = _build_pod_template(spec, selector, container, automountServiceAccountToken=False)
+    metadata = disable_mesh_injection({"labels": selector})
+    template = _build_pod_template(spec, metadata, container, automountServiceAccountToken=False)
     template["spec"].pop("readinessGates", None)  # unlike other helper pods, this pod must become Ready
     deployment = {
         "replicas": 1,
@@ -222,7 +230,7 @@ def _build_pushgateway(spec: ScheduleSpec, name: str) -> list[Object]:
     policy = {
         "podSelector": {"matchLabels": selector},
         "policyTypes": ["Ingress"],
-        "ingress": [{"from": [status_job, *(spec.scrapers or [DEFAULT_SCRAPER_PEER])], "ports": [port]}],
+        "ingress": [{"from": [status_job, *spec.scrapers], "ports": [port]}],
     }
     version = f"{rights.NETWORKING}/v1"
     return [_build_object(spec, version, "NetworkPolicy", name, spec.namespace, spec=policy), *objects]

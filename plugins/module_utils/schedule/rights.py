@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..aliases import Object, Options
+from ..backup.plan import resolve_source
+from ..cluster import names
 from ..cluster.broker_names import list_possible_names
 
 SNAPSHOTS = "snapshot.storage.k8s.io"
@@ -14,9 +16,9 @@ NETWORKING = "networking.k8s.io"
 COORDINATION = "coordination.k8s.io"
 
 
-def _build_rule(group: str, resources: str, verbs: str, names: t.Sequence[str] = ()) -> Object:
+def _build_rule(group: str, resources: str, verbs: str, only: t.Sequence[str] = ()) -> Object:
     rule = {"apiGroups": [group], "resources": resources.split(), "verbs": verbs.split()}
-    return {**rule, "resourceNames": list(names)} if names else rule
+    return {**rule, "resourceNames": list(only)} if only else rule
 
 
 _HEALTH_RULES = (
@@ -35,12 +37,16 @@ DRILL_NAMESPACE_RULES = (
 )
 
 
-def build_namespace_rules(
-    playbook: str, name: str, is_cold: bool = False, pod_secrets: t.Sequence[str] = ()
-) -> list[Object]:
-    """Return the rules that a playbook needs in the cluster's namespace.
+def _get_backup_source(playbook: str, variables: Options) -> str:
+    """Return how a backup reads the volumes, or an empty string for another playbook."""
+    return resolve_source(variables.get("pc_backup_source", "auto")) if playbook == "backup" else ""
 
-    :param is_cold: backups stop a member, so they change the StatefulSet and its PodDisruptionBudget.
+
+def build_namespace_rules(
+    playbook: str, name: str, variables: Options, pod_secrets: t.Sequence[str] = ()
+) -> list[Object]:
+    """Return the rules that a playbook with these variables needs in the cluster's namespace.
+
     :param pod_secrets: the Secrets that a drill copies for its test members.
     """
     rules = [
@@ -54,27 +60,35 @@ def build_namespace_rules(
     if playbook == "status":
         return [*rules, _build_rule("batch", "cronjobs jobs", "list")]
 
+    scope = names.get_drill_lease_scope(name) if playbook == "drill" else name
+    leases = [names.get_operation_lease_name(scope), names.get_last_run_lease_name(name, playbook)]
     rules += [
         _build_rule("batch", "jobs", "get list create delete"),
-        _build_rule("", "pods persistentvolumeclaims", "get create delete"),
-        _build_rule("", "pods/log services", "get"),
-        _build_rule(SNAPSHOTS, "volumesnapshots", "get list watch create delete"),
+        _build_rule("", "persistentvolumeclaims", "get create delete"),
+        _build_rule("", "pods pods/log services", "get"),
+        _build_rule(SNAPSHOTS, "volumesnapshots", "get list"),
         _build_rule("", "configmaps", "create patch delete"),
         _build_rule("", "secrets", "get", [f"{name}-backup-key"]),
-        _build_rule("", "secrets", "create"),
-        _build_rule(NETWORKING, "networkpolicies", "create"),
-        _build_rule(NETWORKING, "networkpolicies", "patch", [f"{name}-copies"]),
         _build_rule("policy", "poddisruptionbudgets", "get"),
         _build_rule("", "limitranges", "list"),
-        _build_rule(COORDINATION, "leases", "create patch"),
+        _build_rule(COORDINATION, "leases", "create"),
+        _build_rule(COORDINATION, "leases", "patch", leases),
     ]
-    if playbook == "backup" and is_cold:
-        rules += [
-            _build_rule("apps", "statefulsets", "patch"),
-            _build_rule("policy", "poddisruptionbudgets", "patch"),
-        ]
-    if playbook == "drill" and pod_secrets:
-        rules.append(_build_rule("", "secrets", "get", pod_secrets))
+    if playbook == "drill":
+        return [*rules, _build_rule("", "secrets", "get", pod_secrets)] if pod_secrets else rules
+
+    rules += [
+        _build_rule("", "pods", "create delete"),
+        _build_rule("", "secrets", "create"),  # the signing key
+        # RBAC can limit ``create`` to a name here, because the object is created by a server-side apply.
+        _build_rule(NETWORKING, "networkpolicies", "create patch", [f"{name}-copies"]),
+    ]
+    source = _get_backup_source(playbook, variables)
+    if source == "snapshot":
+        rules.append(_build_rule(SNAPSHOTS, "volumesnapshots", "watch create delete"))
+    elif source == "cold":
+        rules.append(_build_rule("apps", "statefulsets", "patch", [name]))
+        rules.append(_build_rule("policy", "poddisruptionbudgets", "patch", [name]))
     return rules
 
 
@@ -86,8 +100,8 @@ def build_probe_rules(name: str, mqtt_secret: str) -> list[Object]:
     return [_build_rule("", "pods/portforward", "get create"), _build_rule("", "secrets", "get", secrets)]
 
 
-def build_cluster_rules(playbook: str) -> list[Object]:
-    """Return the rules for cluster-scoped objects that a playbook needs."""
+def build_cluster_rules(playbook: str, variables: Options) -> list[Object]:
+    """Return the rules for cluster-scoped objects that a playbook with these variables needs."""
     rules = [
         _build_rule("", "nodes persistentvolumes", "get"),
         _build_rule("storage.k8s.io", "storageclasses", "get"),
@@ -95,10 +109,14 @@ def build_cluster_rules(playbook: str) -> list[Object]:
     ]
     if playbook == "status":
         return rules
-    return [
-        *rules,
+    rules += [
         _build_rule("", "namespaces", "get"),
-        _build_rule("", "nodes", "list"),
-        _build_rule("", "persistentvolumes", "patch"),
-        _build_rule(SNAPSHOTS, "volumesnapshotcontents", "get list patch delete"),
+        _build_rule("", "persistentvolumes", "patch"),  # the reclaim policy of temporary volumes
+        _build_rule(SNAPSHOTS, "volumesnapshotcontents", "list"),
     ]
+    source = _get_backup_source(playbook, variables)
+    if source == "snapshot":
+        rules.append(_build_rule(SNAPSHOTS, "volumesnapshotcontents", "get patch delete"))
+    elif source == "cold":
+        rules.append(_build_rule("", "nodes", "list"))
+    return rules

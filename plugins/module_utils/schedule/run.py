@@ -11,7 +11,9 @@ from ..cluster import names, schedule_names
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.model import Reason
 from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
+from ..cluster.scrapers import choose_scrapers
 from ..context import ModuleContext
+from ..deploy.redacted_diff import build_diff
 from ..deploy.schedules import is_suspended_by_destroy, set_suspended
 from ..errors import BadInput, Forbidden, InvalidObject, Refused, report_changed_on_error
 from ..k8s.client import Kube, require_statefulset
@@ -45,11 +47,12 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
     desired = render.build_objects(_build_spec(ctx, schedules, warnings)) if schedules else []
     existing = _find_existing_objects(ctx)
     # The CronJobs are checked first, because a mistake is most likely to be in them.
-    changed_keys = {_get_key(obj) for obj in reversed(desired) if _would_change(ctx.kube, obj, existing)}
-    to_apply = [obj for obj in desired if _get_key(obj) in changed_keys]
+    planned = {_get_key(obj): _plan_change(ctx.kube, obj, existing) for obj in reversed(desired)}
+    changes = {key: obj for key, obj in reversed(planned.items()) if obj}
+    to_apply = [obj for obj in desired if _get_key(obj) in changes]
     desired_keys = set(map(_get_key, desired))
     to_delete = [obj for key, obj in existing.items() if key not in desired_keys]
-    blocked_jobs = _find_blocked_jobs(ctx, [obj for key, obj in existing.items() if key in changed_keys])
+    blocked_jobs = _find_blocked_jobs(ctx, [obj for key, obj in existing.items() if key in changes])
     for obj in (*to_delete, *blocked_jobs):
         ctx.kube.delete(obj, dry_run=True)
 
@@ -69,8 +72,10 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
     for cronjob in cronjobs:
         if (current := kept.get(_get_key(cronjob))) and current not in resumed:
             cronjob["spec"]["suspend"] = current["spec"].get("suspend")
-    applied = to_apply + [each for each in resumed if _get_key(each) not in changed_keys]
+    applied = to_apply + [each for each in resumed if _get_key(each) not in changes]
     result = _build_result(ctx, cronjobs, applied, [*to_delete, *blocked_jobs])
+    result["diff"] = [_build_diff(existing.get(key), obj) for key, obj in changes.items()]
+    result["diff"] += [{**build_diff(obj, obj), "after": ""} for obj in to_delete]
     result["warnings"] += [f"{each.code}: {each.message}" for each in dict.fromkeys(warnings)]
     return result
 
@@ -115,7 +120,7 @@ def _build_spec(
         time_zone=params["time_zone"],
         variables=variables,
         pushgateway_image=pushgateway_image,
-        scrapers=params["http_clients"] if params["network_policy"] else None,
+        scrapers=choose_scrapers(ctx.kube, params["http_clients"]) if params["network_policy"] else None,
         pod_secrets=sorted(name for name in secrets if not names.is_admin_secret_copy(name, ctx.name)),
         user_id=get_openshift_project_uid(namespace) or DEFAULT_RUN_AS_USER,
         namespace_uid=namespace.get("metadata", {}).get("uid", ""),
@@ -161,8 +166,8 @@ def _find_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:
     return {_get_key(obj): obj for obj in sorted(found, key=lambda obj: KINDS.index(obj["kind"]))}
 
 
-def _would_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object]) -> bool:
-    """Apply the object as a dry run, and return whether a real apply would change it.
+def _plan_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object]) -> Object | None:
+    """Apply the object as a dry run, and return the result; None if a real apply would change nothing.
 
     :raises PcError: the API server rejects the object, or an unrelated object has its name.
     """
@@ -180,7 +185,7 @@ def _would_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object
     except InvalidObject as exc:
         text = str(exc)
         if "roleRef" in obj and text.endswith(f'"{name}" not found.'):
-            return True  # the dry run of the role created nothing to refer to
+            return obj  # the dry run of the role created nothing to refer to
         if "attempting to grant RBAC permissions" in text:
             hint = (
                 "Kubernetes lets an account grant only the permissions that the account has. Grant the"
@@ -196,10 +201,13 @@ def _would_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object
             problem = "the API server does not know this time zone."
             raise BadInput("time_zone", obj["spec"]["timeZone"], problem, hint) from exc
         raise
-    if current is None:
-        return True
     # An item of a list has no apiVersion.
-    return strip_server_fields(planned) != strip_server_fields({**current, "apiVersion": obj["apiVersion"]})
+    before = current and strip_server_fields({**current, "apiVersion": obj["apiVersion"]})
+    return None if strip_server_fields(planned) == before else planned
+
+
+def _build_diff(current: Object | None, planned: Object) -> dict[str, str]:
+    return build_diff(current and {**current, "apiVersion": planned["apiVersion"]}, planned)
 
 
 def _find_blocked_jobs(ctx: ModuleContext, changed_objects: t.Sequence[Object]) -> list[Object]:
@@ -250,8 +258,7 @@ def _build_result(
         "summary": summary,
         "warnings": [
             f"The step in {field} exceeds its field, so the {entry['playbook']} schedule runs"
-            " more often than the"
-            " step suggests. Check the next run times."
+            " more often than the step suggests. Check the next run times."
             for entry in entries
             if (field := cron.find_oversized_step(entry["schedule"]))
         ],

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import pathlib
 import shutil
@@ -17,52 +16,16 @@ from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wa
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.upgrade_runs import read_member_versions, read_pod_uid, run_upgrade
-
-SIDECAR = (
-    "Object{spec: Object.spec{containers: [Object.spec.containers{"
-    'name: "mesh-proxy", image: "docker.io/robustmq-testbed/pause:1", imagePullPolicy: "IfNotPresent"}]}}'
-)
+from tests.integration.support.services.mesh import inject_sidecars
 
 
 def apply(*objects: Object) -> None:
     kubectl("apply", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
 
 
-@contextlib.contextmanager
-def sidecars(namespace: str) -> t.Iterator[None]:
-    """Every pod that is made there meanwhile gets one, as a mesh does it."""
-    group = "admissionregistration.k8s.io/v1"
-    name = f"sidecar-{namespace}"
-    pods = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
-    spec = {
-        "failurePolicy": "Fail",
-        "reinvocationPolicy": "Never",
-        "matchConstraints": {
-            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}},
-            "resourceRules": [pods],
-        },
-        "mutations": [{"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": SIDECAR}}],
-    }
-    kinds = ("MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding")
-    specs = (spec, {"policyName": name})
-    apply(
-        *(
-            {"apiVersion": group, "kind": kind, "metadata": {"name": name}, "spec": each}
-            for kind, each in zip(kinds, specs, strict=True)
-        )
-    )
-    probe = ("run", "probe", "--image=x", "--restart=Never", "--dry-run=server", "-o", "yaml")
-    try:
-        wait_until(lambda: "mesh-proxy" in kubectl(*probe, "-n", namespace), seconds=30)
-        yield
-    finally:
-        for kind in reversed(kinds):
-            kubectl("delete", kind.lower(), name, "--ignore-not-found")
-
-
 def test_a_sidecar_in_every_pod_hides_neither_the_end_of_a_copy_nor_a_missing_image(cluster: Cluster) -> None:
     assert cluster.play("deploy").exit_code == 0
-    with sidecars(cluster.namespace):
+    with inject_sidecars(cluster.namespace):
         assert create_backup(cluster)["level"] == 2
         before = [read_pod_uid(cluster, o) for o in range(3)]
         refused = run_upgrade(cluster, "0.4.9").failure()

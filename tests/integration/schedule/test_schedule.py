@@ -80,6 +80,16 @@ def test_bad_input_creates_nothing(cluster, stateful_set, options, reason, text)
     assert not read_objects(cluster)
 
 
+def test_check_mode_shows_the_differences_and_warns_about_an_unused_repository(cluster, stateful_set):
+    assert cluster.run_module("pc_schedule", schedules={"backup": NEVER, **STATUS}, image=IMAGE)["changed"]
+    variables = {"pc_schedules": {"backup": "5 0 29 2 *"}, "pc_backup_repository": "pvc:offsite/pc"}
+    run = cluster.play_successfully("schedule", "--check", "--diff", pc_schedule_image=IMAGE, **variables)
+    for text in ("+  schedule: 5 0 29 2 *", f"-  name: {NAME}-status", "repository_unused"):
+        assert text in run.output
+    assert "+apiVersion" not in run.output
+    assert f"removed: {NAME}-status" in run.last_result("pc_schedule")["summary"]
+
+
 def test_a_cronjob_of_the_user_is_left_alone(cluster, stateful_set):
     kubectl(
         "create", "cronjob", f"{NAME}-backup", "-n", cluster.namespace, "--image=x", f"--schedule={NEVER}"

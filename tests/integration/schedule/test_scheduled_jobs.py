@@ -10,12 +10,18 @@ import uuid
 from datetime import UTC, datetime
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    LAST_RUN_ANNOTATION_PREFIX,
+)
 
+from tests.integration.support.access.operator_account import POLICY_DENIAL, run_kubectl_as, write_kubeconfig
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.login import read_secret
 from tests.integration.support.members.shell_image import load_shell_image
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
+from tests.integration.support.services.mesh import inject_sidecars
 from tests.integration.support.services.monitoring import load_image_without_collection, load_schedule_images
 from tests.integration.support.services.s3 import S3, SECRET_KEY
 
@@ -110,6 +116,47 @@ def test_a_scheduled_backup_passes_the_scheduled_restore_test(cluster, scratch, 
         assert s3.list_repository_files("snapshots") and SECRET_KEY not in log
     else:
         assert read_secret(cluster)["password"] not in log
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("source", ["cold", "live"])
+def test_a_backup_without_snapshots_needs_no_permission_to_delete_them(cluster, source):
+    deploy_cluster(cluster)
+    variables = {**S3(cluster).backup_variables, "pc_backup_source": source, "pc_grade_c": True}
+    schedule(cluster, load_schedule_images(), "backup", **variables)
+    interrupted = BackupRef(cluster.namespace, NAME, "20260101-000000-abcd")
+    leftover = {
+        "apiVersion": "snapshot.storage.k8s.io/v1",
+        "kind": "VolumeSnapshot",
+        "metadata": {"name": interrupted.object_name("s1"), "labels": interrupted.labels},
+        "spec": {"source": {"persistentVolumeClaimName": "gone"}},
+    }
+    kubectl("create", "-n", cluster.namespace, "-f", "-", text=json.dumps(leftover))
+
+    log = wait_for_success(cluster, start_job(cluster, "backup"))
+    assert "a test server opened the copy" in log and "can be evicted" not in log, log
+    assert len(cluster.get("volumesnapshot")["items"]) == 1
+
+
+@pytest.mark.long
+def test_the_jobs_work_in_a_mesh_and_under_the_admission_policy(cluster, scratch, operator, tmp_path):
+    operator().apply_admission_policy(cluster.namespace, scratch)
+    deploy_cluster(cluster, pc_replicas=1)
+    expired = cluster.play_successfully("backup", pc_backup_verify=False).last_result("pc_backup")["id"]
+    cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
+    schedule(cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=scratch, pc_keep_last=1)
+    volume = cluster.get("pvc")["items"][0]["spec"]["volumeName"]
+    move = ("patch", "pv", volume, "--dry-run=server", "-p", '{"spec": {"claimRef": {"namespace": "other"}}}')
+
+    with inject_sidecars(cluster.namespace, allows_opt_out=True):
+        for playbook in ("backup", "drill"):
+            wait_for_success(cluster, start_job(cluster, playbook))
+            annotations = cluster.get("lease", f"{NAME}-last-{playbook}")["metadata"]["annotations"]
+            assert json.loads(annotations[LAST_RUN_ANNOTATION_PREFIX + playbook])["reason"] == ""
+            kubeconfig = write_kubeconfig(cluster.namespace, f"{NAME}-schedule-{playbook}", tmp_path)
+            assert POLICY_DENIAL in run_kubectl_as(kubeconfig, *move)
+    (backup,) = cluster.run_module("pc_backup_info")["backups"]
+    assert backup["id"] != expired and backup["level"] == 3
 
 
 @pytest.mark.long

@@ -40,9 +40,8 @@ class Operator:
     def apply_admission_policy(self, *namespaces: str) -> None:
         """Apply ``fence.yml`` to limit this account to these namespaces, and wait until it is enforced."""
         text = (PERMISSIONS_DIR / "fence.yml").read_text()
-        username = f"system:serviceaccount:{self.cluster.namespace}:operator"
         for example, replacement in (
-            ("system:serviceaccount:robustmq:operator", username),
+            ("serviceaccount:robustmq:", f"serviceaccount:{self.cluster.namespace}:"),
             ("['robustmq', 'robustmq-drill']", str(list(namespaces))),
             ("placement-center-fence", f"placement-center-fence-{self.cluster.namespace}"),
         ):

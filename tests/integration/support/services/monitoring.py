@@ -38,7 +38,9 @@ _OVERLAY_SCRIPT = 'mount -t overlay overlay -o "lowerdir=$0/usr/share:/usr/share
 
 def load_schedule_images() -> str:
     """Import the Pushgateway and an execution environment with this checkout. Return the latter's name."""
-    images.import_missing([images.build_pushgateway_spec(packages.ensure_unpacked("prometheus-pushgateway"))])
+    with packages.lock_cache("pushgateway"):
+        (binary,) = artifacts.ensure_built([artifacts.PUSHGATEWAY]).values()
+    images.import_missing([images.build_pushgateway_spec(binary)])
     return execution_environment.load_image()
 
 

@@ -62,3 +62,19 @@ def test_a_schedule_that_starts_no_job_is_reported(minutes, spec, status, warns)
     assert [each.code for each in check_schedule_runs(cronjob, NOW + 60 * minutes)] == [
         "schedule_stopped"
     ] * warns
+
+
+@pytest.mark.parametrize(
+    "expression, seconds",
+    [
+        ("*/5 * * * *", 300),
+        ("0 1,23 * * *", 22 * 3600),
+        ("0 9-17 * * MON-FRI", 64 * 3600),
+        ("@monthly", 31 * 86400),
+        ("0 0 29 2 *", 1461 * 86400),
+        ("@every 90m", 5400),
+        ("61 * * * *", None),
+    ],
+)
+def test_the_longest_gap_between_two_runs(expression, seconds):
+    assert cron.find_longest_gap_seconds(expression) == seconds

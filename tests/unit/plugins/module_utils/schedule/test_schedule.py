@@ -45,22 +45,41 @@ def build(namespace="mq", name=NAME, **variables):
     return render.build_objects(render.ScheduleSpec(namespace, name, ALL, "ee:1", variables=variables))
 
 
-def test_backup_and_drill_get_the_documented_permissions():
-    documented = read_documented("Role", "observe", "backup")
-    cold_only = {("apps", "statefulsets", "patch", ""), ("policy", "poddisruptionbudgets", "patch", "")}
-    assert flatten(rights.build_namespace_rules("backup", NAME, is_cold=True)) == documented
-    for playbook in ("backup", "drill"):
-        assert flatten(rights.build_namespace_rules(playbook, NAME)) == documented - cold_only
-        assert flatten(rights.build_cluster_rules(playbook)) == read_documented(
-            "ClusterRole", "observe", "backup"
-        )
+WRITES_OF_EVERY_COPY = {"jobs", "persistentvolumeclaims", "persistentvolumes", "configmaps"}
+
+
+@pytest.mark.parametrize(
+    ("playbook", "source", "any_object", "named_objects"),
+    [
+        ("backup", "auto", "pods volumesnapshots volumesnapshotcontents", "leases networkpolicies"),
+        ("backup", "live", "pods", "leases networkpolicies"),
+        ("backup", "cold", "pods", "leases networkpolicies statefulsets poddisruptionbudgets"),
+        ("drill", "auto", "", "leases"),
+    ],
+)
+def test_a_job_can_change_only_what_its_backup_source_needs(playbook, source, any_object, named_objects):
+    variables = {"pc_backup_source": source}
+    granted = {
+        "Role": flatten(rights.build_namespace_rules(playbook, NAME, variables)),
+        "ClusterRole": flatten(rights.build_cluster_rules(playbook, variables)),
+    }
+    for kind, entries in granted.items():  # a user with the documented Roles must be able to grant them
+        documented = read_documented(kind, "observe", "backup")
+        assert {(*entry[:3], "") for entry in entries - documented} <= documented
+    writes = [entry for entry in set().union(*granted.values()) if entry[2] in ("patch", "delete")]
+    assert {entry[1] for entry in writes if not entry[3]} == WRITES_OF_EVERY_COPY | set(any_object.split())
+    assert {entry[1] for entry in writes if entry[3]} == set(named_objects.split())
+    assert (("", "nodes", "list", "") in granted["ClusterRole"]) == (source == "cold")
+
+
+def test_a_drill_gets_the_documented_role_in_its_own_namespace():
     assert flatten(rights.DRILL_NAMESPACE_RULES) == read_documented("Role", "drill")
 
 
 def test_status_only_reads_and_has_no_access_to_secrets():
-    granted = flatten(rights.build_namespace_rules("status", NAME, True, ["pull"]))
+    granted = flatten(rights.build_namespace_rules("status", NAME, {}, ["pull"]))
     assert granted == read_documented("Role", "observe", "backup-status")
-    assert flatten(rights.build_cluster_rules("status")) == read_documented("ClusterRole", "observe")
+    assert flatten(rights.build_cluster_rules("status", {})) == read_documented("ClusterRole", "observe")
 
 
 def test_the_playbook_passes_every_variable_that_a_job_can_get():
@@ -86,6 +105,23 @@ def test_a_pushgateway_is_created_unless_the_user_has_one(dest, has_gateway):
     container = objects[-1]["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"][0]
     expected = f"http://{NAME}-metrics.mq.svc:9091" if has_gateway else dest
     assert json.loads(container["command"][-1])["pc_metrics_dest"] == expected
+
+
+def test_only_a_job_that_calls_the_users_pushgateway_stays_in_a_mesh():
+    def list_annotations(objects):
+        workloads = [
+            obj["spec"].get("jobTemplate", obj) for obj in objects if obj["kind"] in ("CronJob", "Deployment")
+        ]
+        return [each["spec"]["template"]["metadata"]["annotations"] for each in workloads]
+
+    assert [each["linkerd.io/inject"] for each in list_annotations(build())] == ["disabled"] * 4
+    status = list_annotations(build(status={"pc_metrics_dest": "http://gw:9091"}))[-1]
+    assert "linkerd.io/inject" not in status and status["sidecar.istio.io/nativeSidecar"] == "true"
+
+
+def test_a_job_expires_once_the_next_job_must_have_ended():
+    jobs = [obj["spec"]["jobTemplate"]["spec"] for obj in build() if obj["kind"] == "CronJob"]
+    assert [job["ttlSecondsAfterFinished"] / 3600 for job in jobs] == [27, 27, 24.25]
 
 
 def test_text_is_escaped_for_the_kubelet_and_for_ansible():
@@ -129,6 +165,8 @@ def test_invalid_schedules_are_rejected(schedules):
         ("backup", {"pc_keep_last": "-1"}),
         ("backup", {"pc_kubeconfig": "hunter2"}),
         ("drill", {}),
+        ("status", {"pc_metrics_dest": "gw:9091"}),
+        ("status", {"pc_metrics_dest": "https://gw?token=hunter2"}),
         ("status", {"pc_metrics_dest": "https://me:hunter2@gw"}),
     ],
 )
