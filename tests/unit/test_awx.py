@@ -289,7 +289,12 @@ INCLUDED = {"hibernate": ("backup_",), "deploy": ("upgrade_",), "recover": ("sta
 def known(playbook: str) -> list[str]:
     """The expressions that a playbook depends on: its own, and those of its roles' variables."""
     (play,) = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
-    roles = tuple(f"{role}_" for role in ROLES if re.search(rf"\b{role}\b", play["roles"][0]["role"]))
+    entry = (
+        play["roles"][0]["role"]
+        if "roles" in play
+        else play["tasks"][0]["ansible.builtin.import_role"]["name"]
+    )
+    roles = tuple(f"{role}_" for role in ROLES if re.search(rf"\b{role}\b", entry))
     roles += INCLUDED.get(playbook, ())
     return [name for name in EXPRESSIONS if name.startswith((*roles, f"{playbook} "))]
 
