@@ -33,8 +33,8 @@ BEYOND_THE_GATE = (
 
 def list_parts() -> list[Stage]:
     """Return all parts in the order in which they run."""
-    without_cluster = ("lint", "unit", "sanity", "package", "docs", "testbed-checks", "matrix")
-    with_cluster = ("integration", "molecule", "chaos", "nodes", "kubernetes", "real")
+    without_cluster = ("lint", "unit", "sanity", "package", "docs", "testbed-checks")
+    with_cluster = ("matrix", "integration", "molecule", "chaos", "nodes", "kubernetes", "real")
     return list(map(Stage, without_cluster + with_cluster))
 
 

@@ -41,7 +41,11 @@ def explain_health_problems(
 def _find_unfinished_restore(ctx: ModuleContext) -> Reason | None:
     journal = ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     if backup_id := names.get_backup_id_of_unfinished_restore(journal):
-        return Reason("restore_unfinished", f"A restore from backup {backup_id} has not finished.")
+        return Reason(
+            "restore_unfinished",
+            f"A restore from backup {backup_id} has not finished.",
+            hint_values={"backup_id": backup_id},
+        )
     return None
 
 

@@ -286,7 +286,7 @@ def _build_result_or_fail(
         raise Refused(
             first.code,
             f"The cluster is not healthy{waited_text}: {first.code}: {first.message}",
-            first.hint or None,
+            first.format_hint(),
             result,
         )
     return result

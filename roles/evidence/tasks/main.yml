@@ -5,11 +5,12 @@
   block:
     - name: Collect the support bundle
       robustmq.placement_center.pc_evidence:
+        client: "{{ evidence_client | default(omit, true) }}"
+        # make reference writes the remaining options of pc_evidence.
         namespace: "{{ evidence_namespace }}"
         name: "{{ evidence_name }}"
         profile: "{{ evidence_profile }}"
         dest: "{{ evidence_dest }}"
-        client: "{{ evidence_client | default(omit, true) }}"
         tail: "{{ evidence_tail | default(omit) }}"
       register: evidence_archive
   always:

@@ -6,6 +6,7 @@
   block:
     - name: Check the health of every cluster
       robustmq.placement_center.pc_fleet:
+        # make reference writes the remaining options of pc_fleet.
         format: "{{ fleet_format }}"
         metrics_dest: "{{ fleet_metrics_dest }}"
       register: fleet_health

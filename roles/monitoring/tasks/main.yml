@@ -5,18 +5,19 @@
   block:
     - name: Write the objects and files
       robustmq.placement_center.pc_monitoring:
+        apply: true
+        # make reference writes the remaining options of pc_monitoring.
         namespace: "{{ monitoring_namespace }}"
         name: "{{ monitoring_name }}"
         profile: "{{ monitoring_profile }}"
-        apply: true
-        enabled: "{{ monitoring_enabled }}"
-        dest: "{{ monitoring_dest | default(omit) }}"
-        selector_labels: "{{ monitoring_selector_labels | default(omit) }}"
         http_clients: "{{ monitoring_http_clients }}"
+        signing_key_file: "{{ monitoring_signing_key_file | default(omit) }}"
         backup_max_age: "{{ monitoring_backup_max_age | default(omit) }}"
         proof_max_age: "{{ monitoring_proof_max_age | default(omit) }}"
+        enabled: "{{ monitoring_enabled }}"
+        dest: "{{ monitoring_dest | default(omit) }}"
         runbook_url: "{{ monitoring_runbook_url | default(omit) }}"
-        signing_key_file: "{{ monitoring_signing_key_file | default(omit) }}"
+        selector_labels: "{{ monitoring_selector_labels | default(omit) }}"
       register: monitoring_plan
   always:
     - name: Save the outcome as a job artifact

@@ -5,6 +5,7 @@
   block:
     - name: List the backups
       robustmq.placement_center.pc_backup_info:
+        # make reference writes the remaining options of pc_backup_info.
         namespace: "{{ report_namespace }}"
         name: "{{ report_name }}"
         profile: "{{ report_profile }}"
@@ -15,13 +16,14 @@
 
     - name: Write the report page and image
       robustmq.placement_center.pc_report:
+        backups: "{{ report_known.backups | default(omit) }}"
+        backups_unknown: "{{ report_known.msg | default('') }}"
+        # make reference writes the remaining options of pc_report.
         namespace: "{{ report_namespace }}"
         name: "{{ report_name }}"
         profile: "{{ report_profile }}"
         receipts: "{{ report_receipts }}"
         files: "{{ report_files }}"
-        backups: "{{ report_known.backups | default(omit) }}"
-        backups_unknown: "{{ report_known.msg | default('') }}"
         dest: "{{ report_dest }}"
       register: report_made
   always:

@@ -12,33 +12,35 @@
   block:
     - name: Check the cluster's health
       robustmq.placement_center.pc_health:
+        protection: true
+        metrics_dest: "{{ status_metrics_dest or ('' if status_format | robustmq.placement_center.canonical('format') == 'openmetrics' else omit) }}"
+        show: "{{ status_format | robustmq.placement_center.canonical('format') == 'screen' }}"
+        # make reference writes the remaining options of pc_health.
         namespace: "{{ status_namespace }}"
         name: "{{ status_name }}"
         profile: "{{ status_profile }}"
-        repository: "{{ status_repository | default(omit) }}"
         max_lag: "{{ status_max_lag | default(omit) }}"
         min_free_percent: "{{ status_min_free_percent | default(omit) }}"
         measure_timeout: "{{ status_measure_timeout }}"
         content: "{{ status_content | default(omit) }}"
         checks: "{{ status_checks }}"
-        probe: "{{ status_probe | default(omit) }}"
         mqtt_secret: "{{ status_mqtt_secret | default(omit) }}"
-        protection: true
+        signing_key_file: "{{ status_signing_key_file | default(omit) }}"
         backup_max_age: "{{ status_backup_max_age | default(omit) }}"
         proof_max_age: "{{ status_proof_max_age | default(omit) }}"
-        signing_key_file: "{{ status_signing_key_file | default(omit) }}"
-        metrics_dest: "{{ status_metrics_dest or ('' if status_format | robustmq.placement_center.canonical('format') == 'openmetrics' else omit) }}"
-        show: "{{ status_format | robustmq.placement_center.canonical('format') == 'screen' }}"
+        repository: "{{ status_repository | default(omit) }}"
+        probe: "{{ status_probe | default(omit) }}"
         must_pass: "{{ status_must_pass }}"
       register: status_health
 
     - name: Check the placement of the members on nodes
       robustmq.placement_center.pc_placement:
+        show: "{{ status_format | robustmq.placement_center.canonical('format') == 'screen' }}"
+        # make reference writes the remaining options of pc_placement.
         namespace: "{{ status_namespace }}"
         name: "{{ status_name }}"
         profile: "{{ status_profile }}"
         what_if: "{{ status_what_if }}"
-        show: "{{ status_format | robustmq.placement_center.canonical('format') == 'screen' }}"
       register: status_placement
       when: status_health.members | length > 0
   always:
