@@ -24,6 +24,8 @@ from .kubeconfig import Context
 
 T = t.TypeVar("T")
 CREDENTIAL_PLUGIN_TIMEOUT_SECONDS = 60.0  # a plugin that calls a cloud API takes a few seconds
+# The Kubernetes client's modules import each other, so concurrent imports in ``fleet`` can deadlock.
+_IMPORT_LOCK = threading.Lock()
 
 
 def build_plugin_fields(context: Context) -> Object:
@@ -55,8 +57,9 @@ def add_plugin_credentials(
         )
 
     try:  # imported late: these imports take longer than observing a cluster
-        from kubernetes.client import Configuration
-        from kubernetes.config.kube_config import ConfigNode, load_kube_config, load_kube_config_from_dict
+        with _IMPORT_LOCK:
+            from kubernetes.client import Configuration
+            from kubernetes.config.kube_config import ConfigNode, load_kube_config, load_kube_config_from_dict
     except ImportError as exc:
         raise compat.build_missing_library_error(
             "Cannot run the kubeconfig's credential plugin", exc
