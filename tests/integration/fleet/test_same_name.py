@@ -17,10 +17,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     save_receipt,
 )
 
-from testbed import packages
 from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult
 from tests.integration.support.services.local_programs import run_server
+from tests.integration.support.services.monitoring import build_pushgateway
 
 Play = t.Callable[..., PlaybookResult]
 
@@ -53,9 +53,7 @@ def play(cluster: Cluster, stateful_set: Object, asia: Object, tmp_path: pathlib
 
 
 def test_a_pushgateway_keeps_the_metrics_of_every_site(play: Play, tmp_path: pathlib.Path) -> None:
-    with run_server(
-        "pushgateway", [str(packages.ensure_program("prometheus-pushgateway"))], tmp_path
-    ) as address:
+    with run_server("pushgateway", [str(build_pushgateway())], tmp_path) as address:
         play("status", "down/1,europe,unique", pc_metrics_dest=f"http://{address}")
         play("status", "localhost", pc_metrics_dest=f"http://{address}#scheduled")
         groups = urllib3.request("GET", f"http://{address}/api/v1/metrics", timeout=30).json()["data"]

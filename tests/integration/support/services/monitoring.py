@@ -36,11 +36,16 @@ _KUBE_STATE_RESOURCES = "cronjobs,jobs,leases,persistentvolumeclaims,pods,statef
 _OVERLAY_SCRIPT = 'mount -t overlay overlay -o "lowerdir=$0/usr/share:/usr/share" /usr/share && exec "$@"'
 
 
-def load_schedule_images() -> str:
-    """Import the Pushgateway and an execution environment with this checkout. Return the latter's name."""
+def build_pushgateway() -> pathlib.Path:
+    """Build the Pushgateway unless it is cached, and return the binary's path."""
     with packages.lock_cache("pushgateway"):
         (binary,) = artifacts.ensure_built([artifacts.PUSHGATEWAY]).values()
-    images.import_missing([images.build_pushgateway_spec(binary)])
+    return binary
+
+
+def load_schedule_images() -> str:
+    """Import the Pushgateway and an execution environment with this checkout. Return the latter's name."""
+    images.import_missing([images.build_pushgateway_spec(build_pushgateway())])
     return execution_environment.load_image()
 
 
