@@ -16,8 +16,9 @@ from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.awx_jobs import SCHEDULED_ANSWERS, Awx
 from tests.integration.support.playbooks.upgrade_runs import read_annotation
+from tests.integration.support.services.monitoring import install_operator_crds
 
-ROLE_FILES = ("observe", "upgrade", "backup")
+ROLE_FILES = ("observe", "upgrade", "backup", "monitoring")
 
 
 @pytest.fixture(scope="module")
@@ -69,7 +70,8 @@ def test_without_hosts_a_writing_job_fails_and_a_reading_job_warns(awx: Awx, clu
     before = [cluster.read_resource_versions() for cluster in clusters]
     output = awx.run_template("pause", "failed").output
     assert "bad_input" in output and "pc_hosts" in output
-    assert "pc_hosts" in awx.run_template("status", **SCHEDULED_ANSWERS["status"]).output
+    output = awx.run_template("status", **SCHEDULED_ANSWERS["status"]).output
+    assert "The inventory describes clusters" in output
     assert [cluster.read_resource_versions() for cluster in clusters] == before
 
 
@@ -94,6 +96,14 @@ def test_the_schedule_backs_up_the_first_cluster_and_the_workflow_the_selected_o
     assert backup_id in awx.run_template(template, pc_hosts="staging").output
     awx.run_template(template, pc_hosts="staging", pc_delete_kept=backup_id, pc_confirm=NAME)
     wait_until(lambda: count_snapshots() == [1, 0])
+
+
+def test_monitoring_labels_from_the_survey_outlast_the_next_job(awx: Awx, clusters: list[Cluster]) -> None:
+    install_operator_crds()
+    for answers in ({"pc_monitoring_labels": "{release: prometheus}"}, {}):
+        awx.run_template("monitoring", pc_hosts="staging", **answers)
+        rule = clusters[1].get("prometheusrule", f"{NAME}-alerts")
+        assert rule["metadata"]["labels"]["release"] == "prometheus"
 
 
 def test_fleet_checks_every_host_through_its_own_context(
