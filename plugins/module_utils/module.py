@@ -18,6 +18,7 @@ from .context import CLUSTER_SPEC, ModuleContext
 from .errors import BadInput, PcError, Refused
 from .k8s.login import auth, credentials
 from .k8s.login.kubeconfig import CONTENT_PLACEHOLDER, is_content
+from .reasons import get_hint
 from .redact import Redactor, sanitize_line, sanitize_result
 from .spelling.options import normalize_options
 from .wait_reminder import remind_while_silent
@@ -207,7 +208,8 @@ def run(
         module.fail_json(**_format_failure(result, kubectl), **sanitize_result(invocation))
     else:
         for text in result.pop("warnings", ()):
-            module.warn(kubectl_commands.strip_backticks(sanitize_line(text)))
+            warning = kubectl_commands.add_kubectl_flags(sanitize_line(text), kubectl)
+            module.warn(kubectl_commands.strip_backticks(warning))
         module.exit_json(**_format_success(result, kubectl), **invocation)
 
 
@@ -262,6 +264,7 @@ def _format_failure(error: PcError, kubectl: str) -> dict[str, t.Any]:
 
     :param kubectl: the start of a kubectl command that connects to the same cluster.
     """
+    error.hint = error.hint or get_hint(error.reason)
     texts = credentials.hide_secrets({"msg": error.full_message, "hint": error.hint})
     messages = {key: sanitize_line(text) for key, text in texts.items()}
     facts = _hide_secrets_in_messages(sanitize_result({"changed": False, **error.partial_result}))

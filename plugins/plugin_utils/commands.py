@@ -157,7 +157,7 @@ def build_follow_up_command(
 
     Required variables whose values are unknown get placeholders, such as ``ORDINAL``.
     """
-    extra_vars = [each for each in target.extra_vars if _is_passed_on(target, each, playbook)]
+    extra_vars = [each for each in target.extra_vars if _is_passed_on(target, each, playbook, current)]
     cancelled = {}  # an empty value overrides the value in a file or an inventory
     if target.inventories or any(each.is_file for each in extra_vars):
         stored = sorted(SINGLE_RUN_VARIABLES & target.given_names)
@@ -174,12 +174,14 @@ def build_follow_up_command(
     return build_playbook_command(target, playbook, {**cancelled, **placeholders, **settings}, extra_vars)
 
 
-def _is_passed_on(target: ClusterArguments, variable: ExtraVar, playbook: str) -> bool:
+def _is_passed_on(target: ClusterArguments, variable: ExtraVar, playbook: str, current: str) -> bool:
     """Return whether a different playbook gets this ``-e`` argument of the current run."""
     if variable.is_file or variable.name in TARGET_VARIABLES:
         return True
     # deploy would apply the image or the size that the current run was asked for.
     if playbook == "deploy" or variable.name in SINGLE_RUN_VARIABLES:
+        return False
+    if (current, variable.name) == ("upgrade", "pc_image"):  # recover needs the image that wrote the data
         return False
     return variable.name in target.list_used_variables(playbook)
 

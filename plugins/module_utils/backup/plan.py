@@ -95,13 +95,13 @@ def list_failed_preconditions(
     options: BackupOptions,
 ) -> list[Refused]:
     """Return the failed preconditions of a backup. An empty list means that the backup can start."""
-    refusals = [Refused(reason.code, reason.message) for reason in commit_index.list_backup_blockers(health)]
+    refusals = [reason.to_error() for reason in commit_index.list_backup_blockers(health)]
     if refusals:
         return refusals
 
     choice = choose_source_member(observation, health, limits, options)
     if isinstance(choice, Reason):
-        return [Refused(choice.code, choice.message)]
+        return [choice.to_error()]
     pvc = find_member_pvc(storage, choice)
     if pvc is None:
         return [Refused("claim_missing", f"Cannot back up member {choice.ordinal}: it has no PVC.")]
@@ -137,7 +137,7 @@ def _check_no_rolling_update(observation: Observation) -> t.Iterator[Refused]:
 
 def _check_no_pvc_expansion(pvc: Pvc) -> t.Iterator[Refused]:
     for finding in check_pvc_resize_finished(pvc):
-        yield Refused(finding.code, finding.message)
+        yield finding.to_error()
 
 
 def _check_snapshot_support(

@@ -16,8 +16,8 @@ from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
-from ..errors import Refused, TimedOut, end_sentence
-from ..reasons import get_hint, get_rule
+from ..errors import TimedOut, end_sentence
+from ..reasons import get_rule
 from ..server.calls import read_member_records
 from ..server.content import RecordLists, count_missing_records, intersect_record_lists
 from ..wait import Waiter, describe_wait, describe_wait_by_reasons
@@ -61,7 +61,7 @@ class RaftMonitor:
             "Timed out waiting for the cluster to become healthy after a member was stopped for a cold copy:"
             f" {reason.code}: {end_sentence(reason.message)}"
         )
-        raise TimedOut(text, get_hint(reason.code))
+        raise TimedOut(text, reason.format_hint())
 
     def wait_for_caught_up_voter(self) -> tuple[Member, dict[str, int], ObservationWithHealth]:
         """Read each raft group's commit index, then wait until a voting member has applied up to that index.
@@ -91,7 +91,7 @@ class RaftMonitor:
             "Timed out waiting for a member to apply everything that was committed when the backup started:"
             f" {problems[0].code}: {end_sentence(problems[0].message)}"
         )
-        raise TimedOut(text, get_hint(problems[0].code))
+        raise TimedOut(text, problems[0].format_hint())
 
     def wait_for_stable_raft(self) -> ObservationWithHealth:
         """Wait until the members of every raft group agree on the leader and on the membership.
@@ -112,7 +112,7 @@ class RaftMonitor:
             if persistent:
                 break
         reason = (persistent or blockers)[0]
-        raise Refused(reason.code, reason.message)
+        raise reason.to_error()
 
 
 # How often to reread the cluster's records if the copy seems to be missing some. Records that keep changing

@@ -27,6 +27,7 @@ from ..k8s.quantities import parse_quantity
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_specs import ReadySnapshot, build_pvc
 from ..operation.steps import PVC_KIND
+from ..reasons import get_hint
 from ..server.calls import KeyValueClient
 from ..server.content import RecordLists, count_records
 from ..server.metrics import RaftGroupView
@@ -265,7 +266,7 @@ class BackupRun:
         if copy_context.was_read_live:
             problems += commit_index.find_logs_older_than_records(raft_views, observer.profile.raft_snapshots)
         if problems:
-            raise Refused(problems[0].code, problems[0].message)
+            raise problems[0].to_error()
 
         log_ends = ", ".join(f"{name} at {view.last_log}" for name, view in sorted(raft_views.items()))
         self.log(f"a test server opened the copy; last log index: {log_ends}")
@@ -306,7 +307,8 @@ class BackupRun:
                 f" {count_records(self.record_checker.expected_records)} records that raft group {group} had"
                 " both before and after the copy was taken."
             )
-            raise Refused("content_missing", text)
+            hint = get_hint("content_missing", ordinal=copy_context.member.ordinal)
+            raise Refused("content_missing", text, hint)
         self.record_summary = commit_index.summarize_records_in_copy(group, raft_views[group], copy_records)
         self.log(
             f"the copy contains {count_records(copy_records)} records, including every record that the"

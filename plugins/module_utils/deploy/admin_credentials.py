@@ -23,6 +23,7 @@ from ..aliases import Object
 from ..cluster.broker_names import get_login_secret_name
 from ..cluster.names import ADMIN_HASH_LENGTH, get_admin_secret_name, is_admin_secret_copy
 from ..errors import BadInput, Refused
+from ..reasons import get_hint
 from ..server import toml
 from ..server.mqtt_records import PUBLISHED_LOGIN, Login
 from ..server.profiles import Profile
@@ -133,11 +134,12 @@ def parse_credentials(secret: Object) -> Credentials:
         text = f"Secret {name} is missing required keys: {', '.join(missing)}. Keys present: {present_keys}."
         raise Refused("admin_secret_incomplete", text)
 
-    return Credentials(**{key: decode_secret_value(name, key, data[key]) for key in SECRET_KEYS})
+    return Credentials(**{key: decode_secret_value(secret, key) for key in SECRET_KEYS})
 
 
-def decode_secret_value(name: str, key: str, encoded: str | None) -> str:
+def decode_secret_value(secret: Object, key: str) -> str:
     """Return a Secret's value, or raise Refused if the server cannot use it."""
+    name, encoded = secret["metadata"]["name"], (secret.get("data") or {}).get(key)
     try:
         raw = base64.b64decode(encoded or "", validate=True)
         value = raw.decode()
@@ -147,7 +149,11 @@ def decode_secret_value(name: str, key: str, encoded: str | None) -> str:
         ) from None
 
     if value[-1:] in ("\n", "\r"):
-        raise Refused("secret_line_end", f"The value of key {key} in Secret {name} ends with a line break.")
+        raise Refused(
+            "secret_line_end",
+            f"The value of key {key} in Secret {name} ends with a line break.",
+            get_hint("secret_line_end", name=name, namespace=secret["metadata"].get("namespace"), key=key),
+        )
     if not value:
         raise _build_invalid_value_error(name, key, "is empty")
     if re.search(r"[\x00-\x1f\x7f]", value):

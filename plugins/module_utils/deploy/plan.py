@@ -25,6 +25,7 @@ from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_
 from ..k8s.objects import get_desired_ordinals, strip_server_fields
 from ..k8s.quantities import parse_quantity
 from ..nodes import spread
+from ..reasons import get_hint
 from ..server import versions
 from ..server.profiles import find_server_container
 from ..volumes import data_annotations
@@ -141,11 +142,7 @@ def check_preconditions(
         unfinished = check_unfinished_operations(
             facts.statefulset.get("metadata", {}).get("annotations") or {}
         )
-        refusals += [
-            Refused(reason.code, reason.message)
-            for reason in unfinished
-            if reason.code != "bootstrap_unfinished"
-        ]
+        refusals += [reason.to_error() for reason in unfinished if reason.code != "bootstrap_unfinished"]
 
     by_kind = {obj["kind"]: obj for obj in desired_objects}
     if facts.statefulset and not facts.server_never_ran:
@@ -356,7 +353,8 @@ def _check_statefulset_preconditions(
             f"A restore from backup {facts.restoring_backup_id} is in progress. ConfigMap"
             f" {cluster.name}-restore records its state."
         )
-        yield Refused("restore_unfinished", text)
+        hint = get_hint("restore_unfinished", backup_id=facts.restoring_backup_id)
+        yield Refused("restore_unfinished", text, hint)
     all_pvcs_exist = len(facts.list_member_pvcs(cluster)) == cluster.replicas
     if facts.storage_class is None and not creates_storage_class and not all_pvcs_exist:
         text = f"StorageClass {pvc_spec['storageClassName']} does not exist."

@@ -162,21 +162,6 @@ def is_default_image(value: str) -> bool:
     return value.removeprefix("docker.io/") == DEFAULT_IMAGE
 
 
-def format_hint_to_use_published_image(namespace: str, name: str) -> str:
-    """Return the hint for a first deployment that failed because the default image is not published.
-
-    The hint contains the command that deploys a published image instead.
-    """
-    target_arguments = "" if namespace == "robustmq" else f" -e pc_namespace={namespace}"
-    target_arguments += "" if name == "placement-center" else f" -e pc_name={name}"
-    return (
-        f"RobustMQ does not publish the default image {DEFAULT_IMAGE}. You do not need to destroy the"
-        " cluster. To deploy a published image, run this command with any other variables that you used"
-        " before: ansible-playbook robustmq.placement_center.deploy"
-        f" -e pc_image={PUBLISHED_IMAGE}{target_arguments}"
-    )
-
-
 def apply_default_image(sts_options: t.MutableMapping[str, t.Any] | None) -> bool:
     """Set the ``image`` option to the default image if the user left it unset.
 

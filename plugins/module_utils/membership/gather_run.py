@@ -18,6 +18,7 @@ from ..k8s.client import require_statefulset
 from ..operation.restart_costs import read_restart_costs
 from ..operation.steps import Action, Create, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
+from ..reasons import get_hint
 from ..replace.act import find_message_loss
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_SEED
@@ -121,6 +122,7 @@ def move_leaders_to_one_member(ctx: ModuleContext, non_leader_ordinals: t.Sequen
             "replacement_unfinished",
             f"Cannot show a plan in check mode: the volume of member {reseed_ordinal} is being replaced with"
             " a copy, and that replacement must finish first.",
+            get_hint("replacement_unfinished", ordinal=reseed_ordinal),
         )
 
     rounds, plan, concerns = 0, list[str](), list[str]()

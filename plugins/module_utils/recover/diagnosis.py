@@ -368,7 +368,7 @@ def _check_preconditions_if_majority_lost(
             f" Every raft group still accepts writes, although members {list(damage.lost_members)} have lost"
             " their volumes."
         )
-        yield Reason("quorum_lives", message)
+        yield Reason("quorum_lives", message, hint_values={"ordinal": min(damage.lost_members, default=None)})
     if not peers.read_configured_peers(state):
         yield Reason(
             "peers_unknown", f"Cannot recover the cluster: ConfigMap {state.sts.config_map} lists no members."

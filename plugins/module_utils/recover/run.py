@@ -41,7 +41,6 @@ from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
-from ..reasons import get_hint
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
 from ..upgrade import repair
@@ -415,7 +414,7 @@ class Recovery(StepwiseOperation):
             hint = CRASHED_MEMBERS_HINT if crashed_ordinals else None
             # The usual hint offers pc_lost, which would discard a volume that is still intact.
             if deleted := [each for each in state.health.reasons if each.code == "claim_terminating"]:
-                reason, hint = deleted[0], get_hint(deleted[0].code)
+                reason, hint = deleted[0], deleted[0].format_hint()
             raise Refused(
                 "nothing_to_recover",
                 "Cannot recover the cluster: a recovery repairs lost volumes, and no volume appears to be"

@@ -102,8 +102,8 @@ def test_the_command_printed_for_the_default_image_corrects_the_deployment(
         time.sleep(4)
         assert cluster.play("deploy", pc_env={"A": "b"}, pc_evidence=False).failure()["reason"] == "pod_image"
 
-        variables = dict(re.findall(r"-e (\w+)=(\S+)", failure["hint"]))
-        assert variables == {"pc_image": PUBLISHED, "pc_namespace": space}
+        variables = dict(re.findall(r"-e (\w+)=(\S+\w)", failure["hint"]))
+        assert variables == {"pc_image": PUBLISHED}
         before = Cluster(space).read_resource_versions()
         plan = cluster.play("deploy", "--check", **variables)
         assert plan.exit_code == 0 and Cluster(space).read_resource_versions() == before, plan.output

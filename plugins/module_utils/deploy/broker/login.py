@@ -72,16 +72,13 @@ def _recover_login(members: Members) -> Login | None:
 
 
 def _parse_secret(secret: Object) -> Login:
-    name, data = secret["metadata"]["name"], secret.get("data") or {}
+    name = secret["metadata"]["name"]
     hint = (
         f"Correct the keys username and password of Secret {name}, or delete it to get the stored password."
     )
     try:
         login = Login(
-            *(
-                admin_credentials.decode_secret_value(name, key, data.get(key))
-                for key in ("username", "password")
-            )
+            *(admin_credentials.decode_secret_value(secret, key) for key in ("username", "password"))
         )
     except Refused as error:
         raise Refused(error.reason, str(error), hint) from None

@@ -58,4 +58,4 @@ def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
         describe_wait_by_reasons(health.reasons)
     reason = health.reasons[0]
     text = f"Cannot change the broker while the cluster is unhealthy. {reason.message}"
-    raise Refused(reason.code, text, reason.hint or None)
+    raise Refused(reason.code, text, reason.format_hint())

@@ -121,11 +121,10 @@ def _read_or_build_tls_secret(kube: Kube, builder: BrokerObjects) -> tuple[list[
 def _build_credentials(kube: Kube, builder: BrokerObjects, login: Login) -> Object:
     """Return the Secret for the server's environment. It keeps the credentials of the broker's HTTP API."""
     name = builder.credentials_name
-    data = (kube.get("Secret", name, builder.cluster.namespace) or {}).get("data") or {}
+    secret = kube.get("Secret", name, builder.cluster.namespace) or {}
+    data = secret.get("data") or {}
     kept = {
-        key: admin_credentials.decode_secret_value(name, key, data[key])
-        if key in data
-        else secrets.token_hex(32)
+        key: admin_credentials.decode_secret_value(secret, key) if key in data else secrets.token_hex(32)
         for key in ("admin-password", "jwt-secret")
     }
     values = {**kept, "mqtt-username": login.username, "mqtt-password": login.password}

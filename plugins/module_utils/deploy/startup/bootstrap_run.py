@@ -8,7 +8,7 @@ import contextlib
 import time
 import typing as t
 
-from ...aliases import Object, Options
+from ...aliases import Object
 from ...cluster import evaluation, names, report
 from ...cluster.model import Health, Observation, Reason, StatefulSetView
 from ...context import ModuleContext
@@ -32,6 +32,11 @@ BOOTSTRAP_SPEC: dict[str, t.Any] = {
 JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
 # The default image is not published, so further pull attempts rarely help.
 DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS = 5.0
+PUBLISHED_IMAGE_HINT = (
+    f"RobustMQ does not publish the default image {settings.DEFAULT_IMAGE}. You do not need to destroy the"
+    " cluster. To deploy a published image, run the playbook again with"
+    f" ``-e pc_image={settings.PUBLISHED_IMAGE}``."
+)
 START_OVER_HINT = (
     "This cluster never finished its first start. To discard its volumes and start again, run the"
     " ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook."
@@ -154,7 +159,7 @@ class BootstrapRunner:
             ),
         )
         if not outcome.is_stable:
-            raise _build_bootstrap_error(outcome.last_observation, outcome.elapsed_seconds, params)
+            raise _build_bootstrap_error(outcome.last_observation, outcome.elapsed_seconds)
 
     def _observe_and_act(self) -> BootstrapState:
         if self._progress.abandoned:
@@ -251,7 +256,7 @@ def _get_reason_code_if_default_image_fails(state: BootstrapState) -> str:
     )
 
 
-def _build_bootstrap_error(state: BootstrapState, elapsed_seconds: float, params: Options) -> Refused:
+def _build_bootstrap_error(state: BootstrapState, elapsed_seconds: float) -> Refused:
     """Return the error for a failed bootstrap, with the same result keys that ``pc_health`` returns."""
     observation, health, action = state
     wait_reason = Reason("bootstrap_unfinished", "Not all members have started.")
@@ -262,9 +267,9 @@ def _build_bootstrap_error(state: BootstrapState, elapsed_seconds: float, params
         wait_reason,
     )
 
-    hint = None
+    hint = reason.format_hint()
     if _get_reason_code_if_default_image_fails(state):
-        hint = settings.format_hint_to_use_published_image(params["namespace"], params["name"])
+        hint = PUBLISHED_IMAGE_HINT
     elif reason.code in ("join_blocked", "split_brain"):
         hint = START_OVER_HINT
     health = evaluation.add_health_problems(health, [] if health.reasons else [reason])

@@ -12,8 +12,10 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.robustmq.placement_center.plugins.module_utils import (
     context,
+    errors,
     kubectl_commands,
     module,
+    reasons,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 
@@ -95,6 +97,16 @@ def test_kubectl_commands_in_a_result_get_the_connection_flags(
     wanted = command.replace("kubectl", "kubectl --kubeconfig=/etc/kc '--context=prod eu'")
     assert result["hint"] == wanted and wanted in result["msg"] and result["kept"] == [{"remove": wanted}]
     assert result["hint_literals"] == [wanted]
+
+
+@pytest.mark.parametrize("kind", [errors.Conflict, errors.InvalidObject, errors.TimedOut, errors.Unreachable])
+def test_an_error_without_a_hint_gets_the_advice_of_its_code(
+    capsys: pytest.CaptureFixture[str], kind: type[errors.PcError]
+) -> None:
+    def fail(_ctx: context.ModuleContext) -> Object:
+        raise kind("No.")
+
+    assert run_module(capsys, fail)["msg"] == f"No. {reasons.RULES[kind.reason].hint}"
 
 
 def test_backticks_are_removed_from_messages_and_kept_in_data(capsys: pytest.CaptureFixture[str]) -> None:

@@ -166,6 +166,12 @@ def test_scale_gets_the_count_that_deploy_was_asked_for(current, count):
     assert offered == [f"scale -e @vars.yml -e pc_replicas={count}"]
 
 
+def test_recover_gets_the_typed_image_of_a_deployment_but_not_of_an_upgrade():
+    hint, target = "Run the recover playbook.", build_target(pc_image="pc:2")
+    assert derive(hint, target, "deploy") == ["recover -e @vars.yml -e pc_image=pc:2"]
+    assert derive(hint, target, "upgrade") == ["recover -e @vars.yml"]
+
+
 SECRET = "s3cr3t-value"
 
 

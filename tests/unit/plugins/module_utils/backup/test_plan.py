@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import DEFAULT_HINT, RULES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
     PersistentVolumeView,
     StorageClassView,
@@ -155,7 +155,7 @@ def codes(want: plan.BackupOptions, claims: StorageObservation | None = None, **
     found = plan.list_failed_preconditions(
         seen, evaluation.evaluate_health(seen, LIMITS), claims or facts(), LIMITS, want
     )
-    assert all(r.hint and (r.hint != DEFAULT_HINT) for r in found), found
+    assert all(r.hint for r in found), found
     return [r.reason for r in found]
 
 

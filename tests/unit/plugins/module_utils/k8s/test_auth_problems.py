@@ -266,7 +266,15 @@ def test_one_of_several_files_that_is_not_yaml_is_named(tmp_path: pathlib.Path) 
 CALLS: list[tuple[Map, dict[str, str], str]] = [
     ({}, {}, ""),
     ({"kubeconfig": "~/.kube/config"}, {}, ""),
-    ({"kubeconfig": "/a/kc"}, {"KUBECONFIG": "/a/kc"}, ""),
+    ({"kubeconfig": "/a/kc"}, {"KUBECONFIG": "/a/kc"}, " --kubeconfig=/a/kc"),
+    ({}, {"KUBECONFIG": "/a/kc"}, " --kubeconfig=/a/kc"),
+    (
+        {"impersonate_user": "me"},
+        {"K8S_AUTH_IMPERSONATE_GROUPS": "a,b"},
+        " --as=me --as-group=a --as-group=b",
+    ),
+    ({}, {"K8S_AUTH_SSL_CA_CERT": "/a/ca"}, " --certificate-authority=/a/ca"),
+    ({"validate_certs": False}, {}, " --insecure-skip-tls-verify"),
     ({"kubeconfig": "/a/kc", "context": "eu"}, {}, " --kubeconfig=/a/kc --context=eu"),
     ({}, {"K8S_AUTH_KUBECONFIG": "/a/kc"}, " --kubeconfig=/a/kc"),
     ({"host": "https://h", "api_key": SECRET}, {}, " --server=https://h"),
