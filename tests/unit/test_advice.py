@@ -62,7 +62,7 @@ KUBECTL = {
 # Names that belong to other programs or files, and values that no option specification lists.
 EXTERNAL_NAMES = {
     "absent_over_time count_over_time max_over_time min_over_time": "PromQL functions",
-    "histogram_quantile label_replace predict_linear": "PromQL functions",
+    "clamp_min histogram_quantile label_replace predict_linear": "PromQL functions",
     "lease_holder used_by": "labels of metrics",
     "ansible_python_interpreter": "Ansible's own variable",
     "my_variable": "an example of a user's own variable",
