@@ -102,6 +102,8 @@ def build_rerun_command(target: ClusterArguments, playbook: str, settings: t.Map
 
     If the run's own arguments are unknown or may contain a secret, return a sentence that says what to add.
     """
+    placeholders = PLACEHOLDERS.get(playbook, {})  # the run already has values for these variables
+    settings = {name: value for name, value in settings.items() if value != placeholders.get(name)}
     if target.is_command_line_complete and not target.list_unprintable_variables():
         command = build_playbook_command(target, playbook, settings, target.extra_vars)
         return f"{command} --check" if target.check_mode else command

@@ -96,6 +96,11 @@ def test_a_repeated_run_sets_a_changed_variable_only_once():
     assert command.endswith(".scale -e @vars.yml -e pc_replicas=3 --check")
 
 
+def test_a_placeholder_does_not_replace_a_value_of_the_repeated_run():
+    offered = derive("Run ``fence`` with ``pc_ordinal=ORDINAL``.", build_target(pc_ordinal="2"), "fence")
+    assert offered == ["fence -e @vars.yml -e pc_ordinal=2"]
+
+
 def test_a_date_in_a_variable_is_repeated_as_text():
     variable = run_arguments.build_extra_var("pc_labels", {"release": datetime.date(2026, 1, 1)})
     assert variable.argument == '{"pc_labels": {"release": "2026-01-01"}}'
