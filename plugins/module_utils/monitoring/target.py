@@ -59,8 +59,10 @@ class Target:
 
         A Pushgateway or a text file keeps exporting the last result of every source.
         """
-        recent = f"{self.select_status('status_timestamp_seconds')} > time() - {STATUS_MAX_AGE_SECONDS}"
-        return f"({query} and ignoring ({', '.join(SAMPLE_LABELS)}) topk(1, {recent}))"
+        checked_at = self.select_status("status_timestamp_seconds")
+        # Not topk: the rows of one fleet run have the same time, and topk would pick any one of them.
+        newest = f"{checked_at} == scalar(max({checked_at}) > time() - {STATUS_MAX_AGE_SECONDS})"
+        return f"({query} and ignoring ({', '.join(SAMPLE_LABELS)}) {newest})"
 
     def select_in_namespace(self, metric: str, *matchers: str) -> str:
         """Return a selector for a metric in the cluster's namespace."""

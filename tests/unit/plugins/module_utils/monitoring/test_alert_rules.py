@@ -225,8 +225,9 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         ),
         "",
     ),
-    "a later fleet run sees an outage": (
-        push_from_fleet(lambda minute: 60 * minute + 1, raft_leaders=0),
+    "a later fleet run sees an outage in one of two rows": (
+        push_from_fleet(lambda minute: 60 * minute + 1, "asia", raft_leaders=1)
+        | push_from_fleet(lambda minute: 60 * minute + 1, raft_leaders=0),
         "NoLeader",
     ),
     "only an earlier fleet run could read": (
