@@ -94,7 +94,8 @@ def test_the_schedule_backs_up_the_first_cluster_and_the_workflow_the_selected_o
 
     template = "kept backups and volumes"
     assert backup_id in awx.run_template(template, pc_hosts="staging").output
-    awx.run_template(template, pc_hosts="staging", pc_delete_kept=backup_id, pc_confirm=NAME)
+    job = awx.run_template(template, pc_hosts="staging", pc_delete_kept=backup_id, pc_confirm=NAME)
+    assert "pc_confirm comes from" not in job.output, "a survey answer is not a stored confirmation"
     wait_until(lambda: count_snapshots() == [1, 0])
 
 

@@ -105,7 +105,7 @@ class AwxJob:
         }
         for name, content in (
             ("inventory/hosts.json", json.dumps(inventory)),
-            ("env/extravars", yaml.dump(variables, Dumper=_UnsafeDumper)),
+            ("env/extravars", yaml.dump({**variables, "awx_job_id": 1}, Dumper=_UnsafeDumper)),
             ("env/envvars", json.dumps(credential)),
         ):
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
