@@ -44,6 +44,7 @@ class Done:
 class FakeKube:
     """Keeps the objects that are created."""
 
+    host = "https://api.example"
     request_count = 3
 
     def __init__(self, rejected_kinds=()):
