@@ -86,8 +86,8 @@ def test_what_is_tried_lies_within_the_bounds() -> None:
 
 def test_the_rows_of_the_matrix_are_on_the_page() -> None:
     table = PAGE.partition("Supported together")[2]
-    rows = re.findall(r"^   \* - (2\.\d+)\n     - 3\.(\d+)\n     - (oldest|newest)$", table, re.MULTILINE)
-    assert rows == [
-        (row.ansible_core, str(row.python_minor), "newest" if row.has_newest_dependencies else "oldest")
-        for row in matrix.ROWS
-    ]
+    pattern = r"(?m)^   \* - (2\.\d+)\n     - 3\.(\d+)\n     - (oldest|newest)\n     - (yes|no)$"
+    assert [
+        matrix.Row(core, int(minor), dependencies == "newest", on_cluster == "yes")
+        for core, minor, dependencies, on_cluster in re.findall(pattern, table)
+    ] == list(matrix.ROWS)
