@@ -7,86 +7,43 @@ the playbooks know.
 from __future__ import annotations
 
 import copy
-import io
-import pathlib
 import re
-import shlex
 import typing as t
 
 import pytest
-import setuptools  # noqa: F401 # pylint: disable=unused-import
 import yaml
-from awxkit import yaml_file  # it imports distutils, which setuptools brings along
-from awxkit.api.pages.api import ApiV2
 from dateutil.rrule import rrulestr
 
 from tools.role_options import ROLES, find_pass_through_options, read_role_options
 
-from .awx import BASE, ENDPOINTS, FakeAwx
+from .awx import BASE, FakeAwx, Object
+from .awx_assets import (
+    ASSETS,
+    BEARER,
+    CREDENTIAL,
+    DATA,
+    FILLED,
+    GUIDE,
+    JOBS,
+    PLAYBOOKS,
+    ROOT,
+    SCHEDULES,
+    build_credential,
+    create_awx,
+    import_assets,
+    parse_assets,
+    parse_create_options,
+)
 from .test_names import EXPRESSIONS, VARIABLES, depends, values
 
-ROOT = pathlib.Path(__file__).parents[2]
-ASSETS = (ROOT / "docs/awx/assets.yml").read_text(encoding="utf-8")
-SCHEDULES = (ROOT / "docs/awx/schedules.yml").read_text(encoding="utf-8")
-GUIDE = (ROOT / "docs/docsite/rst/awx.rst").read_text(encoding="utf-8")
-PLAYBOOKS = {f"playbooks/{p.name}": p.stem for p in (ROOT / "playbooks").glob("*.yml")}
-Object = dict[str, t.Any]
-
-
-def load(text: str) -> Object:
-    """As the client does it."""
-    stream = io.StringIO(text)
-    stream.name = "stdin"  # type: ignore[misc]
-    return t.cast(Object, yaml.load(stream, Loader=yaml_file.Loader))
-
-
-def parse_create_options(kind: str = "credentials") -> dict[str, str]:
-    """Return the options of the guide's first command that creates an object of this kind."""
-    command, *_others = re.findall(rf"awx_cli.py {kind} create((?:.*\\\n)*.*)", GUIDE)
-    words = shlex.split(command.replace("\\\n", " ").replace("\n", " "))
-    return dict(zip((word.removeprefix("--") for word in words[::2]), words[1::2], strict=True))
-
-
-DATA = load(ASSETS)
-JOBS: list[Object] = DATA["job_templates"]
 (WORKFLOW,) = DATA["workflow_job_templates"]
-BEARER = {"name": "OpenShift or Kubernetes API Bearer Token", "kind": "kubernetes", "managed": True}
-CREDENTIAL = "placement-center cluster"
-FILLED = {"host": "h", "bearer_token": "$encrypted$"}
 NIGHTLY = "placement-center backup every night"
-
-
-def fresh(credential: bool = True) -> FakeAwx:
-    """An AWX as it is before the import, with the credential that the guide makes first."""
-    there: list[tuple[str, Object]] = [("organizations", {"name": "Default"}), ("credential_types", BEARER)]
-    if credential:
-        there += [made()]
-    return FakeAwx(PLAYBOOKS, *there)
-
-
-def made() -> tuple[str, Object]:
-    return "credentials", {
-        "name": parse_create_options()["name"],
-        "organization": 1,
-        "credential_type": 2,
-        "inputs": FILLED,
-    }
-
-
-def imported(server: FakeAwx, *texts: str) -> bool:
-    """Whether the client has found nothing wrong."""
-    clean = True
-    for text in texts or (ASSETS,):
-        api = ApiV2(server, endpoint=BASE, json=ENDPOINTS)
-        api.import_assets(load(text))
-        clean = clean and not getattr(api, "_has_error", False)
-    return clean
 
 
 @pytest.fixture(scope="module")
 def server() -> FakeAwx:
-    made = fresh()
-    assert imported(made, ASSETS, SCHEDULES), made.validation_errors
+    made = create_awx()
+    assert import_assets(made, ASSETS, SCHEDULES), made.validation_errors
     return made
 
 
@@ -120,32 +77,32 @@ def test_the_guide_makes_the_credential_that_the_templates_name() -> None:
 
 
 def test_without_the_credential_the_import_says_so_and_once_it_is_there_adds_it() -> None:
-    server = fresh(credential=False)
-    assert not imported(server)
-    kind, fields = made()
+    server = create_awx(has_credential=False)
+    assert not import_assets(server)
+    kind, fields = build_credential()
     server.post(f"{BASE}{kind}/", fields)
-    assert imported(server)
+    assert import_assets(server)
     assert {tuple(server.list_related("job_templates", job["name"], "credentials")) for job in JOBS} == {
         (CREDENTIAL,)
     }
 
 
 def test_imported_again_it_makes_nothing_twice_and_leaves_what_lives_in_awx() -> None:
-    server = fresh()
-    imported(server, ASSETS, SCHEDULES)
+    server = create_awx()
+    import_assets(server, ASSETS, SCHEDULES)
     moved = {"rrule": "DTSTART:20260101T030000Z RRULE:FREQ=DAILY;INTERVAL=1", "enabled": False}
     server.find_by_name("schedules", NIGHTLY).update(moved)
     before = {kind: len(kept) for kind, kept in server.objects.items()}
-    assert imported(server) and server.validation_errors == []
+    assert import_assets(server) and server.validation_errors == []
     assert {kind: len(kept) for kind, kept in server.objects.items()} == before
     assert server.find_by_name("credentials", CREDENTIAL)["inputs"] == FILLED
     assert server.find_by_name("schedules", NIGHTLY).items() >= moved.items()
 
 
 def test_the_notification_is_attached_once_and_no_import_changes_its_address() -> None:
-    server, options = fresh(), parse_create_options("notification_templates")
+    server, options = create_awx(), parse_create_options("notification_templates")
     with_notification = ASSETS.replace("  notifications: &notifications []\n  # ", "  ")
-    assert not imported(server, with_notification), "the notification template does not exist yet"
+    assert not import_assets(server, with_notification), "the notification template does not exist yet"
 
     (configuration,) = re.findall(r"(\{.*\})\n +END\n +\$ python3 awx_cli.py notification_templates", GUIDE)
     webhook = yaml.safe_load(configuration)
@@ -156,7 +113,7 @@ def test_the_notification_is_attached_once_and_no_import_changes_its_address() -
     )
     before = copy.deepcopy(server.objects["notification_templates"])
     for assets in (with_notification, with_notification, ASSETS):
-        assert imported(server, assets, SCHEDULES), server.validation_errors
+        assert import_assets(server, assets, SCHEDULES), server.validation_errors
         assert server.objects["notification_templates"] == before
         attached = {
             job["name"]: names
@@ -177,18 +134,18 @@ def test_the_status_schedule_fails_on_an_unhealthy_cluster(server: FakeAwx) -> N
 
 
 def test_a_credential_in_the_file_would_be_emptied_as_awx_does_it() -> None:
-    server, wanted = fresh(), DATA["shared"]["credential"]
+    server, wanted = create_awx(), DATA["shared"]["credential"]
     listed = {"credentials": [{**wanted, "natural_key": wanted}]}
-    assert imported(server, yaml.safe_dump(listed))
+    assert import_assets(server, yaml.safe_dump(listed))
     assert server.find_by_name("credentials", CREDENTIAL)["inputs"] == {}, (
         "what is not sent returns to its default"
     )
 
 
 def test_a_variable_lasts_where_the_file_has_it_and_not_where_somebody_has_set_it_in_awx() -> None:
-    server, mine = fresh(), ASSETS.replace('pc_backup_secret: ""', "pc_backup_secret: restic-key")
+    server, mine = create_awx(), ASSETS.replace('pc_backup_secret: ""', "pc_backup_secret: restic-key")
     for _time in range(2):
-        assert imported(server, mine)
+        assert import_assets(server, mine)
         variables = yaml.safe_load(server.find_by_name("inventories", "placement-center")["variables"])
         assert variables["pc_backup_secret"] == "restic-key"
         template = server.find_by_name("job_templates", "placement-center backup")
@@ -197,19 +154,19 @@ def test_a_variable_lasts_where_the_file_has_it_and_not_where_somebody_has_set_i
 
 
 def test_the_schedules_can_be_imported_again_and_are_then_as_written() -> None:
-    server = fresh()
-    imported(server, ASSETS, SCHEDULES)
+    server = create_awx()
+    import_assets(server, ASSETS, SCHEDULES)
     server.find_by_name("schedules", NIGHTLY)["enabled"] = False
-    assert imported(server, SCHEDULES) and server.find_by_name("schedules", NIGHTLY)["enabled"]
+    assert import_assets(server, SCHEDULES) and server.find_by_name("schedules", NIGHTLY)["enabled"]
 
 
 def test_the_kubeconfig_setting_attaches_that_credential_to_every_template() -> None:
-    server = fresh(credential=False)
+    server = create_awx(has_credential=False)
     assets = re.sub(r"  credential_type: &credential_type .*\n  # ", "  ", ASSETS)
-    assert not imported(server, assets), "the first import creates the type, but finds no credential"
+    assert not import_assets(server, assets), "the first import creates the type, but finds no credential"
     kind = server.find_by_name("credential_types", "placement-center kubeconfig")
     server.post(f"{BASE}credentials/", {"name": CREDENTIAL, "organization": 1, "credential_type": kind["id"]})
-    assert imported(server, assets)
+    assert import_assets(server, assets)
     assert all(
         server.list_related("job_templates", job["name"], "credentials") == [CREDENTIAL] for job in JOBS
     )
@@ -357,7 +314,7 @@ def test_a_question_about_the_profile_knows_every_profile() -> None:
 
 
 def test_a_schedule_has_a_next_time() -> None:
-    schedules = load(SCHEDULES)["schedules"]
+    schedules = parse_assets(SCHEDULES)["schedules"]
     assert [s["natural_key"]["unified_job_template"]["name"] for s in schedules] == [
         "placement-center backup",
         "placement-center drill",

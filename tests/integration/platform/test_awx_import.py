@@ -14,7 +14,16 @@ import sys
 import yaml
 
 from tests.unit.awx import serve_over_http
-from tests.unit.test_awx import ASSETS, GUIDE, JOBS, ROOT, SCHEDULES, fresh, imported, load
+from tests.unit.awx_assets import (
+    ASSETS,
+    GUIDE,
+    JOBS,
+    ROOT,
+    SCHEDULES,
+    create_awx,
+    import_assets,
+    parse_assets,
+)
 
 
 def test_the_client_commands_of_the_guide_work(tmp_path: pathlib.Path) -> None:
@@ -23,7 +32,7 @@ def test_the_client_commands_of_the_guide_work(tmp_path: pathlib.Path) -> None:
     files = {"token": "a-token", "ca.crt": "a-ca", "kubeconfig": "a-kubeconfig", "webhook.json": "{}"}
     for name, content in {**files, "assets.yml": ASSETS, "schedules.yml": SCHEDULES}.items():
         (tmp_path / name).write_text(content)
-    server = fresh(credential=False)
+    server = create_awx(has_credential=False)
     with serve_over_http(server) as url:
         env = {"CONTROLLER_HOST": url, "CONTROLLER_OAUTH_TOKEN": "test"}
         for arguments in re.findall(r"\$ python3 awx_cli.py((?:.*\\\n)*.*)", GUIDE):
@@ -41,16 +50,16 @@ def test_the_client_commands_of_the_guide_work(tmp_path: pathlib.Path) -> None:
 
 def test_an_import_over_the_released_assets_removes_the_defaults_and_keeps_added_hosts() -> None:
     released = subprocess.check_output(["git", "show", "92c95649:docs/awx/assets.yml"], cwd=ROOT, text=True)
-    server = fresh()
-    assert imported(server, released, SCHEDULES)
+    server = create_awx()
+    assert import_assets(server, released, SCHEDULES)
     inventory = server.find_by_name("inventories", "placement-center")
     server.post(inventory["related"]["hosts"], {"name": "staging", "variables": "pc_namespace: b"})
 
-    assert imported(server, ASSETS.replace("pc_namespace: robustmq", "pc_namespace: a"))
+    assert import_assets(server, ASSETS.replace("pc_namespace: robustmq", "pc_namespace: a"))
     hosts = {host["name"]: yaml.safe_load(host["variables"]) for host in server.objects["hosts"]}
     assert {name: each["pc_namespace"] for name, each in hosts.items()} == {"localhost": "a", "staging": "b"}
     for kind in ("job_templates", "workflow_job_templates"):
-        for template in load(released)[kind]:
+        for template in parse_assets(released)[kind]:
             old, new = (each["spec"] for each in server.list_related(kind, template["name"], "survey_spec"))
             assert not any("default" in question for question in new)
             assert {q["variable"] for q in old} <= {q["variable"] for q in new}, "saved answers stay valid"
