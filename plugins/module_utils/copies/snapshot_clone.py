@@ -266,7 +266,7 @@ class VolumeCopier:
         )
         problems = commit_index.find_raft_problems_in_copy(copy_views, required_indexes, groups)
         if problems:
-            raise Refused(problems[0].code, problems[0].message)
+            raise problems[0].to_error()
         timings = self.build_timings(verification_pvc, snapshot_seconds, time.monotonic() - started_at)
 
         if not node_annotation:

@@ -188,7 +188,8 @@ def _decide_how_to_stop_old_members(
             "Cannot continue the recovery: the cluster has regained its quorum and accepts writes again."
             " Restoring the backup would discard those writes."
         )
-        return Hold.from_reasons(Reason("quorum_lives", message))
+        hint = "Run the ``status`` playbook, which names each member that still needs a repair."
+        return Hold.from_reasons(Reason("quorum_lives", message, hint=hint))
     if state.is_broker_running:
         return StopBroker()
     if (

@@ -248,7 +248,7 @@ def _find_pvc_warnings(
             f"Data is at risk: PersistentVolume {pvc.volume} has the reclaim policy Delete, so deleting PVC"
             f" {pvc.name} also deletes the data."
         )
-        yield build_pvc_finding(pvc, "reclaim_delete", message)
+        yield build_pvc_finding(pvc, "reclaim_delete", message, volume=pvc.volume)
     if parse_quantity(pvc.requested_size) > parse_quantity(template.size):
         message = (
             f"PVC {pvc.name} requests {pvc.requested_size}, more than the {template.size} in its"

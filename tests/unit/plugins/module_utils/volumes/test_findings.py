@@ -249,6 +249,11 @@ def test_what_is_worth_knowing_is_no_reason(seen: StorageObservation, wanted: li
     assert codes(found.concerns) == wanted and found.reasons == ()
 
 
+def test_the_command_that_retains_a_volume_names_the_volume() -> None:
+    (finding,) = volumes_findings.evaluate_pvcs(volume(reclaim_policy="Delete"), LEAST).concerns
+    assert "kubectl patch pv pv-data-pc-1 " in finding.format_hint()
+
+
 def test_an_orphan_that_was_made_for_something_else_is_named_as_foreign() -> None:
     found = volumes_findings.evaluate_pvcs(facts(claim(3, labels={"app": "other"}), claim(4)), LEAST)
     assert [f.pvc for f in found.foreign_pvcs] == ["data-pc-3"] and [f.pvc for f in found.orphaned_pvcs] == [
