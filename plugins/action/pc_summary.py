@@ -25,6 +25,9 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_va
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
     find_started_playbook,
 )
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_mapping import (
+    load_variable_mapping,
+)
 
 DEFAULT_INVENTORY = "/etc/ansible/hosts"
 SPEC: dict[str, t.Any] = {
@@ -151,10 +154,7 @@ class ActionModule(ActionBase):
                     yield run_arguments.build_extra_var(str(name), value)
 
     def _list_used_variables(self, playbook: str) -> set[str]:
-        path = str(unused_variables.ROOT / "playbooks/vars/names.yml")
-        return unused_variables.list_used_variables(
-            playbook, ansible_compat.load_templates(self._loader, path)
-        )
+        return unused_variables.list_used_variables(playbook, load_variable_mapping(self._loader))
 
 
 def _list_vault_options() -> list[str]:

@@ -44,6 +44,9 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_con
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
     find_started_playbook,
 )
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_mapping import (
+    load_variable_mapping,
+)
 
 PLAYBOOKS = unused_variables.ROOT / "playbooks"
 ROLES = PLAYBOOKS.parent / "roles"
@@ -94,10 +97,7 @@ class ActionModule(ActionBase):
 
     @functools.cached_property
     def _mapped_variables(self) -> t.Mapping[str, t.Any]:
-        """The templates of ``names.yml``, which set the role variables from ``pc_`` variables."""
-        path = str(PLAYBOOKS / "vars/names.yml")
-        mapped: t.Mapping[str, t.Any] = ansible_compat.load_templates(self._loader, path)
-        return mapped
+        return load_variable_mapping(self._loader)
 
     def _check_playbook_variables(self, variables: t.Mapping[str, t.Any], own: t.Collection[str]) -> None:
         """Check the ``pc_`` variables.

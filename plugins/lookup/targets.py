@@ -54,6 +54,9 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
     find_started_playbook,
 )
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_mapping import (
+    load_variable_mapping,
+)
 
 
 class LookupModule(LookupBase):
@@ -66,6 +69,8 @@ class LookupModule(LookupBase):
         """
         require_supported_versions()
         _fail_if_tags_skip_all_tasks(variables or {})
+        # A play's hosts are read in Ansible's main process, so all later tasks find the file in the cache.
+        load_variable_mapping(self._loader)
         groups = (variables or {}).get("groups")
         if groups is None:  # no inventory is loaded
             return terms

@@ -40,7 +40,9 @@ def remove_omitted(value: t.Any) -> t.Any:
 
 
 def load_templates(loader: t.Any, path: str) -> t.Any:
-    """Parse a YAML file of the collection, so that Ansible renders its strings as templates."""
-    if VERSION < (2, 19):
-        return loader.load_from_file(path)
-    return loader.load_from_file(path, cache="none", trusted_as_template=True)
+    """Parse a YAML file of the collection, so that Ansible renders its strings as templates.
+
+    The result is cached and shared, so the caller must not change it.
+    """
+    trust = {"trusted_as_template": True} if VERSION >= (2, 19) else {}
+    return loader.load_from_file(path, cache="all", unsafe=True, **trust)

@@ -7,9 +7,8 @@ from __future__ import annotations
 from .names import KEY_PREFIX
 
 CLUSTER_LABEL = f"{KEY_PREFIX}schedule-of"  # the StatefulSet's name
-
-
 NAMESPACE_LABEL = f"{KEY_PREFIX}schedule-namespace"  # the StatefulSet's namespace
+CONTAINER = "ansible"  # runs the playbook in a scheduled Job
 
 
 def build_labels(namespace: str, name: str) -> dict[str, str]:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object, Options
 from ..cluster.names import KEY_PREFIX, get_cronjob_name, get_pushgateway_name
-from ..cluster.schedule_names import CLUSTER_LABEL, build_labels
+from ..cluster.schedule_names import CLUSTER_LABEL, CONTAINER, build_labels
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from ..operation.pod_specs import NATIVE_SIDECAR_ANNOTATIONS, disable_mesh_injection
 from . import command, cron, rights
@@ -19,7 +19,6 @@ PLAYBOOK_LABEL = f"{KEY_PREFIX}schedule"
 METRICS_LABEL = f"{KEY_PREFIX}metrics"
 # On the drill's ServiceAccount: the other namespace in which that account has a Role.
 DRILL_NAMESPACE_ANNOTATION = f"{KEY_PREFIX}drill-namespace"
-CONTAINER = "ansible"
 RBAC_GROUP = "rbac.authorization.k8s.io"
 PUSHGATEWAY_PORT = 9091
 DEFAULT_PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"

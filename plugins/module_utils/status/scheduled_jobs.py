@@ -16,7 +16,7 @@ from ..k8s.client import Kube
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.pod_diagnosis import describe_abnormal_termination, diagnose_pod
 from ..redact import format_safe_excerpt
-from ..schedule import command, cron, render
+from ..schedule import command, cron
 
 MAX_CAUSE_LENGTH = 700
 OVERDUE_SECONDS = 120
@@ -108,7 +108,7 @@ def _describe_problem(
 
 def _explain_start_failure(pod: Object) -> str:
     """Return why a pod cannot start, or an empty string if the pod runs or may still start by itself."""
-    code, message = diagnose_pod(pod, get_container_status(pod, render.CONTAINER), is_ready=False)
+    code, message = diagnose_pod(pod, get_container_status(pod, schedule_names.CONTAINER), is_ready=False)
     if code == "pod_image":
         return f"the image cannot be pulled: {message}"
     return message if code else ""
@@ -126,13 +126,13 @@ def _explain_failure(job: Object, pod: Object | None, events: t.Sequence[Object]
         return f"{cause}. Last warning: {max(related, key=_get_time).get('message')}" if related else cause
     if pod is None:
         return f"{conditions[-1].get('message') or 'no message'}. Its pod no longer exists"
-    terminated = get_container_status(pod, render.CONTAINER).get("state", {}).get("terminated") or {}
+    terminated = get_container_status(pod, schedule_names.CONTAINER).get("state", {}).get("terminated") or {}
     message = " ".join(str(terminated.get("message") or "").split()).removeprefix("Result: ")
     if not message.startswith("FAILED"):  # the end of the log, because the playbook printed no summary
         message = format_safe_excerpt(message, len(message) + 1)[-MAX_CAUSE_LENGTH // 2 :]
     return (
         CAUSE_BY_EXIT_CODE.get(terminated.get("exitCode", 0))
-        or describe_abnormal_termination(pod, render.CONTAINER)
+        or describe_abnormal_termination(pod, schedule_names.CONTAINER)
         or message
         or f"exit code {terminated.get('exitCode', 'unknown')}"
     )
