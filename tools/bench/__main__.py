@@ -21,6 +21,7 @@ from tools.bench import (
     fleet,
     health,
     kubeconfig_reader,
+    status,
     upgrade,
 )
 
@@ -31,6 +32,7 @@ BENCHMARKS: dict[str, t.Callable[[str, int], t.Iterable[bool]]] = {
     "health": health.measure,
     "records": lambda namespace, _rounds: health.measure_record_comparison(namespace),
     "large": health.measure_on_large_cluster,
+    "status": status.measure,
     "connect": lambda _namespace, rounds: kubeconfig_reader.measure(rounds),
     "upgrade": upgrade.benchmark_upgrade_cost,
     "gaps": upgrade.benchmark_write_gaps,

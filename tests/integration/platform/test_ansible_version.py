@@ -10,7 +10,7 @@ import re
 import pytest
 import yaml
 
-from tests.integration.support.cluster import NAME, kubectl, wait_healthy
+from tests.integration.support.cluster import COLLECTION, NAME, QUICK_VARIABLES, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks import backup_runs, restore_runs
 from tests.integration.support.playbooks.upgrade_runs import (
@@ -69,3 +69,17 @@ def test_text_from_the_cluster_and_from_a_survey_stays_text(cluster, tmp_path):
     for run in runs:
         assert "{{31337*3}}" in run.output and not re.search(r"(?<![\w.])94011\b", run.output), run.output
     assert runs[0].exit_code and not marker.exists()
+
+
+def test_the_roles_run_in_a_users_own_play(cluster):
+    """The playbooks skip Ansible's validation of role arguments, but a user's play does not."""
+    names = ("config", "statefulset", "status", "backup")
+    variables = {f"{name}_namespace": cluster.namespace for name in names} | {
+        f"statefulset_{option}": QUICK_VARIABLES[f"pc_{option}"]
+        for option in ("probes", "resources", "storage_size", "stable_seconds")
+    }
+    roles = [f"{COLLECTION}.{name}" for name in ("storage", *names)]
+    play = {"hosts": "localhost", "gather_facts": False, "vars": variables, "roles": roles}
+    run = cluster.run_ansible(["ansible-playbook", "/dev/stdin"], text=json.dumps([play]))
+    assert run.exit_code == 0, run.output
+    assert run.last_result("pc_health")["healthy"] and run.last_result("pc_backup")["id"]
