@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import gc
 import os
 import tempfile
 import threading
@@ -34,7 +35,7 @@ class ProgressAction(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module with a progress file and return its result."""
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        with _print_progress_file() as path:
+        with _print_progress_file() as path, _pause_garbage_collection():
             args = {**self._task.args, **({"progress_file": path} if _is_local(self) else {})}
             result.update(self._execute_module(module_args=args, task_vars=task_vars))
         if terminal.is_followed_by_summary(self._task, task_vars or {}):
@@ -59,6 +60,16 @@ def print_wait_reminders(action: ActionBase) -> t.Iterator[None]:
             yield
         finally:
             task.environment = environment
+
+
+@contextlib.contextmanager
+def _pause_garbage_collection() -> t.Iterator[None]:
+    """Speed up the packaging of a module, in which Ansible creates many objects and almost no cycles."""
+    gc.disable()
+    try:
+        yield
+    finally:
+        gc.enable()
 
 
 def _is_local(action: ActionBase) -> bool:

@@ -182,7 +182,7 @@ def _explain_and_report(
         "messages_flow": None,
     }
     if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
-        from .mqtt_service import check_mqtt_service  # a plain health check does not load the probe
+        from .mqtt_service import check_mqtt_service  # a plain health check does not load this code
 
         mqtt = check_mqtt_service(ctx, observer, observation, statefulset)
         details["messages_flow"] = mqtt.messages_flow

@@ -16,10 +16,11 @@ from ..context import ModuleContext
 from ..deploy.broker import findings
 from ..deploy.broker.members import build_mqtt_client
 from ..errors import PcError
-from ..operation.clients.broker_lookup import BrokerLookup
 from ..operation.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
-from ..operation.clients.probe import ClientProbe
 from ..wait import describe_wait, poll_until_timeout
+
+if t.TYPE_CHECKING:
+    from ..operation.clients.probe import ClientProbe
 
 PUBLISH_INTERVAL_SECONDS = 0.2
 # A broker uses four connections to each member in turn, and a fault may affect only one of them.
@@ -64,6 +65,10 @@ def check_mqtt_service(
         warnings.append(Reason("unknown_fact", f"Cannot check the brokers and the MQTT password. {error}"))
     if not ctx.params["probe"] or ctx.check_mode:
         return MqttStatus(warnings, [])
+
+    # Imported here, so that a status run without the probe does not load this code.
+    from ..operation.clients.broker_lookup import BrokerLookup
+    from ..operation.clients.probe import ClientProbe
 
     lookup = BrokerLookup(
         ctx.create_api_client(), ctx.namespace, observer.profile, ctx.params["mqtt_secret"], mqtt.pods
