@@ -87,7 +87,7 @@ class ActionModule(pc_variables.ActionModule):
         if is_own_playbook and "error" not in clusters[0]:
             own = self._templar.template(task_vars["pc_shared_own"])
             unused = self._warn_about_variables_without_effect(task_vars, own)
-            for warning in (*self._check_cluster_choice(task_vars), *unused):
+            for warning in (*(doubt.warning for doubt in self._check_cluster_choice(task_vars)), *unused):
                 Display().warning(warning)
         return clusters
 

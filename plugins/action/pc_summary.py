@@ -75,8 +75,9 @@ class ActionModule(ActionBase):
 
         target = self._build_cluster_arguments(options, variables)
         check_mode = bool(self._task.check_mode)
+        ambiguity = variables.get("pc_shared_begun", {}).get("ambiguity", "")
         run = run_summary.PlaybookRun(
-            options["operation"], options["results"], target, options["notes"], check_mode
+            options["operation"], options["results"], target, options["notes"], check_mode, ambiguity
         )
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))
         subject = " for ".join(filter(None, (options["operation"], cluster)))

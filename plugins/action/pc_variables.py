@@ -31,6 +31,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.cluster_choice import (
     CLUSTER_SELECTORS,
+    Doubt,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
     is_unset,
@@ -73,7 +74,9 @@ class ActionModule(ActionBase):
                 self._check_role_variables(options["role"], task_vars or {})
                 return {**result, "context": ""}
             self._check_playbook_variables(task_vars or {}, options["own"])
-            warnings = self._check_cluster_choice(task_vars or {})
+            doubts = self._check_cluster_choice(task_vars or {})
+            warnings = [doubt.warning for doubt in doubts]
+            result["ambiguity"] = next((doubt.warning for doubt in doubts if not doubt.is_explicit), "")
             warnings += self._warn_about_variables_without_effect(task_vars or {}, options["own"])
             if warnings:
                 result["warnings"] = warnings
@@ -124,8 +127,8 @@ class ActionModule(ActionBase):
             ]
         )
 
-    def _check_cluster_choice(self, variables: t.Mapping[str, t.Any]) -> list[str]:
-        """Return warnings if the run's cluster is not one that the inventory describes.
+    def _check_cluster_choice(self, variables: t.Mapping[str, t.Any]) -> list[Doubt]:
+        """Return how the run's cluster differs from the clusters that the inventory describes.
 
         :raises Refused: the run writes, and does not name its cluster either.
         """
@@ -134,7 +137,7 @@ class ActionModule(ActionBase):
         playbook = pathlib.Path(play.get_path().rpartition(":")[0]).stem
         if playbook not in READING_PLAYBOOKS and not self._task.check_mode:
             raise_first([doubt.error for doubt in doubts if not doubt.is_explicit])
-        return [strip_backticks(doubt.error.full_message) for doubt in doubts]
+        return doubts
 
     def _locate(self, given: t.Mapping[str, t.Any]) -> dict[str, str]:
         """Return the file and line of each variable, or an empty string if they are unknown."""

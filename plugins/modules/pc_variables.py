@@ -77,6 +77,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+ambiguity:
+  description: A warning if the inventory describes clusters and the run names none; otherwise empty.
+  type: str
+  returned: success, unless O(role) is set
 context:
   description: The current kubeconfig context. Empty if another setting takes precedence over it.
   type: str

@@ -8,6 +8,9 @@ import itertools
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+    strip_backticks,
+)
 
 CLUSTER_SELECTORS = ("pc_kubeconfig", "pc_context", "pc_namespace", "pc_name")
 MAX_NAMED_HOSTS = 3
@@ -19,6 +22,11 @@ class Doubt(t.NamedTuple):
 
     error: Refused
     is_explicit: bool  # the run names its cluster, so a warning is enough
+
+    @property
+    def warning(self) -> str:
+        """The error and its hint, for a run that may continue."""
+        return strip_backticks(self.error.full_message)
 
 
 def check_ignored_hosts(
@@ -42,8 +50,8 @@ def check_ignored_hosts(
         "bad_input",
         f"The inventory describes clusters, such as {', '.join(hosts)}, but pc_hosts is not set. Without"
         " pc_hosts, a playbook ignores these hosts and uses the settings of localhost.",
-        "Set ``pc_hosts`` with ``-e`` to an inventory host or group. To ignore the inventory's hosts, add"
-        " ``-e pc_hosts=localhost``.",
+        f"Select an inventory host or group, as in ``-e pc_hosts={hosts[0]}``. To ignore the inventory's"
+        " hosts, add ``-e pc_hosts=localhost``.",
     )
     return [Doubt(error, is_explicit=any(overrides.values()))]
 

@@ -45,6 +45,7 @@ NEXT_BY_OPERATION = {
 URGENT_WARNINGS = ("brokers_several", "broker_outdated", "mqtt_published")
 UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the rollback playbook."
 FLEET_ADVICE = "For all findings of a cluster, run the status playbook on its host. For the worst cluster:"
+SELECT_CLUSTER_ADVICE = "First make sure that this is the cluster that you meant; see the last warning."
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
 READ_ONLY = ("history", "status")
 
@@ -65,6 +66,7 @@ class PlaybookRun:
     target: commands.ClusterArguments
     notes: t.Sequence[str] = ()
     check_mode: bool = False
+    ambiguity: str = ""  # why the user may have meant another cluster; empty if the target is clear
 
 
 def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
@@ -87,6 +89,9 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
         advice, to_paste = _suggest_next_step_after_failure(run, failure)
     else:
         advice, to_paste = _suggest_next_step_after_success(run, results[-1], warnings)
+    if run.ambiguity:  # a command would name the doubtful cluster, and so pass the check for ambiguity
+        rows.append(SummaryRow("Warning", run.ambiguity))
+        advice, to_paste = (f"{SELECT_CLUSTER_ADVICE} {advice}" if to_paste else advice), []
     rows = [SummaryRow(label, sanitize_line(text)) for label, text in [*rows, ("Next", advice)]]
     # A command is never truncated, because its last arguments select the cluster.
     rows += [SummaryRow("", sanitize_line(command, len(command))) for command in to_paste]

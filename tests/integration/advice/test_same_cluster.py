@@ -121,6 +121,12 @@ def test_fleet_offers_the_status_of_its_worst_host(shell):
     assert "set_missing" in shell.paste(output, "pc_hosts=eu")
 
 
+def test_a_run_with_an_ambiguous_target_offers_no_command(shell):
+    """An offered deploy command would name the default cluster, and so would not be refused."""
+    summary = shell.run(f"KUBECONFIG=right.yml {PLAY}.status -i hosts.yml").rpartition("Summary of")[2]
+    assert "pc_hosts=staging" in summary and "deploy playbook" in summary and not COMMAND.findall(summary)
+
+
 @pytest.mark.parametrize("paths", ["$PWD/right.yml", "right.yml:wrong.yml"])
 def test_the_offered_kubectl_command_reaches_the_same_server(shell, user, paths):
     (shell.folder / "deploy-vars.yml").write_text(json.dumps({**user.variables, "pc_env": {"A": "b"}}))

@@ -51,6 +51,13 @@ def test_an_ambiguous_target_stops_a_writing_run_and_warns_others(tmp_path, inve
     assert classify(run) == outcome
 
 
+@pytest.mark.parametrize("arguments, is_ambiguous", [((), True), (("-e", "pc_namespace=mq"), False)])
+def test_the_summary_repeats_the_warning_about_an_ambiguous_target(tmp_path, arguments, is_ambiguous):
+    (tmp_path / "sites.ini").write_text(SITES)
+    run = play(tmp_path, "-i", "sites.ini", *arguments, playbook="robustmq.placement_center.status")
+    assert ("pc_hosts=europe" in run.stdout.rpartition("Summary of")[2]) == is_ambiguous
+
+
 def test_a_fact_of_an_earlier_play_names_the_cluster(tmp_path):
     (tmp_path / "sites.ini").write_text(SITES)
     plays = [
