@@ -30,6 +30,9 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.host_tem
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
     find_current_context,
 )
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_mapping import (
+    load_variable_mapping,
+)
 
 
 class ActionModule(pc_variables.ActionModule):
@@ -44,6 +47,8 @@ class ActionModule(pc_variables.ActionModule):
         args = dict(self._task.args)
         if args.get("clusters") is None:
             args["clusters"] = self._read_clusters(variables)
+            if "pc_shared_connection" in variables and "error" not in args["clusters"][0]:
+                result["ambiguity"] = self._print_variable_warnings(variables)
             if all("error" in cluster for cluster in args["clusters"]):  # such as a misspelled extra variable
                 error = args["clusters"][0]["error"]
                 message = sanitize_line(Redactor().redact_text(error["msg"]))
@@ -69,7 +74,7 @@ class ActionModule(pc_variables.ActionModule):
         play = copy.copy(self._task.get_play())
         play.vars_files = [path for path in play.get_vars_files() if path != "vars/names.yml"]
         is_own_playbook = "pc_shared_connection" in task_vars
-        names = self._mapped_variables
+        names = load_variable_mapping(self._loader)
         if is_own_playbook:  # keep an extra variable that overrides a name, so that the check reports it
             names = {name: task_vars[name] for name in names}
         renderer = CachingRenderer(self._templar, names)
@@ -84,12 +89,15 @@ class ActionModule(pc_variables.ActionModule):
             )
             variables.update(names)
             clusters.append({"host": host, **self._read_cluster(variables, renderer)})
-        if is_own_playbook and "error" not in clusters[0]:
-            own = self._templar.template(task_vars["pc_shared_own"])
-            unused = self._warn_about_variables_without_effect(task_vars, own)
-            for warning in (*(doubt.warning for doubt in self._check_cluster_choice(task_vars)), *unused):
-                Display().warning(warning)
         return clusters
+
+    def _print_variable_warnings(self, task_vars: t.Mapping[str, t.Any]) -> str:
+        """Print the warnings about the run's variables, and return why its target is ambiguous, if it is."""
+        ambiguity, warnings = self._check_cluster_choice(task_vars)
+        own = self._templar.template(task_vars["pc_shared_own"])
+        for warning in (*warnings, *self._warn_about_variables_without_effect(task_vars, own)):
+            Display().warning(warning)
+        return ambiguity
 
     def _read_cluster(self, variables: dict[str, t.Any], renderer: CachingRenderer) -> dict[str, t.Any]:
         """Return one host's ``options``, and an ``error`` if its variables are invalid."""

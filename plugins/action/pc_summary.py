@@ -75,7 +75,8 @@ class ActionModule(ActionBase):
 
         target = self._build_cluster_arguments(options, variables)
         check_mode = bool(self._task.check_mode)
-        ambiguity = variables.get("pc_shared_begun", {}).get("ambiguity", "")
+        variable_checks = options["results"] if is_fleet else [variables.get("pc_shared_begun", {})]
+        ambiguity = next((check.get("ambiguity", "") for check in variable_checks), "")
         run = run_summary.PlaybookRun(
             options["operation"], options["results"], target, options["notes"], check_mode, ambiguity
         )

@@ -31,7 +31,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.cluster_choice import (
     CLUSTER_SELECTORS,
-    Doubt,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
     is_unset,
@@ -74,9 +73,7 @@ class ActionModule(ActionBase):
                 self._check_role_variables(options["role"], task_vars or {})
                 return {**result, "context": ""}
             self._check_playbook_variables(task_vars or {}, options["own"])
-            doubts = self._check_cluster_choice(task_vars or {})
-            warnings = [doubt.warning for doubt in doubts]
-            result["ambiguity"] = next((doubt.warning for doubt in doubts if not doubt.is_explicit), "")
+            result["ambiguity"], warnings = self._check_cluster_choice(task_vars or {})
             warnings += self._warn_about_variables_without_effect(task_vars or {}, options["own"])
             if warnings:
                 result["warnings"] = warnings
@@ -98,16 +95,12 @@ class ActionModule(ActionBase):
             path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
         )
 
-    @functools.cached_property
-    def _mapped_variables(self) -> t.Mapping[str, t.Any]:
-        return load_variable_mapping(self._loader)
-
     def _check_playbook_variables(self, variables: t.Mapping[str, t.Any], own: t.Collection[str]) -> None:
         """Check the ``pc_`` variables.
 
         :raises Refused: a variable is unknown or invalid, or is set where Ansible ignores it.
         """
-        known, mapped = self._known_variables, self._mapped_variables
+        known, mapped = self._known_variables, load_variable_mapping(self._loader)
         # Use the raw values, because rendering their templates would run their lookups again.
         given = variable_checks.select_variables_to_check(variables, known, own)
         raise_first(variable_checks.check_nesting(given))
@@ -127,17 +120,18 @@ class ActionModule(ActionBase):
             ]
         )
 
-    def _check_cluster_choice(self, variables: t.Mapping[str, t.Any]) -> list[Doubt]:
-        """Return how the run's cluster differs from the clusters that the inventory describes.
+    def _check_cluster_choice(self, variables: t.Mapping[str, t.Any]) -> tuple[str, list[str]]:
+        """Return why the run's target is ambiguous (empty if it is clear), and all warnings about the target.
 
         :raises Refused: the run writes, and does not name its cluster either.
         """
         play = self._task.get_play()
         doubts = InventoryClusters(play, self._templar, self._known_variables).list_doubts(variables)
         playbook = pathlib.Path(play.get_path().rpartition(":")[0]).stem
+        ambiguous = [doubt for doubt in doubts if not doubt.is_explicit]
         if playbook not in READING_PLAYBOOKS and not self._task.check_mode:
-            raise_first([doubt.error for doubt in doubts if not doubt.is_explicit])
-        return doubts
+            raise_first([doubt.error for doubt in ambiguous])
+        return ambiguous[0].warning if ambiguous else "", [doubt.warning for doubt in doubts]
 
     def _locate(self, given: t.Mapping[str, t.Any]) -> dict[str, str]:
         """Return the file and line of each variable, or an empty string if they are unknown."""
@@ -181,13 +175,12 @@ class ActionModule(ActionBase):
             if not argument.startswith("@")
             for name in (self._loader.load(argument) if argument[:1] == "{" else parse_kv(argument))
         }
-        warnings = unused_variables.warn_about_unused_variables(
-            playbook, names & typed_names, self._mapped_variables
-        )
+        mapped = load_variable_mapping(self._loader)
+        warnings = unused_variables.warn_about_unused_variables(playbook, names & typed_names, mapped)
         # AWX passes the answers of a survey in a file.
         answers = load_extra_vars(self._loader).keys() if "awx_job_id" in variables else set()
         warnings += unused_variables.warn_about_stored_confirmations(
-            playbook, names - typed_names - answers, self._mapped_variables
+            playbook, names - typed_names - answers, mapped
         )
         if playbook == "deploy":
             warnings += unused_variables.warn_about_switched_off_variables(

@@ -98,6 +98,10 @@ clusters:
     health:
       description: The result of M(robustmq.placement_center.pc_health) for the cluster, or its failure.
       type: dict
+ambiguity:
+  description: A warning if the inventory describes clusters and the run names none; otherwise empty.
+  type: str
+  returned: in the playbook C(fleet)
 metrics_dest:
   description: The file or URL that received the metrics.
   type: str

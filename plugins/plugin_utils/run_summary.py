@@ -83,7 +83,7 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
         rows += _describe_duration_and_data_impact(
             result, is_plan=run.check_mode or result.get("state") in ("planned", "held")
         )
-    rows += [SummaryRow("Warning", text) for text in warnings]
+    rows += [SummaryRow("Warning", text) for text in warnings if text != run.ambiguity]
 
     if failure:
         advice, to_paste = _suggest_next_step_after_failure(run, failure)

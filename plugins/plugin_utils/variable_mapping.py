@@ -8,8 +8,9 @@ import pathlib
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.unused_variables import ROOT
 
-MAPPING_FILE = pathlib.Path(__file__).resolve().parents[2] / "playbooks/vars/names.yml"
+MAPPING_FILE = ROOT / "playbooks/vars/names.yml"
 
 
 def load_variable_mapping(loader: t.Any) -> t.Mapping[str, t.Any]:

@@ -58,6 +58,14 @@ def test_the_summary_repeats_the_warning_about_an_ambiguous_target(tmp_path, arg
     assert ("pc_hosts=europe" in run.stdout.rpartition("Summary of")[2]) == is_ambiguous
 
 
+@pytest.mark.parametrize("arguments, is_ambiguous", [((), True), (("-e", "pc_namespace=mq"), False)])
+def test_fleet_offers_no_command_for_an_ambiguous_target(tmp_path, arguments, is_ambiguous):
+    (tmp_path / "sites.ini").write_text(SITES)
+    run = play(tmp_path, "-i", "sites.ini", *arguments, playbook="robustmq.placement_center.fleet")
+    summary = run.stdout.rpartition("Summary of")[2]
+    assert ("ansible-playbook" not in summary) == is_ambiguous and summary.count("pc_hosts=europe") == 1
+
+
 def test_a_fact_of_an_earlier_play_names_the_cluster(tmp_path):
     (tmp_path / "sites.ini").write_text(SITES)
     plays = [
