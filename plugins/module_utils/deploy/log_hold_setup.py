@@ -76,7 +76,10 @@ def remove_if_unusable(
 
 
 def _format_warning(cause: str) -> str:
-    return f"log_not_held: The log hold is off, so the lower write rate limits apply: {cause}"
+    return (
+        f"log_not_held: The log hold is off, so the lower write rate limits apply: {cause} To get the hold,"
+        ' set pc_image to an image that meets the requirements on the documentation page "Log hold".'
+    )
 
 
 def _build_test_pod(statefulset: Object, profile: Profile, server: Object) -> Object:

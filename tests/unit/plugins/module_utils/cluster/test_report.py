@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     evaluation as cluster_verdict,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import parse_image_tag
 
@@ -43,6 +45,14 @@ def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member
         len(r) <= 120 for r in rows
     )
     assert heading.index("ROLE") == rows[1].index("Follower+Leader")
+
+
+@pytest.mark.parametrize("annotations", [{}, {names.PAUSED_ANNOTATION: "true"}])
+def test_the_screen_shows_that_updates_are_paused(annotations: dict[str, str]) -> None:
+    running = recorded("whole-leaders-split")
+    state = replace(running, sts=replace(running.sts, annotations=annotations))
+    screen = report.build_status_screen(state, cluster_verdict.evaluate_health(state, LIMITS))
+    assert ("pc_paused=false" in str(screen)) == bool(annotations)
 
 
 def test_a_broken_cluster_names_the_first_reason_and_how_many_more() -> None:
