@@ -58,6 +58,9 @@ FIRST_ORDINAL_ANNOTATION = f"{KEY_PREFIX}first-ordinal"
 FIRST_POD_ANNOTATION = f"{KEY_PREFIX}first-pod"
 POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 POD_INDEX_LABEL = "apps.kubernetes.io/pod-index"  # Kubernetes' label with a pod's ordinal
+# The id of the split-brain guard, which ``deploy/startup/bootstrap`` explains. The server tries its peers in
+# the text order of their ids, so this id comes last.
+JOIN_GUARD_PEER_ID = "999"
 
 
 def build_selector_labels(name: str) -> dict[str, str]:

@@ -8,12 +8,12 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.broker_names import BROKER_ID
+from ..cluster.names import JOIN_GUARD_PEER_ID
 from ..k8s.api_server_peers import find_api_server_policy_peers
 from ..server.defaults import ENGINE_PORT_KEY
 from ..server.profiles import Profile
 from . import preserved_settings
 from .preserved_settings import MemberConfig
-from .startup import bootstrap
 
 LAST_BROKER_ID = 2**31 - 1  # the largest node id of the Kafka protocol
 
@@ -30,7 +30,7 @@ def build_connection_info(
     for key in profile.peers_config_key:
         peer_table = peer_table.get(key) if isinstance(peer_table, dict) else None
     peers = peer_table.items() if isinstance(peer_table, dict) else ()
-    addresses = {key: str(address) for key, address in peers if key != bootstrap.JOIN_GUARD_PEER_ID}
+    addresses = {key: str(address) for key, address in peers if key != JOIN_GUARD_PEER_ID}
 
     info = {
         "cluster_name": str(config.get("cluster_name", "")) or None,

@@ -23,15 +23,13 @@ import typing as t
 from ...aliases import Object
 from ...cluster import members
 from ...cluster.model import GroupHealth, Health, Member, Observation, Reason
-from ...cluster.names import BOOTSTRAP_ANNOTATION, get_bootstrap_replica_count
+from ...cluster.names import BOOTSTRAP_ANNOTATION, JOIN_GUARD_PEER_ID, get_bootstrap_replica_count
 from ...cluster.raft import has_quorum
 from ...server import toml, versions
 from ...server.profiles import Profile
 from .. import config
 from ..preserved_settings import ConfigFiles, parse_config
 
-# The server tries its peers in the text order of their ids, so this id comes last.
-JOIN_GUARD_PEER_ID = "999"
 UNFINISHED_JOIN_CODES = ("voter_missing", "not_voter", "membership_changing")
 
 
