@@ -145,7 +145,7 @@ def run_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) ->
         "no:cacheprovider",
         # These tests take minutes and do not depend on the Ansible version.
         "-k",
-        "not test_simulation and not test_histories",
+        "not test_simulation and not test_histories and not test_alert_rules",
         "tests/unit/plugins",
         "tests/unit/test_contract.py",
         "tests/integration/platform/test_ansible_version.py"
