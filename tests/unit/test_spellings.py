@@ -12,13 +12,13 @@ import typing as t
 
 import pytest
 import yaml
-from ansible.module_utils.testing import patch_module_args
 from ansible_collections.robustmq.placement_center.plugins.module_utils import module
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import CLUSTER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling import options
 
 from tests.messages import mentions
+from tests.unit.module_arguments import patch_module_args
 from tools.environment import ROOT
 from tools.role_options import ROLES, list_module_calls, read_role_options, walk_tasks
 

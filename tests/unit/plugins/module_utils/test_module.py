@@ -9,7 +9,6 @@ import typing as t
 
 import pytest
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.testing import patch_module_args
 from ansible_collections.robustmq.placement_center.plugins.module_utils import (
     context,
     errors,
@@ -18,6 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils import (
     reasons,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+
+from tests.unit.module_arguments import patch_module_args
 
 Object = dict[str, t.Any]
 CONFIG: Object = {

@@ -10,11 +10,12 @@ import typing as t
 from http.server import BaseHTTPRequestHandler
 
 import pytest
-from ansible.module_utils.testing import patch_module_args
 from ansible_collections.robustmq.placement_center.plugins.module_utils import module
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credentials
+
+from tests.unit.module_arguments import patch_module_args
 
 from .k8s.test_login_anew import by_file, by_kubeconfig, by_program, kubeconfig
 from .k8s.test_transport import answering, ask, fails, read
