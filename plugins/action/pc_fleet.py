@@ -14,7 +14,6 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 from ansible_collections.robustmq.placement_center.plugins.action import pc_variables
 from ansible_collections.robustmq.placement_center.plugins.action.pc_health import COLOURS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
@@ -45,10 +44,13 @@ class ActionModule(pc_variables.ActionModule):
         variables = task_vars or {}
         result: dict[str, t.Any] = ActionBase.run(self, tmp, task_vars)
         args = dict(self._task.args)
+        warnings: list[str] = []
         if args.get("clusters") is None:
             args["clusters"] = self._read_clusters(variables)
             if "pc_shared_connection" in variables and "error" not in args["clusters"][0]:
-                result["ambiguity"] = self._print_variable_warnings(variables)
+                result["ambiguity"], warnings = self._check_cluster_choice(variables)
+                own = self._templar.template(variables["pc_shared_own"])
+                warnings += self._warn_about_variables_without_effect(variables, own)
             if all("error" in cluster for cluster in args["clusters"]):  # such as a misspelled extra variable
                 error = args["clusters"][0]["error"]
                 message = sanitize_line(Redactor().redact_text(error["msg"]))
@@ -60,6 +62,8 @@ class ActionModule(pc_variables.ActionModule):
                     result.update(self._execute_module(module_args=args, task_vars=variables))
             finally:
                 self._remove_tmp_path(self._connection._shell.tmpdir)
+        if warnings:
+            result["warnings"] = [*warnings, *result.get("warnings", ())]
         if "screen" in result and not self._task.no_log:
             _print_result(result, normalize_option("format", args.get("format") or "screen"))
         if terminal.is_followed_by_summary(self._task, variables):
@@ -90,14 +94,6 @@ class ActionModule(pc_variables.ActionModule):
             variables.update(names)
             clusters.append({"host": host, **self._read_cluster(variables, renderer)})
         return clusters
-
-    def _print_variable_warnings(self, task_vars: t.Mapping[str, t.Any]) -> str:
-        """Print the warnings about the run's variables, and return why its target is ambiguous, if it is."""
-        ambiguity, warnings = self._check_cluster_choice(task_vars)
-        own = self._templar.template(task_vars["pc_shared_own"])
-        for warning in (*warnings, *self._warn_about_variables_without_effect(task_vars, own)):
-            Display().warning(warning)
-        return ambiguity
 
     def _read_cluster(self, variables: dict[str, t.Any], renderer: CachingRenderer) -> dict[str, t.Any]:
         """Return one host's ``options``, and an ``error`` if its variables are invalid."""
