@@ -3,6 +3,7 @@
 minor_changes:
   - The collection supports ansible-core 2.16 and newer. On an older version, the playbooks stop with one clear error.
   - The playbooks run in a plain clone, as ``deploy.yml`` or ``playbooks/NAME.yml``, without installing the collection.
+  - The ``status`` playbook shows that updates are paused.
 bugfixes:
   - >-
     If the inventory describes clusters and a run names none, a playbook that writes is refused instead of using the default cluster. A playbook
