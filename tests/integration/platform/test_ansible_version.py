@@ -57,8 +57,9 @@ def test_text_from_the_cluster_and_from_a_survey_stays_text(cluster, tmp_path):
     assert template in json.dumps([task.get("template") for task in update.tasks])
     assert texts.items() <= cluster.get("pod", f"{NAME}-0")["metadata"]["annotations"].items()
 
-    # A kubelet's message reaches results, the summary, the job artifact and the support bundle.
-    kubectl("set", "image", "-n", cluster.namespace, f"pod/{NAME}-2", "*={{31337*3}}")
+    # A pod's image tag reaches results, the summary, the job artifact and the support bundle. The kubelet's
+    # message alone would not do: it alternates between the invalid image and a back-off.
+    kubectl("set", "image", "-n", cluster.namespace, f"pod/{NAME}-2", "*=image:{{31337*3}}")
     runs = [
         cluster.play(
             "deploy", "-e", f"@{survey}", pc_env={"ROUND": "2"}, pc_stable_seconds=10, pc_wait_patience=1
