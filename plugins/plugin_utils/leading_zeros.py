@@ -21,14 +21,20 @@ def iter_leaves(key: object, value: object, prefix: str = "") -> t.Iterator[tupl
         yield f"{prefix}{key}", key, value
 
 
-def check_number(label: str, source: str, value: object) -> list[Refused]:
+def check_number(label: str, source: str, value: object, is_secret: bool = False) -> list[Refused]:
     """Return an error if YAML has read the number as octal, and its decimal reading is different.
 
     :param source: text that starts with the value as the user wrote it.
+    :param is_secret: the error must not show the value.
     """
     match = _OCTAL.match(source)
     if match is None or not isinstance(value, int) or not int(match[0], 8) == value != int(match[0]):
         return []
+    if is_secret:
+        text = f"Invalid variable {label}: YAML reads a number with a leading zero as an octal number."
+        return [
+            Refused("bad_input", text, "Remove the leading zero. If the value is text, put it in quotes.")
+        ]
     text = f"Invalid variable {label}: YAML reads {match[0]} as the octal number {value}."
     hint = (
         f"Write {int(match[0])} or {value}, without a leading zero. If the value is text, put it in quotes."

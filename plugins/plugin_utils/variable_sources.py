@@ -27,6 +27,7 @@ class Source(t.NamedTuple):
 
     location: str = ""
     text: str = ""
+    is_encrypted: bool = False  # the text is from a vault file, and no message may show it
 
 
 def find_source(loader: t.Any, key: object, value: object) -> Source:
@@ -40,10 +41,11 @@ def find_source(loader: t.Any, key: object, value: object) -> Source:
             continue
         if not (line_number and column):
             return Source(f"{path}:{line_number}" if line_number else path)
-        line = "".join(_read_lines(loader, path)[line_number - 1 : line_number])
+        lines, is_encrypted = _read_lines(loader, path)
+        line = "".join(lines[line_number - 1 : line_number])
         if item is key and (match := KEY.match(line, column - 1)):
             column = match.end() + 1
-        return Source(f"{path}:{line_number}:{column}", line[column - 1 :])
+        return Source(f"{path}:{line_number}:{column}", line[column - 1 :], is_encrypted)
     return Source()
 
 
@@ -58,15 +60,15 @@ def _find_position(item: object) -> tuple[str | None, int | None, int | None]:
 
 
 @functools.cache
-def _read_lines(loader: t.Any, path: str) -> list[str]:
-    """Return the lines of a file, decrypted if it is a vault file; empty if it cannot be read."""
+def _read_lines(loader: t.Any, path: str) -> tuple[list[str], bool]:
+    """Return the decrypted lines of a file, and whether it is a vault file. An unreadable file has none."""
     if not loader.is_file(path):  # reading a pipe again could block
-        return []
+        return [], False
     try:
-        content, _is_plain = loader._get_file_contents(path)
+        content, is_plain = loader._get_file_contents(path)
     except AnsibleError:
-        return []
-    return content.decode("utf-8-sig", errors="replace").split("\n")
+        return [], False
+    return content.decode("utf-8-sig", errors="replace").split("\n"), not is_plain
 
 
 def check_numbers_altered_by_yaml(loader: t.Any, given: t.Mapping[str, t.Any]) -> list[Refused]:
@@ -82,7 +84,8 @@ def check_numbers_altered_by_yaml(loader: t.Any, given: t.Mapping[str, t.Any]) -
                 continue
             source = find_source(loader, key, value)
             if name not in STRING_MAPS:
-                found += leading_zeros.check_number(f"{path} ({source.location})", source.text, value)
+                label = f"{path} ({source.location})"
+                found += leading_zeros.check_number(label, source.text, value, source.is_encrypted)
             elif path != name and is_changed_by_yaml(source.text, 0, value):
                 text = (
                     f"YAML reads the unquoted value of {path} ({source.location}) as a number or date,"

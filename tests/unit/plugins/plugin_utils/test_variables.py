@@ -205,13 +205,14 @@ def test_a_playbook_ends_before_it_has_done_anything(
     assert failure["reason"] == code and mentions(failure, *facts.split())
 
 
-def test_an_octal_number_in_a_vault_file_is_rejected(tmp_path):
+def test_an_octal_number_in_a_vault_file_is_rejected_and_not_shown(tmp_path):
     (tmp_path / "password").write_text("marlin77")
     (tmp_path / "mine.yml").write_bytes(VaultLib().encrypt("pc_user: 01000\n", VaultSecret(b"marlin77")))
     (failure,) = find_failures(
         play(tmp_path, "-v", "-e", "@mine.yml", "--vault-password-file", "password").stdout
     )
-    assert failure["reason"] == "bad_input" and mentions(failure, "pc_user", "512")
+    assert failure["reason"] == "bad_input" and mentions(failure, "pc_user", "octal")
+    assert not {"01000", "1000", "512"} & set(re.findall(r"\d+", failure["msg"].replace(str(tmp_path), "")))
 
 
 def test_own_variables_of_the_operator_and_of_other_hosts_pass(tmp_path: pathlib.Path) -> None:
