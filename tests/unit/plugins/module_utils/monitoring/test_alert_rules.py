@@ -271,13 +271,26 @@ def format_samples(values: Values) -> str:
     )
 
 
+def select_rules(changes: Series, target: Target) -> list[dict[str, t.Any]]:
+    """Return the rules whose result may differ from the scenario "healthy", which evaluates every rule."""
+    metrics = {name.partition("{")[0] for name in changes}
+    return [
+        rule
+        for rule in list_rules(target)
+        if not changes
+        or rule not in list_rules()
+        or "__name__" in rule["expr"]
+        or metrics & set(re.findall(r"\w+", rule["expr"]))
+    ]
+
+
 def run_queries(changes: Series, checks: list[t.Any], folder: pathlib.Path, target: Target = TARGET) -> None:
     series = [{"series": name, "values": format_samples(each)} for name, each in (HEALTHY | changes).items()]
     tests = [{"interval": "1m", "input_series": series, "promql_expr_test": checks}]
     run_promtool(
         folder,
         *("test", "rules", "tests.yml"),
-        rules=rules.build_rule_groups(target),
+        rules={"groups": [{"name": "changed", "rules": select_rules(changes, target)}]},
         tests={"rule_files": ["rules.yml"], "evaluation_interval": "1m", "tests": tests},
     )
 
