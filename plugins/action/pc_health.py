@@ -11,6 +11,7 @@ import typing as t
 from ansible import constants
 from ansible_collections.robustmq.placement_center.plugins.module_utils.zip_imports import (
     BYTECODE_FOLDER_VARIABLE,
+    IS_ANSIBLE_TESTED,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.progress_reader import ProgressAction
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.shared_outputs import separate_outputs
@@ -26,7 +27,7 @@ class ActionModule(ProgressAction):
         """Run the module and return its result."""
         if failure := separate_outputs(self._task.action, self._task.args, task_vars or {}):
             return failure
-        with self._share_bytecode_between_tasks():
+        with self._share_bytecode_between_tasks() if IS_ANSIBLE_TESTED else contextlib.nullcontext():
             result = super().run(tmp, task_vars)
         if self._task.args.get("show"):
             for line in result.get("screen", []):

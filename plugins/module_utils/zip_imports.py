@@ -22,6 +22,11 @@ import tempfile
 import types
 import zipimport
 
+from ansible.module_utils.ansible_release import __version__ as ansible_version
+
+# A newer ansible-core may work differently inside, so the collection then leaves its internals alone.
+NEWEST_TESTED_ANSIBLE = (2, 22)
+IS_ANSIBLE_TESTED = tuple(map(int, ansible_version.split(".")[:2])) <= NEWEST_TESTED_ANSIBLE
 BYTECODE_FOLDER_VARIABLE = "_PC_BYTECODE_FOLDER"  # an environment variable that the action plugin sets
 # Imports create many objects and almost no garbage, so frequent garbage collections only cost time.
 ALLOCATIONS_PER_COLLECTION = 50_000
@@ -73,6 +78,8 @@ def _is_private_folder(path: str) -> bool:
 def speed_up_imports() -> None:
     """Install the faster importer for the module_utils files that are imported after this call.
 
+    Python's own importer stays if ansible-core is newer than the tested versions, or ships no zip archive.
+
     :raises ImportError: this Python is too old for the collection.
     """
     package_path = os.path.dirname(__file__)
@@ -84,7 +91,7 @@ def speed_up_imports() -> None:
             raise ImportError(path)
         return _FastZipImporter(path, bytecode_folder)
 
-    if isinstance(sys.path_importer_cache.get(package_path), zipimport.zipimporter):
+    if IS_ANSIBLE_TESTED and isinstance(sys.path_importer_cache.get(package_path), zipimport.zipimporter):
         sys.path_importer_cache[package_path] = create_zip_importer(package_path)
         sys.path_hooks.insert(0, create_zip_importer)
         gc.set_threshold(ALLOCATIONS_PER_COLLECTION)

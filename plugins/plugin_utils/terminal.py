@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controls what Ansible prints for this collection's tasks."""
+"""Controls what Ansible prints for this collection's tasks.
+
+That needs internals of ansible-core. A version that is newer than the tested ones prints its usual output.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
     strip_backticks,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
+from ansible_collections.robustmq.placement_center.plugins.module_utils.zip_imports import IS_ANSIBLE_TESTED
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
     require_supported_versions,
@@ -58,6 +62,8 @@ def print_summary(subject: str, rows: t.Iterable[run_summary.SummaryRow]) -> Non
 
 def is_followed_by_summary(task: t.Any, task_vars: t.Mapping[str, t.Any]) -> bool:
     """Return whether a role of this collection will print the task's failure in its summary."""
+    if not IS_ANSIBLE_TESTED:
+        return False
     if task._role is None or not task._role.get_name().startswith(f"{COLLECTION}."):
         return False
     parents = task_vars.get("ansible_parent_role_names") or ()
@@ -79,8 +85,10 @@ def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> 
     JSON or JUnit callback, ``ignore_errors``, ``failed_when`` or ``any_errors_fatal``, the result is returned
     unchanged.
     """
+    if not IS_ANSIBLE_TESTED or ErrorSummary is None:
+        return result
     is_expected_failure = result.get("failed") and result.get("reason")
-    if not is_expected_failure or ErrorSummary is None or task.loop or task.no_log:
+    if not is_expected_failure or task.loop or task.no_log:
         return result
     # A summary shows only the first failure, and any_errors_fatal can end the play before the summary.
     if task.ignore_errors or task.failed_when or task.any_errors_fatal:
@@ -129,4 +137,5 @@ def _discard_output_after_broken_pipe() -> None:
 # methods. The import is therefore the only chance to set up that process.
 require_supported_versions()
 _flush_each_line()
-_discard_output_after_broken_pipe()
+if IS_ANSIBLE_TESTED:
+    _discard_output_after_broken_pipe()

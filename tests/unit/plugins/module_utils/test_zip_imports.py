@@ -16,6 +16,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils import z
 
 PRINT_COMPILATIONS = """
 import json, sys
+from ansible.module_utils import ansible_release
+ansible_release.__version__ = sys.argv[2]
 sys.path.insert(0, sys.argv[1])
 from library import zip_imports
 zip_imports.speed_up_imports()
@@ -28,7 +30,9 @@ print(json.dumps([compiled, file.__file__, file.VALUE]))
 ALL_FILES = ["__init__.py", "file.py"]
 
 
-def import_from_zip(tmp_path: pathlib.Path, folder: pathlib.Path | str, value: int = 1) -> list[str]:
+def import_from_zip(
+    tmp_path: pathlib.Path, folder: pathlib.Path | str, value: int = 1, ansible: str = "2.19.0"
+) -> list[str]:
     """Import a zipped file that defines ``value`` in a new process. Return the files that were compiled."""
     path = tmp_path / "payload.zip"
     with zipfile.ZipFile(path, "w") as archive:
@@ -38,7 +42,7 @@ def import_from_zip(tmp_path: pathlib.Path, folder: pathlib.Path | str, value: i
             archive.writestr(f"{package}/__init__.py", "")
         archive.writestr("library/part/file.py", f"VALUE = {value}")
     env = {**os.environ, zip_imports.BYTECODE_FOLDER_VARIABLE: str(folder)}
-    output = subprocess.check_output([sys.executable, "-c", PRINT_COMPILATIONS, path], env=env)
+    output = subprocess.check_output([sys.executable, "-c", PRINT_COMPILATIONS, path, ansible], env=env)
     compiled, file_name, imported_value = json.loads(output)
     assert (file_name, imported_value) == (f"{path}/library/part/file.py", value)
     return [name.removeprefix(f"{path}/library/part/") for name in compiled]
@@ -54,6 +58,11 @@ def _folder(tmp_path: pathlib.Path) -> pathlib.Path:
 def test_without_a_folder_each_file_is_compiled_once(tmp_path: pathlib.Path) -> None:
     assert import_from_zip(tmp_path, "") == ALL_FILES
     assert import_from_zip(tmp_path, tmp_path / "missing") == ALL_FILES
+
+
+def test_an_unknown_ansible_core_keeps_the_importer_of_python(tmp_path, folder):
+    assert set(import_from_zip(tmp_path, folder, ansible="3.0.0b1")) == set(ALL_FILES)
+    assert not list(folder.iterdir())
 
 
 def test_only_changed_files_are_compiled_again(tmp_path: pathlib.Path, folder: pathlib.Path) -> None:
