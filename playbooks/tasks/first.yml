@@ -6,4 +6,4 @@
 - name: Check the variables
   robustmq.placement_center.pc_variables:
     own: "{{ pc_shared_own }}"
-  register: pc_shared_begun  # pins the kubeconfig context for the rest of the run
+  register: pc_shared_variable_check  # pins the kubeconfig context for the rest of the run

@@ -23,13 +23,13 @@ pc_shared_environment: "{{ '' if lookup('env', 'K8S_AUTH_HOST') else lookup('env
 pc_shared_config: "{{ pc_kubeconfig | default('') | robustmq.placement_center.structured }}"
 pc_shared_kubeconfig: "{{ pc_shared_config | robustmq.placement_center.kubeconfig(pc_shared_environment, pc_shared_here) }}"
 pc_shared_encrypted: "{{ pc_shared_kubeconfig is string and pc_shared_kubeconfig is robustmq.placement_center.vault_file }}"
-pc_shared_begun: {context: ""}  # the first task pins the context, because the current context can change during a run
+pc_shared_variable_check: {context: ""}  # the first task pins the context, because the current context can change during a run
 pc_shared_connection:
   # The lookup is inline because Ansible evaluates every variable that an expression names, even in a branch that is not taken.
   kubeconfig: >-
     {{ (lookup('unvault', pc_shared_kubeconfig) | robustmq.placement_center.kubeconfig('', pc_shared_here)
         if pc_shared_encrypted else pc_shared_kubeconfig) or omit }}
-  context: "{{ pc_context | default('') | robustmq.placement_center.given(pc_shared_begun.context | default(omit, true)) }}"
+  context: "{{ pc_context | default('') | robustmq.placement_center.given(pc_shared_variable_check.context | default(omit, true)) }}"
   request_timeout: "{{ pc_request_timeout | default('') | robustmq.placement_center.given(omit) }}"
 pc_shared_labels:
   labels: "{{ pc_labels | default('') | robustmq.placement_center.structured({}) }}"

@@ -29,9 +29,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.host_tem
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
     find_current_context,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_mapping import (
-    load_variable_mapping,
-)
 
 
 class ActionModule(pc_variables.ActionModule):
@@ -46,11 +43,11 @@ class ActionModule(pc_variables.ActionModule):
         args = dict(self._task.args)
         warnings: list[str] = []
         if args.get("clusters") is None:
-            args["clusters"] = self._read_clusters(variables)
-            if "pc_shared_connection" in variables and "error" not in args["clusters"][0]:
-                result["ambiguity"], warnings = self._check_cluster_choice(variables)
+            is_own_playbook = "pc_shared_connection" in variables
+            args["clusters"] = self._read_clusters(variables, is_own_playbook)
+            if is_own_playbook and "error" not in args["clusters"][0]:
                 own = self._templar.template(variables["pc_shared_own"])
-                warnings += self._warn_about_variables_without_effect(variables, own)
+                result["ambiguity"], warnings = self._collect_warnings(variables, own)
             if all("error" in cluster for cluster in args["clusters"]):  # such as a misspelled extra variable
                 error = args["clusters"][0]["error"]
                 message = sanitize_line(Redactor().redact_text(error["msg"]))
@@ -70,15 +67,16 @@ class ActionModule(pc_variables.ActionModule):
             return terminal.shorten_failure_output(self._task, result, "The fleet check")
         return result
 
-    def _read_clusters(self, task_vars: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
+    def _read_clusters(
+        self, task_vars: t.Mapping[str, t.Any], is_own_playbook: bool
+    ) -> list[dict[str, t.Any]]:
         """Return the module's ``clusters`` option. A host with invalid variables gets an ``error``."""
         manager = self._task.get_play().get_variable_manager()
         hosts = list(task_vars["ansible_play_batch"])
         # Ansible would parse names.yml again for each host, which takes longer than the health check.
         play = copy.copy(self._task.get_play())
         play.vars_files = [path for path in play.get_vars_files() if path != "vars/names.yml"]
-        is_own_playbook = "pc_shared_connection" in task_vars
-        names = load_variable_mapping(self._loader)
+        names = self._mapped_variables
         if is_own_playbook:  # keep an extra variable that overrides a name, so that the check reports it
             names = {name: task_vars[name] for name in names}
         renderer = CachingRenderer(self._templar, names)

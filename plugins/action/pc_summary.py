@@ -16,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     ansible_compat,
     commands,
     outcome,
+    result_file,
     run_arguments,
     run_summary,
     terminal,
@@ -75,7 +76,7 @@ class ActionModule(ActionBase):
 
         target = self._build_cluster_arguments(options, variables)
         check_mode = bool(self._task.check_mode)
-        variable_checks = options["results"] if is_fleet else [variables.get("pc_shared_begun", {})]
+        variable_checks = options["results"] if is_fleet else [variables.get("pc_shared_variable_check", {})]
         ambiguity = next((check.get("ambiguity", "") for check in variable_checks), "")
         run = run_summary.PlaybookRun(
             options["operation"], options["results"], target, options["notes"], check_mode, ambiguity
@@ -86,6 +87,7 @@ class ActionModule(ActionBase):
         if not (self._task.any_errors_fatal and len(variables.get("ansible_play_batch") or ()) > 1):
             title = subject if is_fleet else f"{subject} (host {host})"
             terminal.print_summary(title, run_summary.build_summary_rows(run))
+            result_file.save_failure(run)
         if options["data"]:
             return {**result, **options["data"], "_ansible_verbose_always": True}
         return result

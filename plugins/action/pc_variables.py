@@ -23,6 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     ansible_compat,
     commands,
     ignored_variables,
+    result_file,
     run_summary,
     terminal,
     unused_variables,
@@ -73,8 +74,7 @@ class ActionModule(ActionBase):
                 self._check_role_variables(options["role"], task_vars or {})
                 return {**result, "context": ""}
             self._check_playbook_variables(task_vars or {}, options["own"])
-            result["ambiguity"], warnings = self._check_cluster_choice(task_vars or {})
-            warnings += self._warn_about_variables_without_effect(task_vars or {}, options["own"])
+            result["ambiguity"], warnings = self._collect_warnings(task_vars or {}, options["own"])
             if warnings:
                 result["warnings"] = warnings
             return {**result, "context": self._find_kubeconfig_context(task_vars or {})}
@@ -87,6 +87,7 @@ class ActionModule(ActionBase):
         if not self._task.no_log:
             run = run_summary.PlaybookRun("", [failure], commands.ClusterArguments({}))
             terminal.print_summary(f"the variable check (host {host})", run_summary.build_summary_rows(run))
+            result_file.save_failure(run)
         return terminal.shorten_failure_output(self._task, failure, host)
 
     @functools.cached_property
@@ -95,12 +96,16 @@ class ActionModule(ActionBase):
             path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
         )
 
+    @functools.cached_property
+    def _mapped_variables(self) -> t.Mapping[str, t.Any]:
+        return load_variable_mapping(self._loader)
+
     def _check_playbook_variables(self, variables: t.Mapping[str, t.Any], own: t.Collection[str]) -> None:
         """Check the ``pc_`` variables.
 
         :raises Refused: a variable is unknown or invalid, or is set where Ansible ignores it.
         """
-        known, mapped = self._known_variables, load_variable_mapping(self._loader)
+        known, mapped = self._known_variables, self._mapped_variables
         # Use the raw values, because rendering their templates would run their lookups again.
         given = variable_checks.select_variables_to_check(variables, known, own)
         raise_first(variable_checks.check_nesting(given))
@@ -120,8 +125,10 @@ class ActionModule(ActionBase):
             ]
         )
 
-    def _check_cluster_choice(self, variables: t.Mapping[str, t.Any]) -> tuple[str, list[str]]:
-        """Return why the run's target is ambiguous (empty if it is clear), and all warnings about the target.
+    def _collect_warnings(
+        self, variables: t.Mapping[str, t.Any], own: t.Collection[str]
+    ) -> tuple[str, list[str]]:
+        """Return why the run's target is ambiguous (empty if it is clear), and all warnings about variables.
 
         :raises Refused: the run writes, and does not name its cluster either.
         """
@@ -131,7 +138,9 @@ class ActionModule(ActionBase):
         ambiguous = [doubt for doubt in doubts if not doubt.is_explicit]
         if playbook not in READING_PLAYBOOKS and not self._task.check_mode:
             raise_first([doubt.error for doubt in ambiguous])
-        return ambiguous[0].warning if ambiguous else "", [doubt.warning for doubt in doubts]
+        warnings = [doubt.warning for doubt in doubts]
+        warnings += self._warn_about_variables_without_effect(variables, own)
+        return ambiguous[0].warning if ambiguous else "", warnings
 
     def _locate(self, given: t.Mapping[str, t.Any]) -> dict[str, str]:
         """Return the file and line of each variable, or an empty string if they are unknown."""
@@ -175,7 +184,7 @@ class ActionModule(ActionBase):
             if not argument.startswith("@")
             for name in (self._loader.load(argument) if argument[:1] == "{" else parse_kv(argument))
         }
-        mapped = load_variable_mapping(self._loader)
+        mapped = self._mapped_variables
         warnings = unused_variables.warn_about_unused_variables(playbook, names & typed_names, mapped)
         # AWX passes the answers of a survey in a file.
         answers = load_extra_vars(self._loader).keys() if "awx_job_id" in variables else set()

@@ -68,13 +68,22 @@ class PlaybookRun:
     check_mode: bool = False
     ambiguity: str = ""  # why the user may have meant another cluster; empty if the target is clear
 
+    @property
+    def completed_results(self) -> list[Result]:
+        """The results up to the first failure. Any later result is from an earlier run of the role."""
+        results = []
+        for result in self.results:
+            if result and not result.get("skipped"):
+                results.append(result)
+                if result.get("failed"):
+                    break
+        return results or [NO_RESULT]
+
 
 def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
     """Return the rows of a playbook's final summary: result, impact, warnings and next step."""
-    results = [result for result in run.results if result and not result.get("skipped")] or [NO_RESULT]
-    failure = next((result for result in results if result.get("failed")), None)
-    if failure:  # later tasks did not run, so their results are from an earlier run of the role
-        results = results[: results.index(failure) + 1]
+    results = run.completed_results
+    failure = results[-1] if results[-1].get("failed") else None
     warnings = list(dict.fromkeys(text for result in results for text in _list_warnings(result)))
 
     rows = _describe_failure(failure, results) if failure else _describe_success(run, results)

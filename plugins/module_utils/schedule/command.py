@@ -12,48 +12,39 @@ from ..aliases import Options
 EXIT_NO_ANSIBLE, EXIT_NO_COLLECTION = 80, 81
 RETRIED_CODE = "operation_running"  # another operation holds the cluster's Lease
 MAX_ATTEMPTS, RETRY_PAUSE_SECONDS = 60, 30
+# Names the file into which a failed playbook writes its reason code and its summary, one line each.
+RESULT_FILE_VARIABLE = "_PC_RESULT_FILE"
 
 # The arguments are the playbook's name and its variables, so no text of the user is part of the script. The
-# playbook's summary of a failure becomes the container's termination message, which ``status`` shows.
+# summary of a failure becomes the container's termination message, which ``status`` shows. An image with
+# release 0.2.0 of the collection writes no result file, so its reason code is taken from the log.
 SCRIPT = f"""\
 playbook=$1 variables=$2
-summarize() {{
-  keep=
-  while IFS= read -r line; do
-    printf '%s\\n' "$line"
-    case $line in
-      *"Result:"*FAILED*) keep=yes; : >summary ;;
-      *"Next:"* | "") keep= ;;
-      *"playbook: robustmq.placement_center."*"could not be found"*) : >no-collection ;;
-    esac
-    if [ "$keep" ]; then printf '%s ' "$line" >>summary; fi
-  done
-}}
-stop() {{ read -r pid <pid && kill "$pid"; wait; exit 143; }}
-trap stop TERM
+export {RESULT_FILE_VARIABLE}="$PWD/result" ANSIBLE_LOG_PATH="$PWD/log"
+run() {{ "$@" 2>&1 & child=$!; wait "$child"; }}
+trap 'kill "$child"; wait; exit 143' TERM
 command -v ansible-playbook >/dev/null || {{ echo "ansible-playbook not found"; exit {EXIT_NO_ANSIBLE}; }}
 attempt=1
 while :; do
-  : >summary
-  {{
-    ansible-playbook "robustmq.placement_center.$playbook" -e "$variables" 2>&1 &
-    echo $! >pid; wait $!; echo $? >exit-code
-  }} | summarize &
-  wait
-  read -r code <exit-code || code=1
-  [ "$code" = 0 ] && exit 0
-  [ -e no-collection ] && exit {EXIT_NO_COLLECTION}
-  read -r summary <summary
-  case $playbook:$summary in
-    backup:*"FAILED with reason code asleep"*)
-      echo "The cluster is hibernated, so no backup is needed."; exit 0 ;;
-    *"FAILED with reason code {RETRIED_CODE}"*) ;;
+  : >result; : >log
+  run ansible-playbook "robustmq.placement_center.$playbook" -e "$variables" && exit 0
+  code=$?
+  if [ ! -s result ]; then
+    case $(ansible-doc --json robustmq.placement_center.pc_health 2>/dev/null) in
+      "{{}}") exit {EXIT_NO_COLLECTION} ;;
+    esac
+    sed -n 's/.*Result: *FAILED with reason code \\([a-z_]*\\).*/\\1/p' log >result
+  fi
+  {{ read -r reason; read -r summary; }} <result
+  case $playbook:$reason in
+    backup:asleep) echo "The cluster is hibernated, so no backup is needed."; exit 0 ;;
+    *:{RETRIED_CODE}) ;;
     *) break ;;
   esac
   [ $attempt -ge {MAX_ATTEMPTS} ] && break
   attempt=$((attempt + 1))
   echo "Another operation is running. Trying again in {RETRY_PAUSE_SECONDS} s."
-  sleep {RETRY_PAUSE_SECONDS} & echo $! >pid; wait
+  run sleep {RETRY_PAUSE_SECONDS}
 done
 printf '%.3000s' "$summary" >"${{TERMINATION_LOG:-/dev/termination-log}}"
 exit "$code"

@@ -7,7 +7,6 @@ from __future__ import annotations
 import itertools
 import json
 import pathlib
-import subprocess
 
 import pytest
 import yaml
@@ -127,26 +126,6 @@ def test_a_job_expires_once_the_next_job_must_have_ended():
 def test_text_is_escaped_for_the_kubelet_and_for_ansible():
     argument = command.build_command("backup", {"pc_annotations": {"a": "{{ 1 }}", "b": "$(HOME)"}})[-1]
     assert json.loads(argument) == {"pc_annotations": {"a": {"__ansible_unsafe": "{{ 1 }}"}, "b": "$$(HOME)"}}
-
-
-@pytest.mark.parametrize(
-    ("code", "quoted_code", "exit_code"),
-    [("asleep", "", 0), ("mover_failed", "asleep", 2), ("mover_failed", "operation_running", 2)],
-)
-def test_only_the_reason_code_of_this_run_skips_or_repeats_a_backup(tmp_path, code, quoted_code, exit_code):
-    """A message can quote the reason code of an earlier run."""
-    summary = f"Result: FAILED with reason code {code}\nThe last run failed with reason code {quoted_code}."
-    playbook = tmp_path / "ansible-playbook"
-    playbook.write_text(f"#!/bin/sh\necho '{summary}'\nexit 2\n")
-    playbook.chmod(0o755)
-    run = subprocess.run(
-        ["/bin/sh", "-c", command.SCRIPT, "sh", "backup", "{}"],
-        cwd=tmp_path,
-        env={"PATH": f"{tmp_path}:/bin", "TERMINATION_LOG": "termination-log"},
-        timeout=command.RETRY_PAUSE_SECONDS / 2,
-        check=False,
-    )
-    assert run.returncode == exit_code
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,27 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells the script of a scheduled Job why its playbook failed."""
+
+from __future__ import annotations
+
+import itertools
+import os
+import pathlib
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+    strip_backticks,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule.command import (
+    RESULT_FILE_VARIABLE,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
+
+
+def save_failure(run: run_summary.PlaybookRun) -> None:
+    """Write one line with the reason code and one with the summary, if the run is a Job's and has failed."""
+    path, last_result = os.environ.get(RESULT_FILE_VARIABLE), run.completed_results[-1]
+    if not path or not last_result.get("failed"):
+        return
+    rows = itertools.takewhile(lambda row: row.label != "Next", run_summary.build_summary_rows(run))
+    summary = strip_backticks(" ".join(run_summary.format_row(row).strip() for row in rows))
+    pathlib.Path(path).write_text(f"{last_result.get('reason') or ''}\n{summary}\n", encoding="utf-8")
