@@ -85,7 +85,6 @@ PLAYBOOK_EFFECTS = {
 # The other playbooks run the role of the same name, and take their description from it.
 DEPLOY_DESCRIPTION = "Create or update the StorageClass, configuration, Services and members"
 DEPLOY_ROLES = ("storage", "config", "statefulset", "preflight")
-PLUGIN_KINDS = ("filter", "lookup", "test", "callback")
 
 PAGE_HEADER = """..
   SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
@@ -127,35 +126,22 @@ PLAYBOOKS_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.p
 Playbooks, roles and modules
 ============================
 
-Playbooks
----------
-
-Run a playbook by its full name, such as ``robustmq.placement_center.status``. Each name below links to the
-page that explains the task. All playbooks share one set of :doc:`variables <variables>`.
+Run a playbook by its full name, such as ``robustmq.placement_center.status``. All playbooks share one set of
+:doc:`variables <variables>`.
 """
-ROLES_INTRO = """
-Roles
------
+ROLES_AND_MODULES = """
+Roles and modules
+-----------------
 
-You can use each role in your own play. A role's variables start with the role's name, such as
-``upgrade_image``. The file ``roles/ROLE/README.md`` in the collection has an example.
+You can use the roles in your own play. Each playbook runs the role of the same name, except ``deploy``. A
+role's variables start with the role's name, such as ``upgrade_image``, and ``roles/ROLE/README.md`` has an
+example.
 
-"""
-MODULES_INTRO = """
-Modules
--------
+To set the connection of all modules once, use ``module_defaults`` for the group
+``robustmq.placement_center.all``. The code in ``module_utils`` and ``plugin_utils`` is private.
 
-``ansible-doc robustmq.placement_center.MODULE`` prints a module's manual, and :doc:`options` lists the
-options of all modules. To set the connection once in your own play, use ``module_defaults`` for the group
-``robustmq.placement_center.all``.
-
-"""
-PLUGINS_INTRO = """
-Other plugins
--------------
-
-The code in ``module_utils`` and ``plugin_utils`` is private. Do not import it from outside this collection.
-
+The :ref:`collection index <plugins_in_robustmq.placement_center>` describes every role, module and other
+plugin, and so does ``ansible-doc``.
 """
 OPTIONS_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.options:
 
@@ -212,41 +198,23 @@ def render_readme(role: str) -> str:
 
 
 def render_playbooks_page() -> str:
-    """Return the page that lists every playbook, role, module and other plugin with one line."""
+    """Return the page that lists every playbook. The collection index lists the roles and plugins."""
     text = PAGE_HEADER + PLAYBOOKS_INTRO
     for heading, effects in PLAYBOOK_EFFECTS.items():
         rows = [build_playbook_row(playbook, effect) for playbook, effect in effects.items()]
-        text += f"\n{heading}\n{'^' * len(heading)}\n\n"
+        text += f"\n{heading}\n{'-' * len(heading)}\n\n"
         text += format_rst_table(("Playbook", "What it does", "Changes the cluster?"), rows)
-
-    role_rows = [(format_link(role, "role"), read_argument_spec(role)["short_description"]) for role in ROLES]
-    module_rows = [(format_link(name, "module"), line) for name, line in read_short_descriptions("modules")]
-    plugin_rows = [
-        (f"{format_link(name, kind)} ({kind})", line)
-        for kind in PLUGIN_KINDS
-        for name, line in read_short_descriptions(kind)
-    ]
-    text += ROLES_INTRO + format_rst_table(("Role", "What it does"), role_rows)
-    text += MODULES_INTRO + format_rst_table(("Module", "What it does"), module_rows)
-    return text + PLUGINS_INTRO + format_rst_table(("Plugin", "What it does"), plugin_rows)
+    return text + ROLES_AND_MODULES
 
 
 def build_playbook_row(playbook: str, effect: str) -> tuple[str, ...]:
-    """Return a playbook's link, its description with its roles, and what it changes."""
+    """Return a playbook's link, its description and what it changes."""
     if playbook == "deploy":
         links = ", ".join(format_link(role, "role") for role in DEPLOY_ROLES)
         description = f"{DEPLOY_DESCRIPTION}.\n\nRoles: {links} (in check mode)"
     else:
-        summary = read_argument_spec(playbook)["short_description"]
-        description = f"{summary}.\n\nRole: {format_link(playbook, 'role')}"
+        description = f"{read_argument_spec(playbook)['short_description']}."
     return f":doc:`{playbook} <{playbook}>`", description, effect
-
-
-def read_short_descriptions(folder: str) -> Iterator[tuple[str, str]]:
-    """Yield the name and the short description of each plugin in a folder of ``plugins``."""
-    for path in sorted((ROOT / "plugins" / folder).glob("[!_]*.py")):
-        (line,) = re.findall(r"(?m)^short_description: (.*)$", path.read_text())
-        yield path.stem, line
 
 
 def format_link(name: str, kind: str) -> str:

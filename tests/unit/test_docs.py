@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import v
 
 from tests.documented import PAGES, ROOT, RST, find_playbook_commands
 from tools import docs, interface, reference
-from tools.role_options import read_module_options
+from tools.role_options import read_argument_spec, read_module_options
 
 from .plugins.module_utils.cluster.test_evaluation import LIMITS, recorded
 
@@ -70,12 +70,23 @@ def test_the_variables_page_lists_every_variable_exactly_once() -> None:
     assert sorted(named) == sorted(VARIABLES), "add the variable to tools/options/table.yml"
 
 
-def test_the_playbooks_page_lists_every_playbook_role_and_module_exactly_once() -> None:
+def test_the_playbooks_page_lists_every_playbook_exactly_once() -> None:
     text = (RST / "playbooks.rst").read_text()
-    roles = [path.name for path in (ROOT / "roles").iterdir()]
     assert sorted(re.findall(r"(?m)^   \* - :doc:`\w+ <(\w+)>`$", text)) == sorted(PLAYBOOKS)
-    assert sorted(re.findall(r"(?m)^   \* - :ref:`(\w+) <\S+_role>`$", text)) == sorted(roles)
-    assert sorted(re.findall(r"(?m)^   \* - :ref:`(\w+) <\S+_module>`$", text)) == sorted(MODULES)
+
+
+def test_every_role_belongs_to_a_playbook_and_has_a_line_for_the_collection_index() -> None:
+    text = (RST / "playbooks.rst").read_text()
+    roles = {path.name for path in (ROOT / "roles").iterdir()}
+    assert roles == (PLAYBOOKS - {"deploy"}) | set(re.findall(r"\.(\w+)_role>`", text))
+    assert [role for role in roles if not read_argument_spec(role).get("short_description")] == []
+
+
+def test_every_plugin_has_a_line_for_the_collection_index() -> None:
+    assert "<plugins_in_robustmq.placement_center>`" in (RST / "playbooks.rst").read_text()
+    for kind in ("modules", "filter", "lookup", "test", "callback"):
+        for path in (ROOT / "plugins" / kind).glob("[!_]*.py"):
+            assert re.search(r"(?m)^short_description: \S", path.read_text()), path.name
 
 
 def test_the_labels_page_lists_exactly_the_keys_that_the_code_has() -> None:
@@ -149,6 +160,14 @@ def test_every_role_of_permissions_is_shown_once() -> None:
         r"literalinclude:: \.\./\.\./permissions/([a-z_-]+)\.yml", (RST / "permissions.rst").read_text()
     )
     assert sorted(shown) == sorted(p.stem for p in (ROOT / "docs/permissions").glob("*.yml"))
+
+
+def test_the_permissions_page_shows_the_comment_that_explains_each_file() -> None:
+    page = (RST / "permissions.rst").read_text()
+    for path in (ROOT / "docs/permissions").glob("*.yml"):
+        assert f"/{path.name}\n   :language: yaml\n   :lines: 4-\n" in page, path.name
+        separator, explanation = path.read_text().splitlines()[2:4]
+        assert separator == "#" and explanation.startswith("# "), path.name
 
 
 @pytest.mark.parametrize("name, state", SCREENS)
