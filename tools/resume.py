@@ -11,6 +11,8 @@ import os
 from dataclasses import dataclass
 from pathlib import Path
 
+from tools.inputs import Digests
+
 VARIABLE = "TEST_RECORD"
 
 
@@ -19,20 +21,20 @@ class Record:
     """The on-disk record of which tests a part of `make test-all` has, and which of them have passed."""
 
     stem: Path  # the files' path without a suffix
-    digest: str  # the digest of the current checkout
-    keeps_earlier: bool  # whether a pass on an earlier version of the checkout counts
+    digests: Digests  # of the inputs as they were when the part started
+    keeps_earlier: bool  # whether a pass on earlier inputs counts
 
     @classmethod
     def from_environment(cls) -> "Record | None":
         """Return the record of the part that is running; None outside `make test-all`."""
         if VARIABLE not in os.environ:
             return None
-        stem, digest, keeps_earlier = json.loads(os.environ[VARIABLE])
-        return cls(Path(stem), digest, keeps_earlier)
+        stem, digests, keeps_earlier = json.loads(os.environ[VARIABLE])
+        return cls(Path(stem), Digests(*digests), keeps_earlier)
 
     def to_environment(self) -> dict[str, str]:
         """Return the variable that `from_environment` reads."""
-        return {VARIABLE: json.dumps([str(self.stem), self.digest, self.keeps_earlier])}
+        return {VARIABLE: json.dumps([str(self.stem), self.digests, self.keeps_earlier])}
 
     def write_tests(self, tests: list[str]) -> None:
         """Replace the list of the part's tests."""
@@ -43,9 +45,9 @@ class Record:
         return set(self._read_lines(".tests"))
 
     def add_pass(self, test: str) -> None:
-        """Record that a test has passed on the current checkout."""
+        """Record that a test has passed on its current inputs."""
         with self.stem.with_suffix(".passed").open("a") as file:
-            file.write(f"{self.digest} {test}\n")
+            file.write(f"{self._get_digest(test)} {test}\n")
 
     def add_failure(self, test: str, report: str) -> None:
         """Save why a test failed. pytest prints that only at the end, which a killed run never reaches."""
@@ -57,12 +59,15 @@ class Record:
 
     def _append_section(self, suffix: str, test: str, text: str) -> None:
         with self.stem.with_suffix(suffix).open("a") as file:
-            file.write(f"=== {test} (checkout {self.digest})\n{text}\n\n")
+            file.write(f"=== {test} (inputs {self._get_digest(test)})\n{text}\n\n")
 
     def read_passes(self) -> set[str]:
         """Return the tests that need not run again."""
         lines = (line.partition(" ") for line in self._read_lines(".passed"))
-        return {test for digest, _, test in lines if self.keeps_earlier or digest == self.digest}
+        return {test for digest, _, test in lines if self.keeps_earlier or digest == self._get_digest(test)}
+
+    def _get_digest(self, test: str) -> str:
+        return self.digests.by_test_file.get(test.partition("::")[0], self.digests.whole)
 
     def _read_lines(self, suffix: str) -> list[str]:
         path = self.stem.with_suffix(suffix)

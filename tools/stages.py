@@ -19,6 +19,7 @@ from tools.progress import format_duration
 
 OUTPUT = ROOT / "tests" / "output"
 PASSED, FAILED, NOT_RUN = "passed", "FAILED", "NOT RUN"
+NOT_APPLICABLE = "not applicable"  # starts the reason of a test that is for another server generation
 REPORT_SECONDS = 120  # between two lines that show that a stage is still running
 LOG_LINES_SHOWN = 80
 STARTED = time.monotonic()
@@ -47,6 +48,7 @@ class Result:
     passed: int = 0
     failed: list[str] = field(default_factory=list)
     skipped: list[str] = field(default_factory=list)
+    not_applicable: list[str] = field(default_factory=list)
     why_not_run: str = ""
     is_from_earlier_files: bool = False  # wholly or in part; only with `make test-all KEEP=1`
 
@@ -84,7 +86,7 @@ def run(stage: Stage, folder: Path, variables: Mapping[str, str]) -> Result:
     seconds, cpu_seconds = time.monotonic() - started, read_machine_cpu_seconds() - cpu_before
     result = Result(stage.name, process.returncode, seconds, cpu_seconds)
     if report.exists():
-        result.passed, result.failed, result.skipped = parse_junit(report.read_text())
+        result.passed, result.failed, result.skipped, result.not_applicable = parse_junit(report.read_text())
     if result.status != PASSED:
         print("\n".join(_read_last_lines(log, LOG_LINES_SHOWN)), flush=True)
     announce(
@@ -103,18 +105,20 @@ def read_machine_cpu_seconds() -> float:
     return (int(user) + int(nice) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
-def parse_junit(text: str) -> tuple[int, list[str], list[str]]:
-    """Return the number of tests that passed, and the names of those that failed and that were skipped."""
-    passed, failed, skipped = 0, [], []
+def parse_junit(text: str) -> tuple[int, list[str], list[str], list[str]]:
+    """Return how many tests passed, and the names of those that failed, were skipped, and do not apply."""
+    passed, failed, skipped, not_applicable = 0, [], [], []
     for case in ElementTree.fromstring(text).iter("testcase"):
         name = f"{case.get('classname')}::{case.get('name')}"
         if case.find("failure") is not None or case.find("error") is not None:
             failed.append(name)
-        elif (skip := case.find("skipped")) is not None:
-            skipped.append(f"{name} ({skip.get('message')})")
-        else:
+        elif (skip := case.find("skipped")) is None:
             passed += 1
-    return passed, failed, skipped
+        elif skip.get("message", "").startswith(NOT_APPLICABLE):
+            not_applicable.append(name)
+        else:
+            skipped.append(f"{name} ({skip.get('message')})")
+    return passed, failed, skipped, not_applicable
 
 
 def format_table(results: Iterable[Result]) -> list[str]:
@@ -131,6 +135,8 @@ def format_table(results: Iterable[Result]) -> list[str]:
         rows.append(row(result.name, result.status, *times, *(counts if any(counts) else [""] * 3)).rstrip())
         details += [f"{FAILED}: {name}" for name in result.failed]
         details += [f"{NOT_RUN}: {name}" for name in result.skipped]
+        if count := len(result.not_applicable):
+            details.append(f"NOT APPLICABLE: {count} test(s) of {result.name} are for another server")
         if result.why_not_run:
             details.append(f"{NOT_RUN}: {result.name} ({result.why_not_run})")
         if result.is_from_earlier_files:

@@ -3,28 +3,25 @@
 
 """`make test-all [PARTS="NAME ..."] [KEEP=1]`: run every check, in parts.
 
-Checks that have passed on the same files are not run again, so repeating the command resumes it. With KEEP,
-checks that passed before the files changed are also skipped, and the table marks them. The exit code is 1 if
+Checks that have passed on the same inputs are not run again, so repeating the command resumes it. With KEEP,
+checks that passed on earlier inputs are also skipped, and the table marks them. The exit code is 1 if
 a requested part failed, and 2 if a requested part, or a test in it, did not run.
 """
 
 import dataclasses
-import hashlib
 import json
 import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from testbed import conda
-from testbed.artifacts import compute_content_key
-from tools import stages
-from tools.environment import ROOT, list_checkout_files
+from tools import inputs, stages
+from tools.inputs import TEST_FILES_BY_PART, Digests
 from tools.resume import Record, write_atomically
 from tools.stages import FAILED, OUTPUT, PASSED, Result, Stage
 
 RESULTS = OUTPUT / "all"
-RESUMED_BY_TEST = ("integration", "nodes", "real")  # the other parts start again from their beginning
 BEYOND_THE_GATE = (
     "property tests with more examples and new seeds, the ansible-core matrix, the cluster tests without the"
     " mark `core`, each role alone, older Kubernetes versions, random faults, and real servers"
@@ -47,20 +44,25 @@ def find_missing_input(name: str) -> str:
     return ""
 
 
-def hash_checkout() -> str:
-    """Return a digest of every file that git tracks or would track."""
-    return compute_content_key(ROOT, [ROOT / name for name in list_checkout_files()])
+def hash_part(name: str) -> Digests:
+    """Return the digests of a part's inputs. A pass on one real server does not count for another."""
+    settings = {"real": ("SERVER", "NEXT"), "nodes": ("SERVER",)}.get(name, ())
+    return inputs.hash_inputs(name, *(os.environ.get(setting, "") for setting in settings))
 
 
 def run_parts(
-    parts: Sequence[Stage], requested: Sequence[str], folder: Path, digest: str, keeps_earlier: bool = False
+    parts: Sequence[Stage],
+    requested: Sequence[str],
+    folder: Path,
+    get_digests: Callable[[str], Digests],
+    keeps_earlier: bool = False,
 ) -> list[Result]:
     """Run the requested parts that have not passed yet. Return the newest result of every part."""
     results = []
     for part in parts:
-        record = Record(folder / part.name, _add_servers(digest, part), keeps_earlier)
+        record = Record(folder / part.name, get_digests(part.name), keeps_earlier)
         result = _read_result(record)
-        may_have_new_tests = part.name in RESUMED_BY_TEST and result.is_from_earlier_files
+        may_have_new_tests = part.name in TEST_FILES_BY_PART and result.is_from_earlier_files
         if part.name in requested and (result.status != PASSED or may_have_new_tests):
             missing = find_missing_input(part.name)
             result = Result(part.name, why_not_run=missing) if missing else _run_part(part, record)
@@ -68,20 +70,12 @@ def run_parts(
     return results
 
 
-def _add_servers(digest: str, part: Stage) -> str:
-    """Return the digest for a part's results. A pass on one real server must not count for another."""
-    if part.name != "real":
-        return digest
-    paths = json.dumps([os.environ.get(name, "") for name in ("SERVER", "NEXT")])
-    return f"{digest}-{hashlib.sha256(paths.encode()).hexdigest()[:8]}"
-
-
 def _read_result(record: Record) -> Result:
     path = record.stem.with_suffix(".json")
     if path.exists():
         stored = json.loads(path.read_text())
         result = Result(**stored["result"])
-        result.is_from_earlier_files |= stored["digest"] != record.digest
+        result.is_from_earlier_files |= stored["digest"] != record.digests.whole
         if record.keeps_earlier or not result.is_from_earlier_files:
             return result
     return _count_recorded_tests(Result(record.stem.name, why_not_run="it was not requested"), record)
@@ -91,11 +85,11 @@ def _run_part(part: Stage, record: Record) -> Result:
     path = record.stem.with_suffix(".json")
     path.unlink(missing_ok=True)  # a killed run must not leave the result of the run before it
     variables = {"THOROUGH": "1", "KILLS": "10"}
-    if part.name in RESUMED_BY_TEST:
+    if part.name in TEST_FILES_BY_PART:
         # The user's pytest options may select tests here, because the record counts the others as not run.
         variables |= record.to_environment() | {"PYTEST_ADDOPTS": os.environ.get("PYTEST_ADDOPTS", "")}
     result = _count_recorded_tests(stages.run(part, path.parent, variables), record)
-    write_atomically(path, json.dumps({"digest": record.digest, "result": dataclasses.asdict(result)}))
+    write_atomically(path, json.dumps({"digest": record.digests.whole, "result": dataclasses.asdict(result)}))
     return result
 
 
@@ -105,7 +99,9 @@ def _count_recorded_tests(result: Result, record: Record) -> Result:
         return result
     passed = tests & record.read_passes()
     on_present_files = dataclasses.replace(record, keeps_earlier=False).read_passes()
-    not_run_count = len(tests - passed) - len(result.failed) - len(result.skipped)
+    not_run_count = (
+        len(tests - passed) - len(result.failed) - len(result.skipped) - len(result.not_applicable)
+    )
     return dataclasses.replace(
         result,
         passed=len(passed),
@@ -133,7 +129,7 @@ def main(arguments: list[str]) -> int:
         return 2
     requested = arguments or names
     was_running = stages.is_cluster_running()
-    results = run_parts(parts, requested, RESULTS, hash_checkout(), bool(os.environ.get("KEEP")))
+    results = run_parts(parts, requested, RESULTS, hash_part, bool(os.environ.get("KEEP")))
     if not was_running and stages.is_cluster_running():
         stages.run(Stage("down"), RESULTS, {})
     print("", *stages.format_table(results), sep="\n")

@@ -12,6 +12,7 @@ from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.members.messages import RETAINED_TOPIC, Messages
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.real.support.members import STEP_TIMEOUTS, RealCluster
+from tools.stages import NOT_APPLICABLE
 
 from .support import (
     KILLED_RUN_OPTIONS,
@@ -28,7 +29,7 @@ from .support import (
 )
 
 pytestmark = pytest.mark.skipif(
-    bool(REAL_SERVER), reason="these messages use the reference member's own protocol"
+    bool(REAL_SERVER), reason=f"{NOT_APPLICABLE}: these messages use the reference member's own protocol"
 )
 
 

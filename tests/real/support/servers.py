@@ -11,6 +11,8 @@ from dataclasses import asdict, dataclass
 
 import pytest
 
+from tools.stages import NOT_APPLICABLE
+
 SERVER_VARIABLE = "PC_REAL"
 
 
@@ -34,9 +36,9 @@ class Server:
         return not self.next.startswith(self.image)
 
     def skip_unless_profile(self, profile: str, reason: str) -> None:
-        """Skip the test unless the server has this profile."""
+        """Report the test as not applicable unless the server has this profile."""
         if self.profile != profile:
-            pytest.skip(f"not on {self.profile}: {reason}")
+            pytest.skip(f"{NOT_APPLICABLE} to {self.profile}: {reason}")
 
 
 # The testbed's stand-in for RobustMQ 0.4, for helpers that run on either server.

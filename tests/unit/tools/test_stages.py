@@ -11,9 +11,15 @@ import pytest
 
 from tools import gate, stages, test_all
 from tools.environment import ROOT
+from tools.inputs import Digests
 from tools.stages import FAILED, NOT_RUN, PASSED, Stage
 
-TEST_BODIES = {"good": "pass", "bad": "assert False", "skipping": "pytest.skip('no reason')"}
+TEST_BODIES = {
+    "good": "pass",
+    "bad": "assert False",
+    "skipping": "pytest.skip('no reason')",
+    "foreign": "pytest.skip('not applicable to v0_1')",
+}
 
 
 @pytest.fixture
@@ -36,19 +42,23 @@ def test_a_failed_or_skipped_test_fails_the_gate_without_a_retry(folder):
         ("good", PASSED),
         ("bad", FAILED),
         ("skipping", NOT_RUN),
+        ("foreign", PASSED),
         ("later", NOT_RUN),
     ]
     assert (folder / "ran").read_text().split() == list(TEST_BODIES)
-    assert [gate.have_passed([result]) for result in results] == [True, False, False, False]
+    assert [gate.have_passed([result]) for result in results] == [True, False, False, True, False]
     details = "\n".join(stages.format_table(results)[1 + len(results) :])
-    assert all(name in details for name in ("test_bad::test_it", "test_skipping::test_it", "later"))
+    assert all(
+        name in details
+        for name in ("test_bad::test_it", "test_skipping::test_it", "1 test(s) of foreign", "later")
+    )
 
 
 def test_all_parts_are_resumed_until_the_files_change(folder):
     parts = [Stage("good"), Stage("bad")]
 
     def run(requested, digest):
-        results = test_all.run_parts(parts, requested, folder, digest)
+        results = test_all.run_parts(parts, requested, folder, lambda _part: Digests(digest))
         return [result.status for result in results], test_all.choose_exit_code(results, requested)
 
     assert run(["good"], "a") == ([PASSED, NOT_RUN], 0)
@@ -61,7 +71,7 @@ def test_all_parts_are_resumed_until_the_files_change(folder):
 def test_a_pass_on_one_real_server_does_not_count_for_another(folder, monkeypatch):
     for server, runs in (("first", 1), ("first", 1), ("second", 2)):
         monkeypatch.setenv("SERVER", server)
-        test_all.run_parts([Stage("real", "good")], ["real"], folder, "a")
+        test_all.run_parts([Stage("real", "good")], ["real"], folder, test_all.hash_part)
         assert len((folder / "ran").read_text().split()) == runs
 
 
@@ -79,10 +89,11 @@ def run_by_test(folder):
     command = f"PYTHONPATH={ROOT} PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 {sys.executable} -m pytest -p tests.resume"
     (folder / "Makefile").write_text(f"many:\n\t{command} $(OPTIONS) test_many.py\n")
 
-    def run(digest, options="", keeps_earlier=False):
+    def run(digest, options="", keeps_earlier=False, file_digest=None):
+        digests = Digests(digest, {"test_many.py": file_digest or digest})
         (folder / "ran").write_text("")
         part = Stage("integration", f"many OPTIONS='{options}'")
-        (result,) = test_all.run_parts([part], [part.name], folder, digest, keeps_earlier)
+        (result,) = test_all.run_parts([part], [part.name], folder, lambda _part: digests, keeps_earlier)
         ran = "".join((folder / "ran").read_text().split())
         return ran, result.status, result.passed, result.is_from_earlier_files
 
@@ -95,6 +106,12 @@ def test_a_long_part_is_resumed_test_by_test(folder, run_by_test):
     (folder / "integration.json").unlink()  # as if the run was killed after its last test
     assert run_by_test("1") == ("", PASSED, 3, False)
     assert run_by_test("2") == ("abc", PASSED, 3, False)
+
+
+def test_a_test_is_repeated_only_if_its_own_inputs_have_changed(run_by_test):
+    assert run_by_test("1", file_digest="a") == ("abc", PASSED, 3, False)
+    assert run_by_test("2", file_digest="a") == ("", PASSED, 3, False)
+    assert run_by_test("3", file_digest="b") == ("abc", PASSED, 3, False)
 
 
 def test_passes_on_earlier_files_count_only_on_request_and_are_marked(folder, run_by_test):
@@ -128,7 +145,7 @@ def test_a_new_test_runs_although_its_part_has_passed_on_earlier_files(folder, r
 
 def test_a_part_without_its_input_does_not_pass(folder, monkeypatch):
     monkeypatch.delenv("SERVER", raising=False)
-    results = test_all.run_parts([Stage("real", "good")], ["real"], folder, "a")
+    results = test_all.run_parts([Stage("real", "good")], ["real"], folder, test_all.hash_part)
     assert test_all.choose_exit_code(results, ["real"]) == 2 and not (folder / "ran").exists()
 
 

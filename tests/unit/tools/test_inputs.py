@@ -1,0 +1,60 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An edit repeats the parts and tests of `make test-all` that depend on the file, and no others."""
+
+import functools
+
+import pytest
+
+from tools import inputs, test_all
+from tools.environment import list_checkout_files
+
+PARTS = {part.name for part in test_all.list_parts()}
+GATHER, TUTORIAL = (
+    "tests/integration/membership/test_gather.py",
+    "tests/integration/platform/test_tutorial.py",
+)
+RESUMED = set(inputs.TEST_FILES_BY_PART)
+
+
+@pytest.fixture
+def edit(monkeypatch):
+    """Return a function that tells which parts and integration tests an edit of a file repeats."""
+    monkeypatch.setattr(inputs, "list_checkout_files", functools.cache(list_checkout_files))
+
+    def find_repeated(name):
+        assert name in inputs.list_checkout_files()
+
+        def mark_if_affected(files, *extra_inputs):
+            return "edited" if name in files or "edited" in extra_inputs else ""
+
+        monkeypatch.setattr(inputs, "_hash_files", mark_if_affected)
+        digests = {part: inputs.hash_inputs(part) for part in PARTS}
+        tests = {test for test, digest in digests["integration"].by_test_file.items() if digest}
+        return {part for part in PARTS if digests[part].whole} - {"lint", "unit"}, tests
+
+    return find_repeated
+
+
+def test_product_code_repeats_everything_that_runs_it(edit):
+    parts, tests = edit("plugins/module_utils/errors.py")
+    assert parts == PARTS - {"lint", "unit", "testbed-checks"} and tests >= {GATHER, TUTORIAL}
+
+
+def test_a_page_repeats_only_the_cluster_tests_that_read_pages(edit):
+    parts, tests = edit("docs/docsite/rst/tutorial.rst")
+    assert parts - RESUMED == {"sanity", "package", "docs"} and TUTORIAL in tests and LEASE not in tests
+
+
+def test_a_cluster_test_repeats_only_itself(edit):
+    assert edit(GATHER) == ({"sanity", "integration", "real"}, {GATHER})
+
+
+@pytest.mark.parametrize("name", ["conftest.py", "support.py"])
+def test_a_helper_repeats_the_tests_that_use_it(edit, name):
+    _parts, tests = edit(f"tests/integration/membership/{name}")
+    assert GATHER in tests and LEASE not in tests
+
+
+def test_a_molecule_scenario_repeats_only_molecule(edit):
+    assert edit("molecule/default/converge.yml") == ({"molecule"}, set())
