@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Upgrade RobustMQ 0.4 at three write rates. A member with missing records must never count as healthy."""
+"""Upgrade RobustMQ 0.4 at three write rates. No member may lose a record."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ RATES = (50, 200, None)  # writes a second; None: as many as the server takes
 NO_PAUSE = "too fast for a pause"  # the upgrade can only finish at a lower write rate
 
 
-def updated(cluster: RealCluster, image: str) -> list[str]:
+def upgrade(cluster: RealCluster, image: str) -> list[str]:
     """Upgrade, and repeat with a write pause if the error suggests one. Return why each run stopped."""
     wanted = {"pc_image": image, "pc_allow_downgrade": True, "pc_wait_patience": 3}
     run = cluster.play("upgrade", **wanted)
@@ -40,25 +40,31 @@ def updated(cluster: RealCluster, image: str) -> list[str]:
 
 
 @pytest.mark.parametrize("number", range(ROUNDS))
-def test_missing_records_after_an_upgrade_are_reported(
+def test_an_upgrade_under_fast_writers_loses_nothing(
     members: RealCluster, number: int, row: RecordFigure
 ) -> None:
     members.server.skip_unless_profile("v0_4", "its snapshots bring everything")
     rate = RATES[-1 - number % len(RATES)]
     image = members.server.image if number % 2 else members.server.next
 
+    members.wait_until_healthy()
     with WriteFlood(members, f"rate{number}-", writers=16, max_rate=rate) as flood:
-        held = updated(members, image)
+        stops = upgrade(members, image)
     missing = count_missing_values(members, flood)
-    row(f"{rate or 'all'} a second", f"{flood.rate:.0f} with the stops; held by {held}; missing: {missing}")
+    row(
+        f"{rate or 'all'} a second",
+        f"{flood.rate:.0f} with the stops; stopped by {stops}; missing: {missing}",
+    )
 
-    told = {each["member"] for each in members.probe_health()["reasons"] if each["code"] == "content_missing"}
-    assert told == set(missing)
-    assert flood.rate < TOO_FAST or held[:1] == ["log_window"], "fast writers did not hold it"
-    assert not missing or set(held) - {"log_window", NO_PAUSE}, "the upgrade ignored missing records"
+    try:
+        reasons = members.probe_health()["reasons"]
+        assert {each["member"] for each in reasons if each["code"] == "content_missing"} == set(missing)
+        assert missing == {}
+        assert set(stops) <= {"log_window", NO_PAUSE}
+        assert flood.rate < TOO_FAST or stops[:1] == ["log_window"], "fast writers did not stop the upgrade"
+    finally:
+        repair_incomplete_members(members)  # so that a loss does not also fail the next round
 
-    repair_incomplete_members(members)
-    if set(held) - {"log_window"}:
-        assert not updated(members, image)
+    assert not upgrade(members, image)  # finishes an upgrade that the write rate has stopped
     assert set(read_member_versions(members)) == {image} and count_missing_values(members, flood) == {}
     row("missing at the end", f"0 of {len(flood.acknowledged)}")

@@ -39,7 +39,6 @@ class Stop(t.NamedTuple):
 
     seen: float
     told: float
-    again: str  # the code with which a first run has asked for a second
 
 
 def healed(cluster: RealCluster, ordinal: int, code: str, **variables: t.Any) -> Stop:
@@ -50,25 +49,16 @@ def healed(cluster: RealCluster, ordinal: int, code: str, **variables: t.Any) ->
 
     with RealWriter(cluster) as writer:
         wait_for_writes(writer)
-        run = cluster.play("replace_member", **asked, pc_pause_writes=parse_suggested_pause(refusal))
-        again = run.failure()["reason"] if run.exit_code else ""
-        if again:  # a kubelet has started one of both late, as it does after a mount that failed
-            assert again in ("log_window", "content_missing"), run.output
-            (late,) = {
-                r["member"] for r in cluster.probe_health()["reasons"] if r["code"] == "content_missing"
-            }
-            asked["pc_ordinal"] = late
-            cluster.play_successfully(
-                "replace_member", **asked, pc_pause_writes=parse_suggested_pause(refusal)
-            )
+        run = cluster.play_successfully(
+            "replace_member", **asked, pc_pause_writes=parse_suggested_pause(refusal)
+        )
         wait_for_writes(writer)
     assert writer.count_lost_by_member() == {}
 
-    # none where writers were slow at first: the first run has made a copy then, and held only afterwards
     told = sum(
         step["seconds"] for step in run.last_result("pc_replace_member")["plan"] if step["step"] == "pause"
     )
-    return Stop(writer.longest_gap_seconds, told, again)
+    return Stop(writer.longest_gap_seconds, told)
 
 
 def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
@@ -94,7 +84,6 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
 
     assert [count_missing_values(fresh, each) for each in floods] == [{}] * len(floods)
     off = statistics.median(abs(stop.told - stop.seen) / stop.seen for stop in stops if stop.told)
-    row("second runs", [stop.again for stop in stops if stop.again] or "none")
     row("missing at the end", f"0 of {sum(len(each.acknowledged) for each in floods)}")
     row(
         "in the median", f"{statistics.median(stop.seen for stop in stops):.1f} s, told {100 * off:.0f} % off"
