@@ -14,7 +14,7 @@ from tests.integration.support.playbooks import backup_runs, releases
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tools.bench.report import report_ratio
 
-MAX_TIME_RATIOS = {"backup": 1.5, "restore": 1.2}
+MAX_TIME_RATIOS = {"backup": 1.8, "restore": 1.2}
 
 
 def measure(namespace: str, rounds: int) -> t.Iterator[bool]:

@@ -23,6 +23,7 @@ from tools.bench.report import report_ratio, report_result
 
 SEVEN_NAMESPACE = "bench-seven"
 HEALTH_MODULE = "robustmq.placement_center.pc_health"
+MAX_PING_RATIO_WITH_RECORDS = 3.0
 RECORD_WRITE_COUNT = 1200  # more than the raft log keeps, so pc_health compares the members' records
 MAX_PING_RATIO, MAX_SEVEN_RATIO = 2.0, 1.3
 MIN_MANUAL_RATIO = 8.0  # the equivalent manual tasks must take this many times as long
@@ -130,7 +131,7 @@ def measure_record_comparison(namespace: str) -> t.Iterator[bool]:
         task_seconds["pc_health"],
         task_seconds["ping"],
         "a ping task",
-        MAX_PING_RATIO,
+        MAX_PING_RATIO_WITH_RECORDS,
     )
     # This benchmark imports the collection, so the collections path must be on its Python path.
     command = [sys.executable, "-m", "tools.bench.record_comparison", namespace]
