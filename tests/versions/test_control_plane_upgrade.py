@@ -38,7 +38,7 @@ def test_control_plane_upgrade(cluster, earlier, step):
 
     with step("pause"):
         assert_success(cluster.play("deploy"))
-        with Writer(cluster, pause=0.1) as writer:
+        with Writer(cluster) as writer:
             wait_for_writes(writer)
         backup = backup_runs.create_backup(cluster)
         assert_success(earlier.play("deploy"))

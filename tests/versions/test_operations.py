@@ -34,7 +34,7 @@ def test_operations(cluster, step, version):
         deploy(cluster, can_protect=minor >= ADMISSION_POLICY_SINCE)
 
     with step("upgrade"):
-        with Writer(cluster, pause=0.1) as writer:
+        with Writer(cluster) as writer:
             wait_for_writes(writer)
             assert_success(run_upgrade(cluster, "0.4.0"))
         assert read_member_versions(cluster) == ["0.4.0"] * 3

@@ -13,7 +13,7 @@ import sys
 import time
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.members.client_writer import FAST_PAUSE_SECONDS, Writer
+from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.upgrade_runs import (
     PlaybookProcess,
     list_unready_members,
@@ -139,7 +139,7 @@ def main() -> int:
     kubectl("wait", "--for=delete", "namespace/chaos", "--timeout=60s", check=False)
     if cluster.play("deploy").exit_code:
         return 1
-    with Writer(cluster, FAST_PAUSE_SECONDS) as writer:
+    with Writer(cluster) as writer:
         has_survived = survives_random_faults(cluster, writer) and survives_killed_upgrades(cluster, writer)
     if not has_survived:
         return 1

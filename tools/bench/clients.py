@@ -22,6 +22,7 @@ import typing as t
 from testbed.progress import CommandError
 from testbed.switches import dns_cache
 from tests.integration.support.cluster import NAME, Object
+from tests.integration.support.members.client_writer import WRITES_PER_SECOND
 from tests.real.support.broker import Broker
 from tests.real.support.members import RealCluster, RealWriter
 from tests.real.support.sensor_log import SensorFigures
@@ -37,7 +38,6 @@ MAX_GAP_SECONDS = 5
 MAX_GAP_RATIO = 0.2
 MAX_DELAY_SECONDS = 5
 MAX_REPORT_ERROR_SECONDS = 2
-WRITES_PER_SECOND = 50
 
 
 class Upgrade(t.NamedTuple):
@@ -51,19 +51,6 @@ class Upgrade(t.NamedTuple):
     def is_intact(self) -> bool:
         """Whether the playbook succeeded, and every acknowledged message arrived on its own topic."""
         return self.has_succeeded and not self.figures.missing and not self.figures.wrong_topic
-
-
-class _PacedWriter(RealWriter):
-    """A key-value writer that keeps its rate despite write latency. It makes up for at most one second."""
-
-    _due = 0.0
-
-    def _put(self, hosts: list[str], number: int) -> bool:
-        is_acknowledged = super()._put(hosts, number)
-        now = time.monotonic()
-        self._due = max(self._due + 1 / WRITES_PER_SECOND, now - 1)
-        self.pause = max(0.0, self._due - now) if is_acknowledged else 0.1
-        return is_acknowledged
 
 
 @functools.cache
@@ -185,7 +172,7 @@ def measure_loss() -> t.Iterator[bool]:
     count = int(os.environ.get("UPGRADES", "10"))
     with _start_workload("loss") as (cluster, sensors):
         start = time.monotonic()
-        with _PacedWriter(cluster) as writer:
+        with RealWriter(cluster) as writer:
             upgrades = _run_upgrades(cluster, sensors, "image", count)
         rate = len(writer.acknowledged) / (time.monotonic() - start - writer.stalled_seconds)
         lost_records = sum(writer.count_lost_by_member().values())

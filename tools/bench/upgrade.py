@@ -12,7 +12,7 @@ import time
 import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.members.client_writer import FAST_PAUSE_SECONDS, Writer
+from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import set_fault
 from tools.bench.report import report_result
 
@@ -150,7 +150,7 @@ def build_playbook_upgrade(order: str) -> t.Callable[[Cluster], Object]:
 def measure_upgrade(cluster: Cluster, update: t.Callable[[Cluster], Object]) -> UpgradeMeasurement:
     """Run an upgrade while a client writes and the pods are watched, and return the measurements."""
     leader = int(cluster.run_module("pc_health", wait_timeout=60)["groups"][0]["leader"])
-    with PodWatcher(cluster.namespace) as pods, Writer(cluster, FAST_PAUSE_SECONDS) as writer:
+    with PodWatcher(cluster.namespace) as pods, Writer(cluster) as writer:
         time.sleep(1)
         start = time.monotonic()
         receipt = update(cluster)

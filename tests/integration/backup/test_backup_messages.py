@@ -93,7 +93,7 @@ def restore_and_check(cluster: Cluster, backup_id: str, **variables):
 def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_last_member(cluster: Cluster):
     messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
     move_leadership_to_last_member(cluster)
-    with Writer(cluster, pause=0.05) as writer:
+    with Writer(cluster) as writer:
         wait_for_writes(writer)
         before_backup = list(writer.acknowledged)
         result = create_backup(cluster)
@@ -116,7 +116,7 @@ def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_las
 def test_a_drill_and_a_killed_restore_start_the_member_with_the_longest_log_first(cluster: Cluster):
     messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
     move_leadership_to_last_member(cluster)
-    with Writer(cluster, pause=0.05) as writer:
+    with Writer(cluster) as writer:
         wait_for_writes(writer)
         result = create_backup(cluster, **UNFROZEN_SNAPSHOTS)
     assert read_verified_manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]

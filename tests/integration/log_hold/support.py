@@ -78,7 +78,6 @@ def write_under_load(members):
     writers = [RealWriter(members) for _number in range(WRITER_COUNT)]
     with contextlib.ExitStack() as stack:
         for writer in writers:
-            writer.pause = 0.02
             stack.enter_context(writer)
         yield writers
 

@@ -69,7 +69,7 @@ def list_pod_restarts(cluster: RealCluster) -> list[tuple[str, int]]:
 
 
 @contextlib.contextmanager
-def expect_no_lost_writes(cluster: RealCluster, pause: float = 0.1) -> t.Iterator[RealWriter]:
+def expect_no_lost_writes(cluster: RealCluster, pause: float | None = None) -> t.Iterator[RealWriter]:
     """Write continuously during the block, then assert that every member has all acknowledged writes."""
     writer = RealWriter(cluster)
     writer.pause = pause

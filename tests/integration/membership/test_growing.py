@@ -24,7 +24,7 @@ def resources(cpu: str) -> Object:
 
 def test_cpu_and_memory_change_and_nobody_restarts(three: RealCluster) -> None:
     before = list_pod_restarts(three)
-    with expect_no_lost_writes(three, pause=0.02):
+    with expect_no_lost_writes(three):
         run = run_successfully(three, "upgrade", pc_resources=resources("30m"))
     print(run.output)
     has = [pod["status"]["containerStatuses"][0]["resources"] for pod in three.list_member_pods()]

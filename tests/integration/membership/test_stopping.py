@@ -75,7 +75,7 @@ def test_the_documented_rights_do_for_all_that_comes_and_goes(
     account = operator("observe", "replace_member", "membership")
     one = deploy_generation(cluster, "contract", pc_replicas=1)
     login = {"pc_kubeconfig": str(account.kubeconfig), "pc_stable_seconds": 0, "pc_wait_patience": 15}
-    with expect_no_lost_writes(one, pause=0.5):
+    with expect_no_lost_writes(one):
         run_successfully(one, "scale", pc_replicas=3, **login)
         run_successfully(one, "fence", pc_ordinal=2, **login)
         run_successfully(one, "fence", pc_ordinal=2, pc_fence=False, **login)

@@ -27,7 +27,7 @@ def test_the_main_operations_keep_every_write(cluster):
     cluster.play_successfully("deploy")
     assert cluster.play_successfully("deploy").changed == 0
     assert cluster.play_successfully("status").last_result("pc_health")["healthy"]
-    with Writer(cluster, pause=0.02) as writer:
+    with Writer(cluster) as writer:
         wait_for_writes(writer)
         upgrade = run_upgrade(cluster, "0.4.0")
     assert upgrade.exit_code == 0, upgrade.output

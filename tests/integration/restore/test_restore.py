@@ -12,7 +12,7 @@ import pathlib
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.members.client_writer import FAST_PAUSE_SECONDS, Writer
+from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.raw_grpc import put_key
 from tests.integration.support.playbooks.backup_runs import (
     UNFROZEN_SNAPSHOTS,
@@ -97,7 +97,7 @@ def test_a_running_cluster_goes_back_to_its_backup_and_keeps_the_old_volumes(clu
 @pytest.mark.core
 def test_all_members_and_volumes_destroyed_under_load_come_back(cluster: Cluster) -> None:
     began = deploy_and_read_log_end(cluster)
-    with Writer(cluster, FAST_PAUSE_SECONDS) as writer:
+    with Writer(cluster) as writer:
         backup = create_backup(cluster, **UNFROZEN_SNAPSHOTS)
         destroy_members_and_data(cluster)
     assert read_bound_pv_names(cluster) == {}

@@ -32,7 +32,7 @@ def test_migration_loses_nothing_and_the_unchanged_broker_no_longer_stalls(clust
 
     with (
         Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors,
-        Writer(members, pause=0.02) as writer,
+        Writer(members) as writer,
     ):
         members.play_successfully("deploy", pc_member_services=True)
         migration = sensors.measure()

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.client_writer import FAST_PAUSE_SECONDS, Writer
+from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.raw_grpc import (
     SERVICE,
     V0_1_KV_SERVICE,
@@ -129,13 +129,13 @@ class RealCluster(Cluster):
 
 
 class RealWriter(Writer):
-    """A fast Writer for a real server, whose writes can be checked in each member's own store."""
+    """A Writer for a real server, whose writes can be checked in each member's own store."""
 
     cluster: RealCluster
     _first_numbers = itertools.count(1, 1_000_000)
 
     def __init__(self, cluster: RealCluster) -> None:
-        super().__init__(cluster, FAST_PAUSE_SECONDS)
+        super().__init__(cluster)
         self.first_number = next(self._first_numbers)  # an earlier writer's numbers would hide a loss
 
     def count_lost_by_member(self, seconds: float = 60) -> dict[int, int]:

@@ -12,15 +12,19 @@ from tests.integration.support.members.raw_grpc import MemberConnection, list_va
 
 WRITE_TIMEOUT_SECONDS = 0.5  # short, because a connection to a deleted pod's IP can hang
 STALL_THRESHOLD_SECONDS = 0.25
-# Seconds between writes for a measurement or a test of load. The default rate needs less processor time.
-FAST_PAUSE_SECONDS = 0.02
+WRITES_PER_SECOND = 50
+MAX_CATCH_UP_SECONDS = 0.5  # a longer delay is not made up for, because that would be a burst of writes
 
 
 class Writer(Background):
     """Writes increasing numbers in the background, through any member that accepts them."""
 
-    def __init__(self, cluster: Cluster, pause: float = 0.1) -> None:
-        """Prepare a writer that waits ``pause`` seconds between writes."""
+    def __init__(self, cluster: Cluster, pause: float | None = None) -> None:
+        """Prepare a writer that keeps a rate of ``WRITES_PER_SECOND``.
+
+        :param pause: seconds to wait after each write instead. A test about lost writes sets a longer pause
+            only if the operation would reject the default rate.
+        """
         super().__init__()
         self.cluster = cluster
         self.pause = pause
@@ -33,7 +37,8 @@ class Writer(Background):
 
     def run(self) -> None:
         number, last_ack_time, hosts = self.first_number - 1, time.monotonic(), self.list_member_ips()
-        while not self.stop_event.wait(self.pause):
+        due = last_ack_time
+        while not self.stop_event.wait(due - time.monotonic() if self.pause is None else self.pause):
             number += 1
             if self._put(hosts, number):
                 self.acknowledged.append(number)
@@ -44,6 +49,8 @@ class Writer(Background):
                 )
             else:
                 hosts = self.list_member_ips()
+                due = time.monotonic() + min((time.monotonic() - last_ack_time) / 50, 0.2)  # back off
+            due = max(due + 1 / WRITES_PER_SECOND, time.monotonic() - MAX_CATCH_UP_SECONDS)
         for connection in self.connections.values():
             connection.close()
 
