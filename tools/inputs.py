@@ -20,7 +20,12 @@ TOOLING = ("Makefile", "pyproject.toml", "requirements/*")
 PRODUCT = ("plugins/*", "playbooks/*", "roles/*.yml", "meta/*", "galaxy.yml")
 SHIPPED = (*PRODUCT, "roles/*", "docs/*", "changelogs/*", "LICENSE*", "*.md", "*.rst")
 CLUSTER = (*PRODUCT, "testbed/*", "docs/permissions/*")
-PLAYBOOK_RUNS = (*CLUSTER, "tests/integration/support/playbooks/*/*", "tests/integration/*.cfg")
+PLAYBOOK_RUNS = (
+    *CLUSTER,
+    "tests/integration/support/playbooks/*/*",
+    "tests/integration/*.cfg",
+    "tests/real/support/*/*",
+)
 
 PATTERNS_BY_PART = {
     "lint": ("*",),

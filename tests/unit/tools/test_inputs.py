@@ -14,6 +14,7 @@ GATHER, TUTORIAL = (
     "tests/integration/membership/test_gather.py",
     "tests/integration/platform/test_tutorial.py",
 )
+LEASE = "tests/integration/platform/test_lease.py"
 RESUMED = set(inputs.TEST_FILES_BY_PART)
 
 
