@@ -3,3 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Verify the cluster with an independent observer
   ansible.builtin.import_playbook: ../shared/whole.yml
+  vars:
+    scenario_image: ghcr.io/robustmq/robustmq:v0.4.11
+    scenario_ordinals: [1, 2, 3]

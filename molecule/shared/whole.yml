@@ -15,8 +15,8 @@
     - name: Assert that three members have their own volumes and agree on one leader per group
       ansible.builtin.assert:
         that:
-          - seen.ready == ['placement-center-0', 'placement-center-1', 'placement-center-2']
-          - seen.claims == ['data-placement-center-0', 'data-placement-center-1', 'data-placement-center-2']
+          - seen.ready == pods
+          - seen.claims == pods | map('regex_replace', '^', 'data-') | list
           - seen.volumes | unique | length == 3
           - seen.endpoints | length == 3
           - seen.groups | dict2items | map(attribute='value.leaders') | map('length') | unique == [1]
@@ -24,3 +24,4 @@
           - seen.images == [scenario_image | default('robustmq/placement-center:0.3.0')]
       vars:
         seen: "{{ observed.stdout | from_json }}"
+        pods: "{{ scenario_ordinals | default([0, 1, 2]) | map('regex_replace', '^', 'placement-center-') | list }}"

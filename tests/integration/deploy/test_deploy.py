@@ -54,7 +54,11 @@ class LeaderWatch(threading.Thread):
 
 
 @pytest.mark.core
-def test_members_start_one_after_the_other_and_there_are_never_two_leaders(cluster: Cluster) -> None:
+def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cluster: Cluster) -> None:
+    plan = cluster.play_successfully("deploy", "--check", "--diff")
+    assert kubectl("get", "namespace", cluster.namespace, "--ignore-not-found") == ""
+    assert "podManagementPolicy: OrderedReady" in plan.output
+
     watch = LeaderWatch(cluster)
     watch.start()
     run = cluster.play("deploy")
@@ -62,31 +66,19 @@ def test_members_start_one_after_the_other_and_there_are_never_two_leaders(clust
     watch.join()
     assert run.exit_code == 0, run.output
     pods = [cluster.get("pod", name) for name in PODS]
-    for before, after in pairwise(pods):
-        assert datetime.fromisoformat(after["metadata"]["creationTimestamp"]) >= ready_since(before)
-    assert watch.samples > 10 and watch.doubled == []
+    for earlier, later in pairwise(pods):
+        assert datetime.fromisoformat(later["metadata"]["creationTimestamp"]) >= ready_since(earlier)
+    assert watch.samples > 10 and watch.doubled == [], "no raft group ever has two leaders"
     health = run.last_result("pc_health")
     assert health["healthy"] and health["restart_safe"] == [0, 1, 2]
     assert [m["claim"] for m in health["members"]] == [f"data-{name}" for name in PODS]
     for name in PODS:
-        assert f"{name}  Ready" in run.output, "the wait tells each change of a member"
+        assert f"{name}  Ready" in run.output, "the wait reports each change of a member"
+    applies = [task for task in run.tasks if task["action"].endswith("pc_apply")]
+    assert plan.last_result("pc_apply")["actions"] == [each for task in applies for each in task["actions"]]
 
-
-@pytest.mark.core
-def test_a_second_deploy_writes_nothing_and_a_plan_changes_nothing(cluster: Cluster) -> None:
-    plan = cluster.play("deploy", "--check", "--diff")
-    assert plan.exit_code == 0, plan.output
-    assert kubectl("get", "namespace", cluster.namespace, "--ignore-not-found") == ""
-    assert "podManagementPolicy: OrderedReady" in plan.output
-    first = cluster.play("deploy")
-    assert first.exit_code == 0, first.output
-    written = [
-        action for task in first.tasks if task["action"].endswith("pc_apply") for action in task["actions"]
-    ]
-    assert plan.last_result("pc_apply")["actions"] == written
     before = cluster.read_resource_versions()
-    second = cluster.play("deploy")
-    assert second.exit_code == 0 and second.changed == 0, second.output
+    assert cluster.play_successfully("deploy").changed == 0
     assert cluster.read_resource_versions() == before
     assert cluster.play("deploy", "--check").changed == 0
 

@@ -125,9 +125,8 @@ def check(tab: Tab, url: str, width: int) -> list[dict[str, t.Any]]:
     return texts
 
 
-@pytest.mark.core
 @pytest.mark.parametrize("width, dark", SCREENS, ids=NAMES)
-@pytest.mark.parametrize("name", ["all", "held", "hostile", "empty"])
+@pytest.mark.parametrize("name", ["all", "held", pytest.param("hostile", marks=pytest.mark.core), "empty"])
 def test_a_page_can_be_read(
     browser: Browser, files: dict[str, pathlib.Path], name: str, width: int, dark: bool
 ) -> None:

@@ -8,8 +8,6 @@ import json
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-import pytest
-
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object
 from tests.integration.support.eventually import wait_until
@@ -59,7 +57,6 @@ def recorded_installs(cluster: Cluster) -> Object:
     return t.cast(Object, json.loads(annotations.get(f"{LABEL_PREFIX}/snapshot-installs", "{}")))
 
 
-@pytest.mark.core
 def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:

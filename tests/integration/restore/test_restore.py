@@ -94,7 +94,6 @@ def test_a_running_cluster_goes_back_to_its_backup_and_keeps_the_old_volumes(clu
     wait_for_condition(lambda: not set(read_all_pvs()) & set(before.values()), "the old volumes are gone")
 
 
-@pytest.mark.core
 def test_all_members_and_volumes_destroyed_under_load_come_back(cluster: Cluster) -> None:
     began = deploy_and_read_log_end(cluster)
     with Writer(cluster) as writer:
@@ -114,7 +113,6 @@ def test_all_members_and_volumes_destroyed_under_load_come_back(cluster: Cluster
     assert create_backup(cluster)["level"] == 2
 
 
-@pytest.mark.core
 def test_a_namespace_that_was_deleted_is_restored_by_the_same_call(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:

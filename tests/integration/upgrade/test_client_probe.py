@@ -22,13 +22,15 @@ from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookRes
 from tests.integration.support.members.member_processes import list_pod_pids
 from tests.integration.support.playbooks import upgrade_runs
 from tests.real.support.broker import POD, SUPERUSER, Broker
-from tests.real.support.sensors import Sensors
+from tests.real.support.sensors import STORAGE_TIMEOUT_SECONDS, Sensors
 from tests.real.support.servers import REFERENCE_SERVER
 
 SERVER = REAL_SERVER or REFERENCE_SERVER
 VARIABLES: Object = {"pc_profile": "v0_4", "pc_stable_seconds": 1, "pc_step_timeout": 180}
 SHORT_TIMEOUT: Object = {"pc_step_timeout": 20}
-SENSOR_COUNT = 25  # enough for a topic on each member
+# New shards go to the least loaded node, and member 1 starts with the seven system shards. So the other
+# three nodes get seven topics each before member 1 gets its first.
+SENSOR_COUNT = 25
 
 
 def install_broker(cluster: Cluster, folder: pathlib.Path) -> Broker:
@@ -63,7 +65,8 @@ def assert_not_measured(run: PlaybookResult, cause: str) -> None:
 
 
 @pytest.mark.core
-def test_the_reported_figures_match_those_of_independent_sensors(
+@pytest.mark.usefixtures("long_dns_cache")
+def test_no_client_stalls_and_the_reported_figures_match_those_of_independent_sensors(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     broker = install_broker(cluster, tmp_path)
@@ -74,6 +77,9 @@ def test_the_reported_figures_match_those_of_independent_sensors(
     receipt = get_receipt(run)
     clients = receipt["clients"]
     print(figures, clients)
+    assert "storage request timed out" not in kubectl("logs", POD, "-n", cluster.namespace)
+    assert max(figures.longest_gap_seconds, figures.longest_delay_seconds) < STORAGE_TIMEOUT_SECONDS
+    assert (figures.missing, figures.wrong_topic, figures.disconnects) == (0, 0, 0)
     assert clients["measured"] and clients["flowing"] and clients["members"] == [1, 2, 3], clients
     assert clients["publish_gap_ms"] / 1000 == pytest.approx(figures.longest_gap_seconds, abs=2)
     assert clients["acknowledged"] <= 3 * (receipt["seconds"] + 5)

@@ -8,8 +8,6 @@ from __future__ import annotations
 
 import json
 
-import pytest
-
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import try_to_evict
@@ -34,7 +32,6 @@ def allowed(cluster: Cluster) -> int:
     return found
 
 
-@pytest.mark.core
 def test_every_member_restarts_once_also_where_the_first_run_is_killed(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
