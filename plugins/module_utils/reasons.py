@@ -377,9 +377,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "no_answer": Rule(
         "If the pod is Ready, check its node's network, and that the NetworkPolicy admits the API server."
-        " Kubernetes restarts a hung member only if it has a liveness probe, as in the ``contract`` profile."
-        " If there is no such probe, save the member's log. Then delete its pod, but only if the"
-        " ``pc_health`` module lists the member's ordinal in ``restart_safe``.",
+        " Kubernetes restarts a hung member only if it has a liveness probe. If there is no such probe, save"
+        " the member's log, and run the ``restart`` playbook with ``pc_ordinal=ORDINAL``.",
         fixable_by_new_pod=True,
     ),
     "proxy_blocked": Rule(
