@@ -32,7 +32,6 @@ sections:
       - adopt
       - admin
       - platforms
-      - openshift
   - title: "How-to: watch"
     toctree:
       - status
@@ -65,7 +64,6 @@ sections:
       - fence
   - title: "How-to: automate"
     toctree:
-      - fleets
       - awx
       - gitops
       - collection_upgrade
@@ -87,7 +85,6 @@ sections:
       - labels
       - metrics
       - limits
-      - kubernetes_versions
       - dependencies
       - compatibility
       - measurements

@@ -145,7 +145,7 @@ variables:
           description: A probe preset or a dictionary. Empty keeps the current probes.
       page_description: >-
         The members' Kubernetes probes. Give the name of a preset: ``tcp`` (no liveness probe), or ``basic``, ``tuned``, ``update``
-        or ``quick``, which differ in their timings (:doc:`deploy`). To adjust a preset, give a dictionary with the key ``preset``,
+        or ``quick``, which differ in their timings (:doc:`profiles`). To adjust a preset, give a dictionary with the key ``preset``,
         and with probe fields under ``readiness``, ``liveness`` or ``startup``.
       page_default: "``quick`` for a new ``v0_4`` cluster, otherwise ``tuned``; ``upgrade`` keeps the current probes"
     pc_on_failure:
@@ -173,12 +173,12 @@ variables:
       page_description: Timeout for each API request, in seconds, including its retries; see :doc:`connection`.
       page_default: "``5``"
     pc_hosts:
-      page_description: The inventory hosts to run on, as a host pattern. Each host is one cluster; see :doc:`fleets`.
+      page_description: The inventory hosts to run on, as a host pattern. Each host is one cluster; see :doc:`fleet`.
       page_default: "``localhost``"
     pc_serial:
       page_description: >-
         How many clusters the playbook works on at a time (one *wave*), like Ansible's ``serial``. If the run on one cluster stops
-        or fails, no further wave starts. Set this variable with ``-e``, not in the inventory; see :doc:`fleets`.
+        or fails, no further wave starts. Set this variable with ``-e``, not in the inventory; see :doc:`fleet`.
       page_default: "``100%``"
     pc_own_variables:
       page_description: Names of your own variables that start with ``pc_``. The playbooks reject any other unknown name.
