@@ -16,7 +16,7 @@ from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, RaftSnapshotBehavior
 from .member_addresses import MemberAddresses
-from .names import DEFAULT_PVC_TEMPLATE, format_pvc_name
+from .names import DEFAULT_PVC_TEMPLATE, PAUSED_ANNOTATION, format_pvc_name
 
 
 @dataclass(frozen=True)
@@ -174,6 +174,11 @@ class StatefulSetView:
     service_name: str = ""  # the headless Service that gives the members their DNS names
     restart_pod_uids: frozenset[str] = frozenset()  # pods to recreate although their template is unchanged
     has_log_hold: bool = False  # in the pod template
+
+    @property
+    def is_paused(self) -> bool:
+        """Whether the user has paused rolling updates."""
+        return self.annotations.get(PAUSED_ANNOTATION) == "true"
 
     def pvc_name(self, ordinal: int) -> str:
         """Return the name of the PVC that stores a member's data."""

@@ -12,7 +12,6 @@ from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, PROFILES
 from ..server.versions import parse_image_tag
 from .content import has_purged_log
 from .model import Event, Health, Member, Observation, Pod, Reason, VolumeUsage
-from .names import PAUSED_ANNOTATION
 from .raft import compute_lag, get_leader_status_by_group
 from .views import parse_timestamp
 from .warning_list import merge_by_code
@@ -82,7 +81,7 @@ def build_status_screen(observation: Observation, health: Health) -> list[dict[s
     for text in format_reasons_with_hints(tuple(warnings)):
         lines.append((text, "note"))
 
-    if observation.sts and observation.sts.annotations.get(PAUSED_ANNOTATION) == "true":
+    if observation.sts and observation.sts.is_paused:
         lines.append(("Updates are paused. To resume, run the pause playbook with pc_paused=false.", "note"))
 
     profile = PROFILES.get(observation.profile)

@@ -17,7 +17,7 @@ from dataclasses import dataclass, replace
 from ..cluster import members
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.model import Health, Member, Observation, Reason, StatefulSetView
-from ..cluster.names import PAUSED_ANNOTATION, STAGED_ANNOTATION
+from ..cluster.names import STAGED_ANNOTATION
 from ..errors import end_sentence
 from ..operation import model
 from ..operation.downtime_estimates import NO_DOWNTIME_LIMIT, DowntimeLimits
@@ -336,7 +336,7 @@ def _choose_final_action(options: UpgradeOptions, sts: StatefulSetView) -> Done 
 def has_member_to_restart(observation: Observation, options: UpgradeOptions) -> bool:
     """Return whether this run will restart another member if the cluster stays healthy."""
     sts = observation.sts
-    if sts is None or not sts.generation_observed or sts.annotations.get(PAUSED_ANNOTATION) == "true":
+    if sts is None or not sts.generation_observed or sts.is_paused:
         return False
     outdated = members.list_outdated_members(observation, sts)
     limit = options.max_updated_members
@@ -359,7 +359,7 @@ def _check_next_restart_allowed(state: UpgradeState, sts: StatefulSetView) -> Ho
     The update stops if the user has paused it, if a ConfigMap is missing, or if an earlier restart blocked
     writes for too long.
     """
-    if sts.annotations.get(PAUSED_ANNOTATION) == "true":
+    if sts.is_paused:
         message = (
             f"Updates of StatefulSet {sts.name} are paused. To resume, run the ``pause`` playbook with"
             " ``pc_paused=false``, then run this operation again."

@@ -19,7 +19,7 @@ from collections import Counter
 
 from ..cluster import members
 from ..cluster.model import Health, Member, Observation, Reason
-from ..cluster.names import PAUSED_ANNOTATION, STAGED_ANNOTATION
+from ..cluster.names import STAGED_ANNOTATION
 from ..operation import steps
 from ..operation.model import Hold
 from ..operation.steps import Action, Delete, Done, StepState
@@ -147,7 +147,7 @@ def is_repair_needed(state: StepState) -> bool:
 def check_preconditions(state: StepState) -> list[Reason]:
     """Return the reasons why the repair cannot start or continue."""
     sts = state.sts
-    if sts.annotations.get(PAUSED_ANNOTATION) == "true":
+    if sts.is_paused:
         message = f"Cannot repair the members that are down: updates of StatefulSet {sts.name} are paused."
         hint = "Run the ``pause`` playbook with ``pc_paused=false``. Then run this playbook again."
         return [Reason("paused", message, hint=hint)]

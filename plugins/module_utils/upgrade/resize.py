@@ -127,7 +127,7 @@ def decide_next_resize_action(state: StepState, template_digest: str, pod_uids: 
     desired = get_member_resources(state.statefulset["spec"]["template"])
     if _parse_quantities(desired).items() <= _parse_quantities(get_member_resources(pod)).items():
         return _choose_action_after_resize_request(state, pod, desired)
-    if sts.annotations.get(names.PAUSED_ANNOTATION) == "true":
+    if sts.is_paused:
         return Done("No more pods are resized, because updates are paused.")
     return steps.check_health_before_next_step(state) or ResizePod(
         f"{pod['metadata']['name']}  is being resized in place", pod, desired
