@@ -48,6 +48,11 @@ class Pod:
     stop_delay_seconds: int = 0  # how long a sleep in the preStop handler keeps the server running
     has_log_hold: bool = False
 
+    @property
+    def is_terminating_or_ended(self) -> bool:
+        """Whether the pod is being deleted, or all its containers have stopped for good."""
+        return self.terminating or self.phase in ("Failed", "Succeeded")
+
 
 class VolumeUsage(t.NamedTuple):
     """Capacity and free space of a mounted volume's file system, as measured by the kubelet."""

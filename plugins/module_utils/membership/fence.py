@@ -151,7 +151,7 @@ def choose_action_to_fence_member(state: StepState, ordinal: int, mover: jobs.Da
         )
 
     pod_view = views.parse_pod(fence_pod, "rclone")
-    if pod_view.terminating or pod_view.phase in ("Failed", "Succeeded"):
+    if pod_view.is_terminating_or_ended:
         description = f"deleting the fence pod {pod_view.name}, which has terminated"
         return t.cast(Action, steps.plan_pod_or_pvc_deletion(state, fence_pod, description))
     if not pod_view.container_running:

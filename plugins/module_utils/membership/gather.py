@@ -366,7 +366,7 @@ def _choose_action_during_election_round(
         return steps.plan_next_pod_creation(state, [member.ordinal]) or unblock_action
     if names.is_terminating(pod):
         return t.cast(Action, steps.plan_pod_or_pvc_deletion(state, pod, ""))
-    if blocker_view.terminating or blocker_view.phase in ("Failed", "Succeeded"):
+    if blocker_view.is_terminating_or_ended:
         return unblock_action
 
     if pod["metadata"]["uid"] == record.pod:

@@ -220,6 +220,6 @@ def compute_max_member_downtime_seconds(state: ReplaceState, options: ReplaceOpt
 def is_clone_source_kept_stopped(state: ReplaceState, source: Member) -> bool:
     """Return whether the member that was stopped for the copy is still blocked from being scheduled."""
     blocker_pod = state.blocker_pod
-    if blocker_pod is None or blocker_pod.terminating or blocker_pod.phase in ("Failed", "Succeeded"):
+    if blocker_pod is None or blocker_pod.is_terminating_or_ended:
         return False
     return source.pod is not None and not source.pod.node
