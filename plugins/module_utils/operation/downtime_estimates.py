@@ -30,6 +30,7 @@ MAX_PLAUSIBLE_STARTUP_SECONDS = 600
 INITIAL_ESTIMATE_SAFETY_FACTOR = 3.0
 # Those effects do not grow with the time that a pod waits for its volume, so the factor adds at most this.
 MAX_INITIAL_MARGIN_MS = 10_000
+WRITE_PAUSE_MEMBER_COUNT = 3  # in a larger cluster, stopping two members does not pause writes
 # If two members restart together, writes continue for this fraction of the expected downtime: until the
 # second member has stopped, and again from the return of one member until the return of the other.
 WRITABLE_DOWNTIME_FRACTION = 0.75

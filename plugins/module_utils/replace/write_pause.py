@@ -18,9 +18,9 @@ from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
 from ..errors import Refused, end_sentence
 from ..operation import copy_estimates, downtime_estimates
+from ..operation.downtime_estimates import WRITE_PAUSE_MEMBER_COUNT
 from .model import ReplaceOptions, ReplaceState
 
-REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, stopping two members does not stop writes
 # First the pod that creates or verifies the copy starts, then the members' pods. The storage controllers need
 # at least ``VOLUME_SETUP_SECONDS`` in between.
 POD_STARTS_PER_PAUSE = 2
@@ -161,8 +161,8 @@ def check_pause_allowed(state: ReplaceState, options: ReplaceOptions, pause_reas
 
 
 def explain_why_pause_is_impossible(state: ReplaceState, options: ReplaceOptions) -> str:
-    if len(state.observation.members) != REQUIRED_MEMBER_COUNT:
-        return f"a write pause needs a cluster of exactly {REQUIRED_MEMBER_COUNT} members"
+    if len(state.observation.members) != WRITE_PAUSE_MEMBER_COUNT:
+        return f"a write pause needs a cluster of exactly {WRITE_PAUSE_MEMBER_COUNT} members"
     if _check_write_rate(
         state,
         options,

@@ -17,11 +17,9 @@ from ..cluster import content, members
 from ..cluster.content import WriteRate
 from ..cluster.model import Member, Observation, Reason, StatefulSetView
 from ..errors import end_sentence
-from ..operation.downtime_estimates import DowntimeLimits
+from ..operation.downtime_estimates import WRITE_PAUSE_MEMBER_COUNT, DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
 from .moves.node_changes import NO_NODE_CHANGES, NodeChanges, can_share_volume_with_helper_pod
-
-REQUIRED_MEMBER_COUNT = 3  # in a larger cluster, restarting two members is not enough to pause writes
 
 
 class SecondPodToRestart(t.NamedTuple):
@@ -144,8 +142,8 @@ def _check_member_can_catch_up(
     else:
         volumes = ", and volumes that are not ReadWriteOncePod" if will_move else ""
         sentences.append(
-            f"A write pause needs exactly {REQUIRED_MEMBER_COUNT} members, one of which keeps its node and"
-            f" its revision{volumes}."
+            f"A write pause needs exactly {WRITE_PAUSE_MEMBER_COUNT} members, one of which keeps its node"
+            f" and its revision{volumes}."
         )
     reason = Reason(reason.code, " ".join(sentences), reason.member)
     return (
@@ -171,7 +169,7 @@ def _choose_second_pod_to_restart(
     :param is_next: False ignores the revisions, because other members are updated before ``member``.
     """
     sts = observation.sts
-    if sts is None or len(observation.members) != REQUIRED_MEMBER_COUNT:
+    if sts is None or len(observation.members) != WRITE_PAUSE_MEMBER_COUNT:
         return None
     will_move = node_changes.will_move(member.ordinal, observation)
     if will_move and not all(map(can_share_volume_with_helper_pod, observation.members)):
