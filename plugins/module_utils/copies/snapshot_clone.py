@@ -39,6 +39,7 @@ from ..k8s.storage.volume_specs import (
     ReadySnapshot,
     build_pv_deletion_patch,
     build_pv_reservation_patch,
+    build_pvc_from_spec,
     build_reclaim_policy_patch,
 )
 from ..k8s.storage.volumes import (
@@ -61,7 +62,6 @@ from .verification import VolumeCopyVerifier
 # Tells the provisioner on which node to create a PVC's volume, even though no pod uses the PVC.
 SELECTED_NODE_ANNOTATION = "volume.kubernetes.io/selected-node"
 
-SNAPSHOT_API_GROUP = "snapshot.storage.k8s.io"
 POLL_SECONDS = 0.2
 UNMOUNT_SECONDS = 1  # from a pod's termination until all its writes are on disk
 PROVISIONING_RETRY_SECONDS = 60.0  # how long a failing provisioner may keep retrying
@@ -149,9 +149,7 @@ class VolumeCopier:
 
         with self.trial_pvc_name_with_cleanup() as name:
             started_at = time.monotonic()
-            snapshot = self.snapshots.create_and_wait_until_ready(
-                name, source_pvc.name, self.find_snapshot_class(source_pvc), self.labels
-            )
+            snapshot = self._create_snapshot(name, source_pvc)
             snapshot_seconds = time.monotonic() - started_at
             self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot))
             try:
@@ -248,9 +246,7 @@ class VolumeCopier:
 
         statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         source_pvc = t.cast(Pvc, source.pvc)
-        snapshot = self.snapshots.create_and_wait_until_ready(
-            name, source_pvc.name, self.find_snapshot_class(source_pvc), self.labels
-        )
+        snapshot = self._create_snapshot(name, source_pvc)
 
         snapshot_seconds = time.monotonic() - started_at
 
@@ -278,6 +274,10 @@ class VolumeCopier:
         self.log(f"cloned the volume to PersistentVolume {volume_name} and verified it in {seconds:.0f} s")
         log_ends = {group: view.last_log or 0 for group, view in copy_views.items()}
         return ClonedVolume(volume_name, log_ends, timings)
+
+    def _create_snapshot(self, name: str, source_pvc: Pvc) -> ReadySnapshot:
+        snapshot_class = self.find_snapshot_class(source_pvc)
+        return self.snapshots.create_and_wait_until_ready(name, source_pvc.name, snapshot_class, self.labels)
 
     @property
     def _verifier(self) -> VolumeCopyVerifier:
@@ -414,24 +414,13 @@ class VolumeCopier:
         ]
         requests["storage"] = max(sizes, key=parse_quantity)
         spec.setdefault("storageClassName", source_pvc.storage_class)
-        if snapshot:
-            spec["dataSource"] = {
-                "apiGroup": SNAPSHOT_API_GROUP,
-                "kind": "VolumeSnapshot",
-                "name": snapshot.name,
-            }
-
-        return {
-            "apiVersion": "v1",
-            "kind": "PersistentVolumeClaim",
-            "metadata": {
-                "name": name,
-                "namespace": self.observer.namespace,
-                "labels": self.labels,
-                "annotations": dict(annotations or {}),
-            },
-            "spec": spec,
+        metadata = {
+            "name": name,
+            "namespace": self.observer.namespace,
+            "labels": self.labels,
+            "annotations": dict(annotations or {}),
         }
+        return build_pvc_from_spec(metadata, spec, snapshot.name if snapshot else "")
 
     @wait_scope()
     def wait_for_bound_volume(self, pvc_name: str) -> str:

@@ -57,11 +57,16 @@ def build_pvc(
     }
     if settings["class"]:
         spec["storageClassName"] = settings["class"]
+    metadata = {"name": name, "namespace": namespace, "labels": dict(labels)}
+    return build_pvc_from_spec(metadata, spec, snapshot_name)
+
+
+def build_pvc_from_spec(metadata: Object, spec: Object, snapshot_name: str = "") -> Object:
+    """Return a PVC object whose volume is restored from the VolumeSnapshot, unless that name is empty."""
     if snapshot_name:
-        group = "snapshot.storage.k8s.io"
-        spec["dataSource"] = {"apiGroup": group, "kind": "VolumeSnapshot", "name": snapshot_name}
-    meta = {"name": name, "namespace": namespace, "labels": dict(labels)}
-    return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": meta, "spec": spec}
+        source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": snapshot_name}
+        spec = {**spec, "dataSource": source}
+    return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec}
 
 
 class ReadySnapshot(t.NamedTuple):
