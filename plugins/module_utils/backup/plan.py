@@ -9,6 +9,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
+from ..cluster.members import format_ordinals_on_old_revisions
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import (
     DECLARED_FIELDS_ANNOTATION,
@@ -120,16 +121,9 @@ def find_member_pvc(storage: StorageObservation, member: Member) -> Pvc | None:
 
 def _check_no_rolling_update(observation: Observation) -> t.Iterator[Refused]:
     sts = observation.sts
-    if sts is None:
-        return
-    outdated = [
-        str(member.ordinal)
-        for member in observation.members
-        if member.pod and member.pod.revision != sts.update_revision
-    ]
-    if outdated:
+    if sts and (outdated := format_ordinals_on_old_revisions(observation, sts)):
         text = (
-            f"Cannot back up during a rolling update: member(s) {', '.join(outdated)} do not run the"
+            f"Cannot back up during a rolling update: member(s) {outdated} do not run the"
             " StatefulSet's newest revision yet."
         )
         yield Refused("revisions_differ", text)

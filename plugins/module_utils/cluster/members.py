@@ -191,22 +191,24 @@ def find_restart_obstacle(member: Member, observation: Observation) -> str:
     return ""
 
 
+def format_ordinals_on_old_revisions(observation: Observation, sts: StatefulSetView) -> str:
+    """Return the ordinals of the pods that do not run the update revision, as in ``0, 1``; empty if none."""
+    return ", ".join(
+        str(member.ordinal)
+        for member in observation.members
+        if member.pod and not _has_update_revision(member, sts)
+    )
+
+
 def check_no_update_in_progress(observation: Observation) -> t.Iterator[Refused]:
     """Yield a failed precondition if a rolling update is in progress.
 
     During an update, a pod that is recreated could come back with a different revision.
     """
     sts = observation.sts
-    if sts is None:
-        return
-    outdated = [
-        str(member.ordinal)
-        for member in observation.members
-        if member.pod and member.pod.revision != sts.update_revision
-    ]
-    if outdated:
+    if sts and (outdated := format_ordinals_on_old_revisions(observation, sts)):
         text = (
             f"An update of StatefulSet {sts.name} is in progress. These members do not run the latest"
-            f" revision yet: {', '.join(outdated)}."
+            f" revision yet: {outdated}."
         )
         yield Refused("revisions_differ", text)
