@@ -25,12 +25,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils import c
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
-    EVIDENCE_PERMISSIONS,
     HEALTH_PERMISSIONS,
     HISTORY_PERMISSIONS,
     Permission,
 )
 
+from tests.permissions import EVIDENCE_PERMISSIONS
 from tools.interface import merge_options
 from tools.package import YAML_EXAMPLE_PATTERN
 

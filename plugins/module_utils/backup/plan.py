@@ -42,7 +42,6 @@ class BackupOptions:
 
     method: str
     source: str
-    allow_grade_c: bool
     ordinal: int | None
     allow_small: bool
 

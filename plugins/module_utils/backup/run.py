@@ -87,9 +87,7 @@ def parse_options(params: Options) -> BackupOptions:
             " from the copy.",
             reason="live_copy_refused",
         )
-    return BackupOptions(
-        params["method"], source, params["grade_c"], params["ordinal"], params["allow_small"]
-    )
+    return BackupOptions(params["method"], source, params["ordinal"], params["allow_small"])
 
 
 def create_backup(

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The RBAC permissions needed to observe a cluster and to collect a support bundle.
+"""The RBAC permissions needed to observe and to deploy a cluster.
 
-A test checks that the Roles in docs/permissions grant exactly these permissions.
+A test compares the permissions for observing with the Role in docs/permissions/observe.yml.
 """
 
 from __future__ import annotations
@@ -50,14 +50,3 @@ MEMBER_DNS_PERMISSIONS = (
 
 
 HISTORY_PERMISSIONS = (Permission("list", "controllerrevisions", "apps"),)
-
-
-# Needed in addition to HEALTH_PERMISSIONS and HISTORY_PERMISSIONS. The CLI gets a pod before reading its log.
-EVIDENCE_PERMISSIONS = (
-    Permission("get", "pods"),
-    Permission("get", "pods/log"),
-    Permission("list", "services"),
-    Permission("list", "configmaps"),
-    Permission("list", "networkpolicies", "networking.k8s.io"),
-    Permission("list", "leases", "coordination.k8s.io"),
-)

@@ -13,7 +13,7 @@ from ..aliases import Object
 from ..cluster import scheduling
 from ..cluster.scheduling import HOSTNAME_LABEL, ZONE_LABEL
 
-SPREAD_AUTO, SCHEDULE_ANYWAY, DO_NOT_SCHEDULE = "auto", "ScheduleAnyway", "DoNotSchedule"
+SCHEDULE_ANYWAY, DO_NOT_SCHEDULE = "ScheduleAnyway", "DoNotSchedule"
 PREFERRED_AFFINITY_KEY = "preferredDuringSchedulingIgnoredDuringExecution"
 SPREAD_CONSTRAINTS_KEY = "topologySpreadConstraints"
 

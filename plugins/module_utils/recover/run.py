@@ -55,9 +55,7 @@ from .diagnosis import VolumeLossAssessment
 from .examine import SurvivingVolumeInspector
 from .volume_switch import switch_to_named_volumes
 
-SURVIVOR_BACKUP_OPTIONS = BackupOptions(
-    "snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=True
-)
+SURVIVOR_BACKUP_OPTIONS = BackupOptions("snapshot", "snapshot", ordinal=None, allow_small=True)
 CRASHED_MEMBERS_HINT = (
     "If the members run out of memory (OOMKilled) or their configuration is wrong, run"
     " ``robustmq.placement_center.upgrade`` with corrected ``pc_resources``, ``pc_config`` or ``pc_env``;"

@@ -23,16 +23,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import (
     collect_support_bundle,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
-    EVIDENCE_PERMISSIONS,
-    Permission,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_evidence
 
 from tests.integration.support.access.operator_account import Operator, remove_permission
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.member_processes import wait_for_server_pid
 from tests.integration.support.playbooks.evidence_archive import read_archive
+from tests.permissions import EVIDENCE_PERMISSIONS
 
 PASSWORD, LINE, NOTE, WORDS = "planted-swordfish-1", "planted-herring-2", "planted-pike-3", "planted-carp-4"
 PLANTED = (PASSWORD, LINE, NOTE, WORDS)

@@ -15,7 +15,7 @@ from ...untrusted import parse_json
 EXPIRY_WARNING_DAYS = 30
 
 PEM_CERTIFICATE_PATTERN = re.compile(rb"-----BEGIN CERTIFICATE-----(.+?)-----END CERTIFICATE-----", re.DOTALL)
-DER_SEQUENCE_TAG, DER_VERSION_TAG, DER_UTC_TIME_TAG = 0x30, 0xA0, 0x17
+DER_VERSION_TAG, DER_UTC_TIME_TAG = 0xA0, 0x17
 
 
 def describe_expired_credentials(pem: bytes, token: str, now: float) -> str:

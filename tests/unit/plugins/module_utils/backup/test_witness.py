@@ -40,7 +40,7 @@ from tests.messages import mentions
 from ..cluster.test_evaluation import LIMITS, three, view
 from ..copies.test_commit_index import look
 
-WISH = BackupOptions("snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=False)
+WISH = BackupOptions("snapshot", "snapshot", ordinal=None, allow_small=False)
 
 
 def lists(**records: str) -> RecordLists:

@@ -16,7 +16,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes im
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.spread import (
     DO_NOT_SCHEDULE,
     SCHEDULE_ANYWAY,
-    SPREAD_AUTO,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -70,7 +69,7 @@ def test_a_rule_is_hard_only_with_a_place_to_spare(zones: str) -> None:
     assert how(rules) == FOUNDED[zones]
     assert (
         spread.apply_spread_option(
-            spread.extract_own_spread_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules}, LABELS), SPREAD_AUTO
+            spread.extract_own_spread_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules}, LABELS), "auto"
         )
         == rules
     )
