@@ -28,16 +28,28 @@ POLL_SECONDS = 1.0
 LIST_HINT = "For the names, run the ``backup`` playbook with ``pc_list_kept=true``."
 
 
+class KeptStorageOptions(t.NamedTuple):
+    """The options of a run that lists or deletes backups and kept volumes."""
+
+    names_to_delete: list[str]  # as the user typed them; empty to list only
+    repository: str
+    signing_key_file: str | None
+
+
 def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
     """Return the result of ``pc_backup`` with ``list_kept`` or ``delete_kept``. No backup is created."""
-    requested = list(dict.fromkeys(map(str.strip, ctx.params["delete_kept"])))
+    params = ctx.params
+    options = KeptStorageOptions(
+        params["delete_kept"], params["repository"] or "", params["signing_key_file"]
+    )
+    requested = list(dict.fromkeys(map(str.strip, options.names_to_delete)))
     if not requested:
-        return {"changed": False, "removed": [], **_KeptStorage(ctx).describe()}
+        return {"changed": False, "removed": [], **_KeptStorage(ctx, options).describe()}
 
     is_confirmed = is_operation_confirmed(ctx) and not ctx.check_mode
     with RunContext(ctx, "delete") as run:
         run.raise_if_restore_unfinished()  # its rollback needs the kept volumes
-        storage = _KeptStorage(ctx)
+        storage = _KeptStorage(ctx, options)
         found = [name for name in requested if name in storage.backups or name in storage.volumes]
         raise_first(list(storage.check_deletion(requested)))
         plan = [f"delete {storage.describe_item(name)}" for name in found]
@@ -70,18 +82,19 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
 class _KeptStorage:
     """One reading of the backups and the kept volumes."""
 
-    def __init__(self, ctx: ModuleContext) -> None:
+    def __init__(self, ctx: ModuleContext, options: KeptStorageOptions) -> None:
+        self._options = options
         self._ctx, self._store = ctx, BackupStore(ctx.kube, ctx.namespace, ctx.name)
-        self._keys = self._store.read_verification_keys(ctx.params["signing_key_file"])
+        self._keys = self._store.read_verification_keys(options.signing_key_file)
         self._runner = listing.build_job_runner(ctx)
         self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
         self.warnings: list[str] = []
-        requested_ids = set(manifests.BACKUP_ID_PATTERN.findall(" ".join(ctx.params["delete_kept"])))
+        requested_ids = set(manifests.BACKUP_ID_PATTERN.findall(" ".join(options.names_to_delete)))
         self.backups = {each.id: each for each in self._list_backups(requested_ids)}
         try:
             self._all_volumes = read_cluster_volumes(ctx, self._statefulset)
         except Forbidden as error:
-            if len(requested_ids) < len(set(ctx.params["delete_kept"])):
+            if len(requested_ids) < len(set(options.names_to_delete)):
                 raise
             self._all_volumes = {}
             self.warnings.append(f"The kept volumes are unknown. {error}")
@@ -89,8 +102,8 @@ class _KeptStorage:
 
     def _list_backups(self, requested_ids: set[str]) -> list[manifests.StoredBackup]:
         """Return the backups. A Job reads the repository, unless the cluster knows every backup to delete."""
-        needs_repository = bool(self._ctx.params["repository"])
-        if needs_repository and self._ctx.params["delete_kept"]:
+        needs_repository = bool(self._options.repository)
+        if needs_repository and self._options.names_to_delete:
             known = self._store.list_backups(self._keys)
             if requested_ids <= {each.id for each in known}:
                 return known
@@ -163,7 +176,7 @@ class _KeptStorage:
             backup = self.backups[name]
             method, repository = manifests.read_method_and_repository(backup.manifest)
             # A repository can have a new address, for example in another Kubernetes cluster.
-            repository = ctx.params["repository"] if backup.found_in == "repository" else repository
+            repository = self._options.repository if backup.found_in == "repository" else repository
             by_destination.setdefault((method, repository), []).append(backup.manifest)
 
         now = ctx.kube.now()

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ..aliases import Object
 from ..cluster.members import format_ordinals_on_old_revisions
@@ -27,6 +27,7 @@ from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, CONFIGURED_SOURCES_AN
 from ..server.profiles import Profile
 from ..volumes import model
 from ..volumes.model import StorageObservation
+from .catalog import RetentionPolicy
 
 # The record in the cluster's data to which each backup writes its ID.
 BACKUP_MARKER_KEY = "placement-center-backup"
@@ -44,6 +45,10 @@ class BackupOptions:
     source: str
     ordinal: int | None
     allow_small: bool
+    snapshot_class: str = ""  # empty to choose the VolumeSnapshotClass by the volume's driver
+    should_verify: bool = True
+    retention: RetentionPolicy = field(default_factory=RetentionPolicy)
+    signing_key_file: str | None = None
 
     @property
     def consistency_grade(self) -> str:

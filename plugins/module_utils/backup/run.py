@@ -87,7 +87,16 @@ def parse_options(params: Options) -> BackupOptions:
             " from the copy.",
             reason="live_copy_refused",
         )
-    return BackupOptions(params["method"], source, params["ordinal"], params["allow_small"])
+    return BackupOptions(
+        method=params["method"],
+        source=source,
+        ordinal=params["ordinal"],
+        allow_small=params["allow_small"],
+        snapshot_class=params["snapshot_class"],
+        should_verify=params["verify"],
+        retention=RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"]),
+        signing_key_file=params["signing_key_file"],
+    )
 
 
 def create_backup(
@@ -110,7 +119,7 @@ def create_backup(
     has_previous_marker = write_marker(
         backup_run.kv_client, pods, backup_run.id, previous["id"] if previous else ""
     )
-    if backup_run.should_verify:
+    if backup_run.options.should_verify:
         backup_run.record_checker.read_records_before_copy()
     if method.prepare_storage(backup_run.runner, backup_run.ref):
         retention_run.find_and_record_losses(backup_run)  # now, because this backup may still fail
@@ -194,15 +203,14 @@ def build_backup_run(
     :param disk_sync_seconds: the longest time that writes need to reach the disk before a snapshot; 0 skips
         the disk sync.
     """
-    ctx, params = run.ctx, run.ctx.params
+    ctx = run.ctx
     clock_offset = ctx.kube.clock_offset_seconds()
     backup_id = generate_backup_id(time.time() + clock_offset)
     pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
     mover = build_data_mover_config(ctx, manifests.build_backup_labels(ctx.name, backup_id), pod_spec)
     observer = ctx.create_observer(records_installs=not ctx.check_mode)
     raft_monitor = RaftMonitor(observer, ctx.build_health_limits(), options, run.log, run.waiter)
-    should_verify = params.get("verify", True)
-    if not should_verify and has_message_storage(ctx.profile):
+    if not options.should_verify and has_message_storage(ctx.profile):
         # If no server opens the copies, only syncing the disks ensures that they form one cluster.
         disk_sync_seconds = options.max_unsynced_seconds(ctx.profile)
     return BackupRun(
@@ -220,9 +228,8 @@ def build_backup_run(
         id=backup_id,
         signing_keys=signing_keys,
         clock_offset_seconds=clock_offset,
-        snapshot_class=params["snapshot_class"],
+        snapshot_class=options.snapshot_class,
         disk_sync_seconds=disk_sync_seconds,
-        should_verify=should_verify,
         warnings=_warn_about_clock_skew(clock_offset),
     )
 
@@ -279,12 +286,11 @@ def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
     }
 
 
-def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_result: Object) -> Object:
+def back_up_and_apply_retention(backup_run: BackupRun, base_result: Object) -> Object:
     """Create a backup, delete expired backups, and return the module result.
 
     :param base_result: the result keys that were determined before the backup started.
     """
-    params = ctx.params
     start = time.monotonic()
     existing = backup_run.store.list_backups(backup_run.signing_keys)
     if backup_run.signing_keys is None:
@@ -303,8 +309,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     warnings = gaps.list_message_loss_warnings(manifest)
     for warning in warnings:
         backup_run.log(f"warning: {warning.code}: {warning.message}")
-    policy = RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"])
-    removed, concerns = retention_run.apply_retention(backup_run, policy, manifest)
+    removed, concerns = retention_run.apply_retention(backup_run, backup_run.options.retention, manifest)
     concerns = [*_warn_about_settings(backup_run), *dict.fromkeys(backup_run.warnings), *warnings, *concerns]
     copied_ordinals = [volume["source"]["ordinal"] for volume in manifests.list_member_volumes(manifest)]
     sources = format_member_list([volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)])
@@ -352,10 +357,10 @@ def _list_deletable_leftovers(store: BackupStore, signing_keys: SigningKeys | No
 
 def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, t.Any]:
     """Clean up after interrupted runs, check the preconditions, create a backup and return the result."""
-    ctx, params = run.ctx, run.ctx.params
+    ctx = run.ctx
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
     # Read the keys first, so that the cleanup never deletes a signed backup.
-    signing_keys = store.read_signing_keys(params["signing_key_file"])
+    signing_keys = store.read_signing_keys(options.signing_key_file)
 
     run.raise_if_restore_unfinished()
     backup_run = build_backup_run(run, options, store, signing_keys)
@@ -388,12 +393,12 @@ def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, 
 
     def attempt_backup(disk_sync_seconds: int) -> dict[str, t.Any]:
         if not disk_sync_seconds:
-            return back_up_and_apply_retention(ctx, backup_run, base_result)
+            return back_up_and_apply_retention(backup_run, base_result)
         retry_run = build_backup_run(run, options, store, backup_run.signing_keys, disk_sync_seconds)
         refusals, member = retry_run.check_preconditions()
         raise_first(refusals)
         return back_up_and_apply_retention(
-            ctx, retry_run, {**base_result, "member": member.ordinal if member else None}
+            retry_run, {**base_result, "member": member.ordinal if member else None}
         )
 
     return retry_after_disk_sync(attempt_backup, options.max_unsynced_seconds(ctx.profile), run.log)

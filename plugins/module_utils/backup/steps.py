@@ -88,7 +88,6 @@ class BackupRun:
     disk_sync_seconds: int = (
         0  # the longest time that committed writes need to reach the disk; 0 skips the sync
     )
-    should_verify: bool = True
     name_suffix: str = ""  # appended to object names; differs between the volumes of one backup
     record_summary: Object | None = None  # the manifest's digest of the records in the verified copy
     warnings: list[Reason] = field(default_factory=list)
@@ -338,7 +337,7 @@ def build_manifest(
     level = 0
     if volume_fields["opened"]:
         level = 2
-    elif backup_run.should_verify or not backup_run.method.STORES_SEPARATE_COPY:
+    elif backup_run.options.should_verify or not backup_run.method.STORES_SEPARATE_COPY:
         level = 1
     if options.consistency_grade == "C":
         level = min(level, 1)

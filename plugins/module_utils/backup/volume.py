@@ -72,7 +72,7 @@ class VolumeCopy:
             if run.method.STORES_SEPARATE_COPY:
                 run.delete_temporary_pvc(run.ref.object_name("source"))
                 self._read_back_and_compare_hashes()
-            if run.should_verify or self.source == "live":
+            if run.options.should_verify or self.source == "live":
                 self._verify_with_test_server(
                     run.ref.object_name("proof" if run.method.STORES_SEPARATE_COPY else "source"),
                     main_copy,
@@ -162,7 +162,7 @@ class VolumeCopy:
         """Restore the copy from the repository into a temporary PVC, and compare every file's hash."""
         if self.source == "live":
             self.files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
-        elif self.run.should_verify:
+        elif self.run.options.should_verify:
             restored_files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
             differences = manifests.list_file_differences(
                 {"files": manifests.build_manifest_file_entries(self.files)}, restored_files

@@ -456,7 +456,8 @@ class Recovery(StepwiseOperation):
         candidates = self._list_surviving_members_to_inspect()
         store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
         signing_keys = store.read_signing_keys(ctx.params["signing_key_file"])
-        backup_run = build_backup_run(self.run_context, SURVIVOR_BACKUP_OPTIONS, store, signing_keys)
+        options = replace(SURVIVOR_BACKUP_OPTIONS, snapshot_class=ctx.params["snapshot_class"])
+        backup_run = build_backup_run(self.run_context, options, store, signing_keys)
         examiner = SurvivingVolumeInspector(backup_run, state, peers.read_configured_peers(state))
         for ordinal in candidates:
             examiner.check_volume_and_choose_snapshot_class(ordinal)

@@ -42,6 +42,7 @@ from ..volumes.test_findings import FORBIDDEN, OWNER, claim, facts
 Object = dict[str, t.Any]
 BUCKET = "s3:https://s3.example.com/b"
 ASKED: Object = {
+    **{name: option.get("default") for name, option in run.BACKUP_SPEC.items()},
     "method": "snapshot",
     "source": "auto",
     "grade_c": False,
