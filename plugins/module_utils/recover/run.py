@@ -53,6 +53,7 @@ from . import diagnosis, survivors, unrecorded_volumes, without_statefulset
 from .decide import decide_next_recovery_action
 from .diagnosis import VolumeLossAssessment
 from .examine import SurvivingVolumeInspector
+from .options import RecoverOptions, parse_options
 from .volume_switch import switch_to_named_volumes
 
 SURVIVOR_BACKUP_OPTIONS = BackupOptions("snapshot", "snapshot", ordinal=None, allow_small=True)
@@ -70,10 +71,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
 
     :raises PcError: a precondition failed, or the recovery stopped.
     """
-    ctx = replace(ctx, params={**ctx.params, "volumes": [name.strip() for name in ctx.params["volumes"]]})
-    if ctx.params["replicas"] is not None:
-        settings.require_odd_replicas(ctx.params["replicas"])
-
+    options = parse_options(ctx.params)
     parse_discard_messages_option(ctx)  # a wrong name fails before anything is changed
 
     # An unconfirmed run only plans. Unlike real check mode, it may create and inspect volume copies for that.
@@ -93,7 +91,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
         )
     elif not effective_ctx.kube.exists("StatefulSet", ctx.name, ctx.namespace):
         plan, changed, size = without_statefulset.prepare_volumes_for_deployment(
-            effective_ctx, is_terminating
+            effective_ctx, options, is_terminating
         )
         result = _build_result(plan, "deploy", changed=changed, size=size)
     elif is_terminating:
@@ -104,7 +102,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
             "Wait until Kubernetes has deleted the StatefulSet, then run the playbook again.",
         )
     else:
-        result = _recover_with_statefulset(effective_ctx, may_copy=not ctx.check_mode)
+        result = _recover_with_statefulset(effective_ctx, options, may_copy=not ctx.check_mode)
         if not result.get("then"):
             result = lifecycle.finish_restart(effective_ctx, result)
 
@@ -115,14 +113,14 @@ def recover_cluster(ctx: ModuleContext) -> Object:
     return {**RESULT_DEFAULTS, **result}
 
 
-def _recover_with_statefulset(ctx: ModuleContext, may_copy: bool) -> Object:
+def _recover_with_statefulset(ctx: ModuleContext, options: RecoverOptions, may_copy: bool) -> Object:
     """Switch to the volumes that the user has named, if any, and then recover from the members' volumes."""
-    switch_plan = switch_to_named_volumes(ctx)
-    plan = switch_plan + _repair_addresses(ctx)
+    switch_plan = switch_to_named_volumes(ctx, options.volumes)
+    plan = switch_plan + _repair_addresses(ctx, options)
     if plan and ctx.check_mode:
         return _build_result(plan)
     with report_changed_on_error(changed=bool(plan)):
-        result = Recovery(ctx).recover(may_copy)
+        result = Recovery(ctx, options).recover(may_copy)
     if switch_plan:
         result["summary"] = (
             "The cluster has returned to the named volumes, and the replaced volumes are kept."
@@ -135,14 +133,14 @@ def _recover_with_statefulset(ctx: ModuleContext, may_copy: bool) -> Object:
     return {**result, "plan": [*plan, *result["plan"]], "changed": result["changed"] or bool(plan)}
 
 
-def _repair_addresses(ctx: ModuleContext) -> list[str]:
+def _repair_addresses(ctx: ModuleContext, options: RecoverOptions) -> list[str]:
     """Let members on restored volumes reach each other: a tool such as Velero omits their DNS names."""
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     replicas = statefulset["spec"].get("replicas", 1)
     repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, replicas, ctx.profile)
     if not replicas or not repair.is_needed():
         return []
-    recovery = Recovery(ctx)
+    recovery = Recovery(ctx, options)
     state = recovery.observe(None)
     ordinals = list(get_desired_ordinals(statefulset))
     if not all(was_created_with_data(state.find_pvc(each)) for each in ordinals) or not any(
@@ -213,23 +211,29 @@ class Recovery(StepwiseOperation):
     damage: VolumeLossAssessment
     message_loss_lines: t.Sequence[str] = ()
 
+    def __init__(self, ctx: ModuleContext, options: RecoverOptions) -> None:
+        super().__init__(ctx)
+        self.recover_options = options
+
     def recover(self, may_copy: bool) -> Object:
         """Assess the damage, plan or carry out the matching recovery, and return the module's result.
 
         :param may_copy: whether volume copies may be created and inspected, even if this run only plans.
         """
-        params = self.ctx.params
+        options = self.recover_options
         state = self.observe_initial_state()
-        ordinals = diagnosis.find_member_ordinals(state, params["replicas"])
-        if unknown_ordinals := sorted(set(params["lost"]) - set(ordinals)):
+        ordinals = diagnosis.find_member_ordinals(state, options.replicas)
+        if unknown_ordinals := sorted(set(options.lost_ordinals) - set(ordinals)):
             hint = f"Use only ordinals from {list(ordinals)} in ``pc_lost``."
             raise Refused(
                 "ordinal_unknown", f"The cluster has no member with ordinal {unknown_ordinals[0]}.", hint
             )
 
-        damage = self.damage = diagnosis.assess_volume_loss(state, ordinals, params["lost"])
-        intact_ordinals = unrecorded_volumes.list_members_on_intact_volumes(state, ordinals, params["lost"])
-        if unrecorded_volumes.were_volumes_restored(state, intact_ordinals, params["volumes"]) and (
+        damage = self.damage = diagnosis.assess_volume_loss(state, ordinals, options.lost_ordinals)
+        intact_ordinals = unrecorded_volumes.list_members_on_intact_volumes(
+            state, ordinals, options.lost_ordinals
+        )
+        if unrecorded_volumes.were_volumes_restored(state, intact_ordinals, options.volumes) and (
             accepted := self._record_intact_volumes(state, intact_ordinals, is_vouched_for=True)
         ):
             return accepted
@@ -263,7 +267,7 @@ class Recovery(StepwiseOperation):
             follow_up_result = (
                 self._replace_lost_members()
                 if damage.has_surviving_majority
-                else Recovery(self.ctx).recover(may_copy)
+                else Recovery(self.ctx, options).recover(may_copy)
             )
         concerns = [*result["concerns"], *follow_up_result.get("concerns", ())]
         return {
@@ -292,7 +296,7 @@ class Recovery(StepwiseOperation):
         accounted_for = {
             *diagnosis.read_last_known_good_volumes(state),
             *(pvc["metadata"]["name"] for pvc in state.pvcs),
-            *map(state.sts.pvc_name, ctx.params["lost"]),
+            *map(state.sts.pvc_name, self.recover_options.lost_ordinals),
         }
         if not accounted_for.issuperset(spec.pvcs):
             with contextlib.suppress(Forbidden):
@@ -379,7 +383,7 @@ class Recovery(StepwiseOperation):
 
         :raises Refused: volumes are full and no larger size is set, or recovery cannot fix the problem.
         """
-        ctx = self.ctx
+        ctx, size = self.ctx, self.recover_options.size
         if diagnosis.has_rollout_without_health_checks(state) and state.observation.members:
             line = (
                 "a pod template was rolled out without health checks, so the members will be rolled back to"
@@ -393,7 +397,7 @@ class Recovery(StepwiseOperation):
         ):
             problem = f"the volumes of members {full_ordinals} are full"
             if parse_quantity(
-                option_validation.validate_size("size", ctx.params["size"] or template.size)
+                option_validation.validate_size("size", size or template.size)
             ) <= parse_quantity(template.size):
                 raise Refused(
                     "volume_full",
@@ -401,7 +405,7 @@ class Recovery(StepwiseOperation):
                     f"Set ``pc_storage_size`` to more than {template.size}.",
                 )
             return _log_plan_and_build_result(
-                ctx, [f"{problem}, so all volumes will be expanded to {ctx.params['size']}"], "expand"
+                ctx, [f"{problem}, so all volumes will be expanded to {size}"], "expand"
             )
 
         if state.health.reasons and not self.describe_plan(state):
@@ -452,12 +456,12 @@ class Recovery(StepwiseOperation):
         This is used when too few members have their volumes to elect a leader. The ``drill`` (restore test)
         and ``restore`` playbooks then finish the recovery. In check mode no backup is saved.
         """
-        ctx, damage = self.ctx, self.damage
+        ctx, damage, options = self.ctx, self.damage, self.recover_options
         candidates = self._list_surviving_members_to_inspect()
         store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-        signing_keys = store.read_signing_keys(ctx.params["signing_key_file"])
-        options = replace(SURVIVOR_BACKUP_OPTIONS, snapshot_class=ctx.params["snapshot_class"])
-        backup_run = build_backup_run(self.run_context, options, store, signing_keys)
+        signing_keys = store.read_signing_keys(options.signing_key_file)
+        backup_options = replace(SURVIVOR_BACKUP_OPTIONS, snapshot_class=options.snapshot_class)
+        backup_run = build_backup_run(self.run_context, backup_options, store, signing_keys)
         examiner = SurvivingVolumeInspector(backup_run, state, peers.read_configured_peers(state))
         for ordinal in candidates:
             examiner.check_volume_and_choose_snapshot_class(ordinal)
@@ -495,7 +499,7 @@ class Recovery(StepwiseOperation):
         try:
             examined = {ordinal: examiner.snapshot_and_inspect_volume(ordinal) for ordinal in candidates}
             all_survivors = [examination.survivor for examination in examined.values()]
-            is_chosen_by_user = ctx.params["survivor"] is not None
+            is_chosen_by_user = options.survivor_ordinal is not None
             best = (
                 all_survivors[0]
                 if is_chosen_by_user
@@ -528,7 +532,8 @@ class Recovery(StepwiseOperation):
 
         :raises Refused: the member that the user chose has no surviving volume.
         """
-        surviving_ordinals, chosen_ordinal = self.damage.surviving_ordinals, self.ctx.params["survivor"]
+        surviving_ordinals = self.damage.surviving_ordinals
+        chosen_ordinal = self.recover_options.survivor_ordinal
         if chosen_ordinal is not None and chosen_ordinal not in surviving_ordinals:
             raise Refused(
                 "ordinal_unknown",
@@ -564,4 +569,4 @@ class Recovery(StepwiseOperation):
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action of the recovery."""
-        return decide_next_recovery_action(state, self.damage, self.ctx.params["lost"])
+        return decide_next_recovery_action(state, self.damage, self.recover_options.lost_ordinals)

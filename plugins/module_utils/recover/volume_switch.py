@@ -33,14 +33,14 @@ from ..volumes.kept_reader import read_cluster_volumes
 from . import named_volumes, terminating
 
 
-def switch_to_named_volumes(ctx: ModuleContext) -> list[str]:
+def switch_to_named_volumes(ctx: ModuleContext, volume_names: t.Sequence[str]) -> list[str]:
     """Switch the volumes, except in check mode. Return the plan, which is empty if nothing is left to do."""
-    if not ctx.params["volumes"]:
+    if not volume_names:
         return []
     with RunContext(ctx, "recover") as run:
-        plan = _VolumeSwitch(run).describe()
+        plan = _VolumeSwitch(run, volume_names).describe()
         if lifecycle.announce_plan(run, plan):
-            switch = _VolumeSwitch(run)  # read again, now that no other operation can run
+            switch = _VolumeSwitch(run, volume_names)  # read again, now that no other operation can run
             with report_changed_on_error(changed=True):
                 switch.carry_out()
     return plan
@@ -58,7 +58,7 @@ def reserve_kept_volume(ctx: ModuleContext, volume_name: str, pvc_name: str) -> 
 class _VolumeSwitch:
     """One reading of the cluster's volumes, and the steps that remain."""
 
-    def __init__(self, run: RunContext) -> None:
+    def __init__(self, run: RunContext, volume_names: t.Sequence[str]) -> None:
         self._run, self._ctx, ctx = run, run.ctx, run.ctx
         self._statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         self._sts = sts = views.parse_statefulset(self._statefulset, ctx.profile)
@@ -73,7 +73,7 @@ class _VolumeSwitch:
         count = data_annotations.infer_member_count(ctx.name, self._statefulset, self._pvcs.values())
         first = ctx.profile.first_ordinal
         self._members = [sts.pvc_name(first + index) for index in range(count or len(recorded))]
-        chosen = named_volumes.select_named_volumes(ctx.params["volumes"], self._volumes, self._members)
+        chosen = named_volumes.select_named_volumes(volume_names, self._volumes, self._members)
         named_volumes.check_one_history(chosen, recorded, self._members)
         self._pending = {pvc: each for pvc, each in chosen.items() if self._is_pending(each)}
         if self._pending:

@@ -27,11 +27,12 @@ from ..volumes import data_annotations
 from ..volumes.kept import ClusterVolume
 from ..volumes.kept_reader import read_cluster_volumes
 from . import named_volumes, terminating
+from .options import RecoverOptions
 from .volume_switch import reserve_kept_volume
 
 
 def prepare_volumes_for_deployment(
-    ctx: ModuleContext, is_namespace_terminating: bool
+    ctx: ModuleContext, options: RecoverOptions, is_namespace_terminating: bool
 ) -> tuple[list[str], bool, str]:
     """Reserve each volume whose PVC is gone or Terminating for a new PVC with the same name.
 
@@ -41,11 +42,9 @@ def prepare_volumes_for_deployment(
     :raises Refused: too few volumes are left, or it is unclear which volumes belong to the cluster.
     """
     pvcs = {pvc["metadata"]["name"]: pvc for pvc in ctx.kube.list_objects(PVC_KIND, ctx.namespace).items}
-    member_count = ctx.params["replicas"] or data_annotations.infer_member_count(
-        ctx.name, None, pvcs.values()
-    )
+    member_count = options.replicas or data_annotations.infer_member_count(ctx.name, None, pvcs.values())
     all_volumes = ctx.kube.list_objects(PV_KIND).items
-    profile = _choose_profile(ctx, pvcs.values(), all_volumes)
+    profile = _choose_profile(ctx, options, pvcs.values(), all_volumes)
     spec = settings.ClusterSpec(
         ctx.namespace, ctx.name, member_count or settings.DEFAULT_REPLICAS, "", profile
     )
@@ -56,11 +55,11 @@ def prepare_volumes_for_deployment(
     ]
     if terminating_pvcs and not is_namespace_terminating:
         _raise_if_members_still_run(ctx)
-    chosen = _read_named_volumes(ctx, spec, pvcs)
+    chosen = _read_named_volumes(ctx, options.volumes, spec, pvcs)
     volumes = select_candidates(
         spec, pvcs, _predict_volumes_after_deletion(all_volumes, terminating_pvcs), chosen
     )
-    if terminating_pvcs and not ctx.params["replicas"] and pvcs.keys().isdisjoint(spec.pvcs):
+    if terminating_pvcs and not options.replicas and pvcs.keys().isdisjoint(spec.pvcs):
         _raise_if_member_count_would_be_lost(spec)
     raise_first(list(_check_leftover_volumes_are_unambiguous(spec, pvcs, volumes, bool(member_count))))
 
@@ -85,7 +84,9 @@ def prepare_volumes_for_deployment(
         name: leftover.pv_name for name, leftover in leftovers.items() if not leftover.awaits_new_pvc
     }
     to_reserve |= {pvc: volume.name for pvc, volume in chosen.items() if volume.is_kept}
-    size = _find_largest_pvc_size(ctx, volumes, {leftover.pv_name for leftover in leftovers.values()})
+    size = _find_largest_pvc_size(
+        options.size, volumes, {leftover.pv_name for leftover in leftovers.values()}
+    )
     plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
     plan += _describe_deletions(ctx.namespace, terminating_pvcs, is_namespace_terminating)
     plan += [f"PVC {name} gets its PersistentVolume {volume} back" for name, volume in to_reserve.items()]
@@ -108,16 +109,18 @@ def prepare_volumes_for_deployment(
     return plan, bool(to_reserve or terminating_pvcs), size if pvcs.keys().isdisjoint(spec.pvcs) else ""
 
 
-def _choose_profile(ctx: ModuleContext, pvcs: t.Iterable[Object], volumes: t.Iterable[Object]) -> Profile:
+def _choose_profile(
+    ctx: ModuleContext, options: RecoverOptions, pvcs: t.Iterable[Object], volumes: t.Iterable[Object]
+) -> Profile:
     """Return the profile that the deployment will use, which determines the members' ordinals.
 
     :raises Refused: nothing names the server, and the volumes do not have the default profile's ordinals.
     """
-    if ctx.params["profile"] != names.AUTO_PROFILE:
+    if options.is_profile_set:
         return ctx.profile
     own_pvcs = names.filter_cluster_pvcs(pvcs, ctx.name, None, ())
     recorded = [each.image for each in map(data_annotations.read_data_annotation, own_pvcs) if each]
-    for image in filter(None, (ctx.params["image"], *recorded)):
+    for image in filter(None, (options.image, *recorded)):
         if name := versions.detect_profile_from_image(image):
             return PROFILES[name]
     refs = [ref for ref in map(get_claim_ref, volumes) if ref.namespace == ctx.namespace]
@@ -133,12 +136,12 @@ def _choose_profile(ctx: ModuleContext, pvcs: t.Iterable[Object], volumes: t.Ite
 
 
 def _read_named_volumes(
-    ctx: ModuleContext, spec: settings.ClusterSpec, pvcs: t.Collection[str]
+    ctx: ModuleContext, volume_names: t.Sequence[str], spec: settings.ClusterSpec, pvcs: t.Collection[str]
 ) -> dict[str, ClusterVolume]:
-    if not ctx.params["volumes"]:
+    if not volume_names:
         return {}
     volumes = read_cluster_volumes(ctx, None)
-    chosen = named_volumes.select_named_volumes(ctx.params["volumes"], volumes, spec.pvcs)
+    chosen = named_volumes.select_named_volumes(volume_names, volumes, spec.pvcs)
     given_up = {pvc for pvc, volume in chosen.items() if pvc in spec.pvcs and _is_given_up(volume.raw)}
     if given_up and any(pvc not in given_up for pvc in spec.pvcs if pvc in pvcs or pvc in chosen):
         text = "Cannot use pc_volumes: it would mix the volumes of a destroyed cluster with later volumes."
@@ -183,13 +186,13 @@ def _clear_given_up_mark(volume: Object) -> Object:
     return {**volume, "metadata": {**volume["metadata"], "annotations": annotations}}
 
 
-def _find_largest_pvc_size(ctx: ModuleContext, volumes: t.Iterable[Object], used: t.Container[str]) -> str:
+def _find_largest_pvc_size(requested: str | None, volumes: t.Iterable[Object], used: t.Container[str]) -> str:
     """Return the capacity of the smallest volume. Kubernetes would give a larger PVC a new, empty volume.
 
     :raises Refused: the user asks for a larger size.
     """
     sizes = [each["spec"]["capacity"]["storage"] for each in volumes if each["metadata"]["name"] in used]
-    size, requested = str(min(sizes, key=parse_quantity, default="")), ctx.params["size"]
+    size = str(min(sizes, key=parse_quantity, default=""))
     if size and requested and parse_quantity(validate_size("size", requested)) > parse_quantity(size):
         hint = f"Set ``pc_storage_size={size}``. You can expand the volumes after the recovery."
         raise Refused("claim_taken", f"PVCs of {requested} would not bind to the volumes of {size}.", hint)
