@@ -185,13 +185,13 @@ def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
     probes = {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}}
 
     def container_with(option):
-        return template.build_updated_template(cluster, deployed, {"probes": option}, "")["spec"][
-            "containers"
-        ][0]
+        options = template.TemplateOptions(probes=option)
+        return template.build_updated_template(cluster, deployed, options, "")["spec"]["containers"][0]
 
     assert ("startupProbe" in container_with(probes)) is (release != FIRST)
     if release == FIRST:
-        assert template.build_updated_template(cluster, deployed, {"probes": probes}, "") == deployed
+        options = template.TemplateOptions(probes=probes)
+        assert template.build_updated_template(cluster, deployed, options, "") == deployed
     slower = container_with({**probes, "readiness": {"initialDelaySeconds": 1, "periodSeconds": 7}})
     assert slower["readinessProbe"]["periodSeconds"] == 7 and "startupProbe" in slower
     assert container_with({**probes, "startup": {"periodSeconds": 2}})["startupProbe"]["periodSeconds"] == 2

@@ -7,7 +7,7 @@ from __future__ import annotations
 import copy
 import typing as t
 
-from ..aliases import Object, Options
+from ..aliases import Object
 from ..cluster import history, object_defaults
 from ..cluster.names import DECLARED_FIELDS_ANNOTATION
 from ..cluster.object_defaults import ObjectDefaults
@@ -16,11 +16,14 @@ from ..deploy.template_fields import FieldPath, format_path, get_field, set_fiel
 from ..errors import Refused
 from ..k8s.http.rest import FIELD_MANAGER
 from .resize import is_resource_only_change
+from .template import TemplateOptions
 
 EMPTY_TOLERATION_VALUES = (None, "")  # the API server drops such fields
 
 
-def complete_template(statefulset: Object, requested: Object, params: Options) -> tuple[Object, list[str]]:
+def complete_template(
+    statefulset: Object, requested: Object, options: TemplateOptions
+) -> tuple[Object, list[str]]:
     """Return the pod template with the option ``member_settings`` applied, and the warnings about that.
 
     If the members are restarted anyway, the leftover fields that the last deployment reported are removed.
@@ -29,10 +32,10 @@ def complete_template(statefulset: Object, requested: Object, params: Options) -
     :raises BadInput: a label or annotation is invalid.
     :raises Refused: only these settings differ, and an earlier release may have ignored the same settings.
     """
-    if params["template"]:  # a deployment has already completed it
+    if options.template:  # a deployment has already completed it
         return requested, []
     current = statefulset["spec"]["template"]
-    configured = object_defaults.parse_object_default_options(params["member_settings"] or {})
+    configured = object_defaults.parse_object_default_options(options.member_settings or {})
     leftovers = field_ownership.find_reported_leftovers(statefulset)
     if template_fields.copy_fields(requested, current, leftovers) == current:
         requested = current
@@ -50,18 +53,18 @@ def complete_template(statefulset: Object, requested: Object, params: Options) -
 
     cleaned = copy.deepcopy(requested)
     for path in leftovers:
-        if get_field(requested, path) == get_field(current, path) and not _is_set_by_option(path, params):
+        if get_field(requested, path) == get_field(current, path) and not _is_set_by_option(path, options):
             set_field(cleaned, path, None)
     return _merge_settings(cleaned, configured), warnings
 
 
-def _is_set_by_option(path: FieldPath, params: Options) -> bool:
+def _is_set_by_option(path: FieldPath, options: TemplateOptions) -> bool:
     section = path[0]
     if section == "env":
-        return path[1] in map(str, params["env"] or ())
-    option_by_section = {"resources": "resources", "lifecycle": "pre_stop"}
-    option = "probes" if section in template_fields.PROBE_SECTIONS else option_by_section.get(section)
-    return option is not None and params[option] is not None
+        return path[1] in map(str, options.env or ())
+    if section in template_fields.PROBE_SECTIONS:
+        return options.probes is not None
+    return {"resources": options.resources, "lifecycle": options.pre_stop}.get(section) is not None
 
 
 def _merge_settings(template: Object, configured: ObjectDefaults) -> Object:

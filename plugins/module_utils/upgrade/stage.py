@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..aliases import Object, Options
+from ..aliases import Object
 from ..cluster import evaluation, node_search, views
 from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Observation
@@ -30,6 +30,7 @@ from ..volumes.pvc_record import can_problems_clear_by_themselves
 from ..wait import Clock, wait_until_stable
 from . import checks, storage_format
 from . import template as upgrade_template
+from .template import TemplateOptions
 
 HEALTH_TIMEOUT_SECONDS = 15.0  # for a transient problem to clear, such as a slow response or an election
 
@@ -242,7 +243,11 @@ def rebuild_missing_config_map(kube: Kube, spec: ClusterSpec, template: Object) 
 
 
 def build_changed_config_maps(
-    kube: Kube, spec: ClusterSpec, template: Object, params: Options, rebuilt_config_maps: list[Object]
+    kube: Kube,
+    spec: ClusterSpec,
+    template: Object,
+    options: TemplateOptions,
+    rebuilt_config_maps: list[Object],
 ) -> list[Object]:
     """Return the ConfigMaps for a changed server configuration, or an empty list if it stays the same.
 
@@ -251,11 +256,11 @@ def build_changed_config_maps(
     :raises BadInput: the target server version does not support a requested key.
     :raises Refused: the current configuration is missing, or the new image would ignore one of its settings.
     """
-    overrides, log_level = params["config"] or {}, params["log_level"]
+    overrides, log_level = options.config or {}, options.log_level
     current_image = views.find_server_container(template["spec"], spec.profile.container_name)["image"]
-    image = params["image"] or current_image
+    image = options.image or current_image
     version = versions.parse_image_version(image)
-    if not overrides and not log_level and not params["image"]:
+    if not overrides and not log_level and not options.image:
         return []
 
     name = views.find_config_volume(template)["configMap"]["name"]

@@ -42,44 +42,57 @@ PROBE_DEFAULTS = {
 }
 
 
+class TemplateOptions(t.NamedTuple):
+    """The requested changes to the members' pod template and configuration. None changes nothing."""
+
+    template: Object | None = None  # a whole pod template from a deployment
+    image: str | None = None
+    config: Object | None = None
+    log_level: str = ""
+    resources: Object | None = None
+    probes: str | Options | None = None
+    env: Object | None = None
+    grace_period: int | None = None
+    pre_stop: Object | None = None
+    member_settings: Object | None = None
+
+
 def build_updated_template(
-    spec: ClusterSpec, template: Object, params: Options, config_map_name: str
+    spec: ClusterSpec, template: Object, options: TemplateOptions, config_map_name: str
 ) -> Object:
     """Return a copy of the pod template with the requested changes. All other fields stay as they are.
 
-    :param params: ``image``, ``resources``, ``probes``, ``env``, ``grace_period`` and ``pre_stop``. A value
-        of None leaves the field unchanged.
     :param config_map_name: the ConfigMap to mount. An empty string keeps the current ConfigMap.
-    :raises BadInput: a parameter is invalid.
+    :raises BadInput: an option is invalid.
     """
     updated: Object = copy.deepcopy(template)
     container = views.find_server_container(updated["spec"], spec.profile.container_name)
-    if params.get("image"):
-        image = settings.validate_image(params["image"])
+    if options.image:
+        image = settings.validate_image(options.image)
         adapt_readiness_probe_to_version(spec.profile, container, versions.parse_image_version(image))
         container["image"] = image
 
-    if params.get("resources") is not None:
-        container["resources"] = validate_resources("resources", params["resources"])
+    if options.resources is not None:
+        container["resources"] = validate_resources("resources", options.resources)
 
-    if params.get("probes") is not None:
-        _replace_probes(spec, template, container, params["probes"])
+    if options.probes is not None:
+        _replace_probes(spec, template, container, options.probes)
 
-    if params.get("env"):
-        config.validate_user_env(spec.profile, params["env"])
-        _merge_env(container, params["env"])
+    if options.env:
+        config.validate_user_env(spec.profile, options.env)
+        _merge_env(container, options.env)
 
-    if config.get_by_dotted_path(params.get("config") or {}, MQTT_PASSWORD_PATH) and "env" in container:
+    if config.get_by_dotted_path(options.config or {}, MQTT_PASSWORD_PATH) and "env" in container:
         # The generated password would override the user's.
         container["env"] = [each for each in container["env"] if not is_mqtt_password_variable(each)]
 
-    if params.get("grace_period") is not None:
-        updated["spec"]["terminationGracePeriodSeconds"] = params["grace_period"]
+    if options.grace_period is not None:
+        updated["spec"]["terminationGracePeriodSeconds"] = options.grace_period
 
-    if params.get("pre_stop") is not None:
+    if options.pre_stop is not None:
         hooks = container.pop("lifecycle", {})
         hooks.pop("preStop", None)
-        hooks |= render.build_lifecycle_hooks(spec.profile, params["pre_stop"])
+        hooks |= render.build_lifecycle_hooks(spec.profile, options.pre_stop)
         if hooks:
             container["lifecycle"] = hooks
 

@@ -41,7 +41,6 @@ OPTIONS: Object = {
     **{name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()},
     "image": "ghcr.io/robustmq/robustmq:v0.4.12",
 }
-NO_UPGRADE_OPTIONS = dict.fromkeys(("template", "member_settings", "env", "resources", "probes", "pre_stop"))
 OWNS_SELECTOR = {"f:spec": {"f:selector": {}}}
 ENV_X = {"f:env": {'k:{"name":"X"}': {".": {}, "f:name": {}, "f:value": {}}}}
 
@@ -176,7 +175,9 @@ def test_the_order_of_variables_matters_only_if_one_refers_to_another() -> None:
 def test_an_upgrade_with_the_deployed_options_changes_nothing(generation: int) -> None:
     options = {"env": {"DEBUG": True, "N": 1}, "probes": "basic", "image": OPTIONS["image"]}
     template = get_template(build_statefulset(generation, **options))
-    assert upgrade.build_updated_template(CLUSTER, template, options, "") == template
+    assert (
+        upgrade.build_updated_template(CLUSTER, template, upgrade.TemplateOptions(**options), "") == template
+    )
 
     values = {"runtime": {"server_worker_threads": 8}}
     files = config.render_config_files(CLUSTER, values, "", None, generation)
@@ -189,9 +190,14 @@ def test_an_upgrade_keeps_the_first_releases_probes_after_an_image_update_switch
     old = get_template(
         build_statefulset(config.FIRST_GENERATION, image="ghcr.io/robustmq/robustmq:v0.4.11", probes="tuned")
     )
-    updated = upgrade.build_updated_template(CLUSTER, old, {"image": OPTIONS["image"]}, "")
+    updated = upgrade.build_updated_template(
+        CLUSTER, old, upgrade.TemplateOptions(image=OPTIONS["image"]), ""
+    )
     assert "httpGet" in updated["spec"]["containers"][0]["readinessProbe"]
-    assert upgrade.build_updated_template(CLUSTER, updated, {"probes": "tuned"}, "") == updated
+    assert (
+        upgrade.build_updated_template(CLUSTER, updated, upgrade.TemplateOptions(probes="tuned"), "")
+        == updated
+    )
 
 
 def plan_config(files: Object, values: Object, level: str) -> Object:
@@ -229,10 +235,9 @@ SETTINGS: Object = {
 
 
 def complete(statefulset: Object, image: str = "", **params: t.Any) -> tuple[Object, list[str]]:
-    requested = upgrade.build_updated_template(
-        CLUSTER, get_template(statefulset), {"image": image, **params}, ""
-    )
-    return member_settings.complete_template(statefulset, requested, {**NO_UPGRADE_OPTIONS, **params})
+    options = upgrade.TemplateOptions(image=image, **params)
+    requested = upgrade.build_updated_template(CLUSTER, get_template(statefulset), options, "")
+    return member_settings.complete_template(statefulset, requested, options)
 
 
 def test_an_upgrade_adds_member_settings_once_and_records_them() -> None:

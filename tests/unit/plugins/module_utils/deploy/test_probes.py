@@ -163,4 +163,7 @@ def test_unchanged_overrides_change_no_probe(default: str, other: str, count: in
     option = {"readiness": dict(zip(probes._PROBE_TIMING_FIELDS, values))}
     current = {"spec": build_pod_spec({"preset": default, **option})}
     cluster = ClusterSpec("robustmq", "pc", 3, "cluster.local", PROFILES["v0_4"])
-    assert template.build_updated_template(cluster, current, {"probes": option}, "") == current
+    assert (
+        template.build_updated_template(cluster, current, template.TemplateOptions(probes=option), "")
+        == current
+    )

@@ -19,6 +19,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
     template as upgrade_template,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.template import (
+    TemplateOptions,
+)
 
 WHERE = ClusterSpec("n", "placement-center", 3, "cluster.local", PROFILES["v0_1"])
 START, STOP, SLEEP = {"exec": {"command": ["a"]}}, {"exec": {"command": ["b"]}}, {"sleep": {"seconds": 3}}
@@ -71,7 +74,7 @@ def test_a_handler_is_replaced_and_others_stay(
         "metadata": {"annotations": {"a": "b"}},
         "spec": {"hostname": "x", "containers": [{"name": "placement-center", "lifecycle": had}]},
     }
-    made = upgrade_template.build_updated_template(WHERE, template, want, "")
+    made = upgrade_template.build_updated_template(WHERE, template, TemplateOptions(**want), "")
     container = made["spec"]["containers"][0]
     assert container.get("lifecycle") == has and container["name"] == "placement-center"
     assert {**made, "spec": {**made["spec"], "containers": []}} == {
@@ -82,12 +85,15 @@ def test_a_handler_is_replaced_and_others_stay(
 
 def test_a_truth_value_of_the_environment_is_small_and_once_written_no_change() -> None:
     template = {"spec": {"containers": [{"name": "placement-center"}]}}
-    made = upgrade_template.build_updated_template(WHERE, template, {"env": {"A": True, "B": 2}}, "")
+    made = upgrade_template.build_updated_template(
+        WHERE, template, TemplateOptions(env={"A": True, "B": 2}), ""
+    )
     assert made["spec"]["containers"][0]["env"] == [
         {"name": "A", "value": "true"},
         {"name": "B", "value": "2"},
     ]
-    assert upgrade_template.build_updated_template(WHERE, made, {"env": {"A": "true", "B": "2"}}, "") == made
+    as_written = TemplateOptions(env={"A": "true", "B": "2"})
+    assert upgrade_template.build_updated_template(WHERE, made, as_written, "") == made
 
 
 def test_each_patch_of_the_statefulset_has_its_version_as_a_precondition():
