@@ -28,14 +28,14 @@ POLL_SECONDS = 0.2
 class ClientGate:
     """The client probe of one run. The probe starts only if the run has a member to restart."""
 
-    def __init__(self, run: RunContext, restart_annotation: str) -> None:
+    def __init__(self, run: RunContext, restart_annotation: str, has_write_probe: bool) -> None:
         self._run = run
         self._restart_annotation = restart_annotation
         self.warnings: list[Reason] = []
         # The annotation value that makes later runs of this update wait for clients; empty if they must not.
         self.flow_marker = ""
         self._probe: ClientProbe | None = None
-        self._skip_reason = "" if run.ctx.params["write_probe"] else "The write probe is turned off."
+        self._skip_reason = "" if has_write_probe else "The write probe is turned off."
         self._has_flowed = False
         self._started_at = 0.0
         self._measured_since: float | None = None
@@ -91,7 +91,7 @@ class ClientGate:
         probe, ctx = self._probe, self._run.ctx
         if not probe or not self._has_flowed or not probe.get_status(self._disturbed_at).problem:
             return
-        seconds = min(FINAL_MEASUREMENT_SECONDS, ctx.params["step_timeout"])
+        seconds = min(FINAL_MEASUREMENT_SECONDS, self._run.waiter.timeout_seconds)
         self._run.log(f"All members are rolled back. Measuring MQTT clients for at most {seconds:.0f} s.")
         deadline = time.monotonic() + seconds
         while (status := probe.get_status(self._disturbed_at)).problem:
@@ -114,9 +114,7 @@ class ClientGate:
         ctx = self._run.ctx
         pods = self._list_member_pods(observation)
         self._probe = ClientProbe(
-            BrokerLookup(
-                ctx.create_api_client(), ctx.namespace, ctx.profile, ctx.params["mqtt_secret"], pods
-            ),
+            BrokerLookup(ctx.create_api_client(), ctx.namespace, ctx.profile, options.mqtt_secret, pods),
             {member.id: member.ordinal for member in observation.members},
             client_rules.compute_publish_interval_seconds(
                 len(observation.members), options.probe_writes_per_second

@@ -55,6 +55,8 @@ class UpgradeOptions(Timing):
     node_changes: NodeChanges = NO_NODE_CHANGES
     final_stable_seconds: float | None = None  # replaces ``stable_seconds`` after the last member
     has_write_probe: bool = False
+    max_write_gap_ms: int = 0  # stop if a restart blocks writes for longer; 0 means no limit
+    mqtt_secret: str = ""  # the name of the Secret with the credentials for the client probe
     probes_clients: bool = True  # whether the write probe also sends MQTT messages
     probe_raft_group: str = ""  # the raft group that gets the write probe's entries
     dns_cache_seconds: int = 0  # how long a restarted member may stay unreachable at its new address

@@ -114,7 +114,7 @@ class UpgradeRecorder:
 
     def list_stop_reasons(self) -> tuple[Reason, ...]:
         """Return a reason to stop the update if a restart blocked writes for over ``max_write_gap_ms``."""
-        limit_ms = self._ctx.params["max_write_gap_ms"]
+        limit_ms = self._options.max_write_gap_ms
         gap_ms = max((step.write_gap_ms or 0 for step in self._receipt.steps), default=0)
         if limit_ms and gap_ms > limit_ms:
             return (
@@ -180,7 +180,7 @@ class UpgradeRecorder:
             forecast["write_gap_ms"] = estimate_paused_moves_gap_ms(changes)
         self._receipt = replace(self._receipt, forecast=forecast)
 
-        if ctx.params["write_probe"]:
+        if options.has_write_probe:
             pod_names = [f"{ctx.name}-{ordinal}" for ordinal in self._receipt.members]
             probe = WriteProbe(
                 ctx.create_api_client(),

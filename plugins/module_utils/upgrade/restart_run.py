@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..aliases import Object
+from ..aliases import Object, Options
 from ..cluster import history, members, report, views
 from ..cluster.model import Health, Observation, Reason
 from ..context import ModuleContext
@@ -34,12 +34,19 @@ from .run import adapt_options_to_cluster, build_upgrade_options, run_rollout, v
 STATE_BY_OPERATION = {"restart": "restarting", "drain": "draining"}
 
 
-def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Restart one member or all members, and return the module's result.
+class RestartRequest(t.NamedTuple):
+    """The members that the user wants to restart."""
 
-    If the ``nodes`` option is set, move the members off those nodes instead.
+    ordinal: int | None  # None for all members, and for a drain
+    node_names: list[str]  # the nodes to drain, sorted; empty for a restart
+    cordon: bool
+
+
+def parse_request(params: Options) -> RestartRequest:
+    """Return the module parameters as a request for a restart or a drain.
+
+    :raises BadInput: ``nodes`` is empty, or is combined with ``ordinal``.
     """
-    params, progress = ctx.params, ctx.progress
     if params["nodes"] is not None and not params["nodes"]:
         raise BadInput(
             "nodes", [], "it must name at least one node.", "Set ``pc_node`` to the nodes to drain."
@@ -51,9 +58,18 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
             "it cannot be combined with the option nodes, because a drain selects the members by node.",
             "Omit ``pc_ordinal`` to drain nodes, or omit ``pc_node`` to restart one member.",
         )
+    return RestartRequest(params["ordinal"], sorted(set(params["nodes"] or ())), params["cordon"])
+
+
+def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Restart one member or all members, and return the module's result.
+
+    If the ``nodes`` option is set, move the members off those nodes instead.
+    """
+    request = parse_request(ctx.params)
     validate_timing_options(ctx)
 
-    operation = "drain" if params["nodes"] else "restart"
+    operation = "drain" if request.node_names else "restart"
     with RunContext(ctx, operation) as run:
         # Take the Lease first. If another operation is running, the error names it instead of its symptoms.
         if not ctx.check_mode:
@@ -64,10 +80,10 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
             ctx, records_installs=not ctx.check_mode
         )
         initial = ClusterStateBeforeRestart(statefulset, observation, health)
-        prepared_drain = _prepare_drain(run, initial) if params["nodes"] else None
-    return (
-        _run_drain(ctx, initial, prepared_drain) if prepared_drain else _run_restart(ctx, initial, progress)
-    )
+        prepared_drain = _prepare_drain(run, request, initial) if request.node_names else None
+    if prepared_drain:
+        return _run_drain(ctx, request, initial, prepared_drain)
+    return _run_restart(ctx, request.ordinal, initial)
 
 
 class ClusterStateBeforeRestart(t.NamedTuple):
@@ -79,9 +95,9 @@ class ClusterStateBeforeRestart(t.NamedTuple):
 
 
 def _run_restart(
-    ctx: ModuleContext, initial: ClusterStateBeforeRestart, progress: Progress
+    ctx: ModuleContext, ordinal: int | None, initial: ClusterStateBeforeRestart
 ) -> dict[str, t.Any]:
-    observation, ordinal = initial.observation, ctx.params["ordinal"]
+    observation = initial.observation
     requested = restart.select_ordinals_to_restart(observation, ordinal)
     scope = "all" if ordinal is None else str(ordinal)
     already_restarted = restart.list_already_restarted_ordinals(observation, scope)
@@ -96,7 +112,7 @@ def _run_restart(
     )
     if restart_plan.is_resumed:
         skipped = ", ".join(map(str, already_restarted)) or "none"
-        progress.log(
+        ctx.progress.log(
             f"resuming an unfinished restart; members already restarted within the last hour: {skipped}"
         )
     plan = _build_plan(ctx, initial, restart_plan, _read_costs(ctx, observation))
@@ -116,10 +132,12 @@ class PreparedDrain(t.NamedTuple):
     warnings: t.Sequence[str] = ()
 
 
-def _prepare_drain(run: RunContext, initial: ClusterStateBeforeRestart) -> PreparedDrain:
+def _prepare_drain(
+    run: RunContext, request: RestartRequest, initial: ClusterStateBeforeRestart
+) -> PreparedDrain:
     """Check the drain's preconditions, pull the image on the destinations, and check the write rate."""
     ctx, observation, health = run.ctx, initial.observation, initial.health
-    cordon, node_names = ctx.params["cordon"], sorted(set(ctx.params["nodes"]))
+    cordon, node_names = request.cordon, request.node_names
     layout = read_node_layout(ctx.kube, initial.statefulset, observation, node_names)
     moves = drain.plan_member_moves(layout, node_names)
     restart_plan = restart.plan_restart(
@@ -155,21 +173,20 @@ def _prepare_drain(run: RunContext, initial: ClusterStateBeforeRestart) -> Prepa
     stability, pauses_writes = wait_until_write_rate_allows_drain(run, options, observation, health)
     notes = [costs.basis]
     if pauses_writes:
-        notes.append(
-            f"Writes are paused while a member moves, for at most {ctx.params['pause_writes']} s each time."
-        )
+        seconds = options.max_write_pause_seconds
+        notes.append(f"Writes are paused while a member moves, for at most {seconds} s each time.")
     return PreparedDrain(
         layout, moves, restart_plan, options, stability, pauses_writes, notes, preparation.warnings
     )
 
 
 def _run_drain(
-    ctx: ModuleContext, initial: ClusterStateBeforeRestart, prepared: PreparedDrain
+    ctx: ModuleContext, request: RestartRequest, initial: ClusterStateBeforeRestart, prepared: PreparedDrain
 ) -> dict[str, t.Any]:
     """Restart the members on the given nodes. The nodes are cordoned, so the new pods start elsewhere."""
-    progress, node_names = ctx.progress, sorted(set(ctx.params["nodes"]))
+    progress, node_names = ctx.progress, request.node_names
     moves, restart_plan, changes = prepared.moves, prepared.restart_plan, prepared.options.node_changes
-    did_cordon = ctx.params["cordon"] and _cordon_nodes(ctx, prepared.layout, node_names, ctx.check_mode)
+    did_cordon = request.cordon and _cordon_nodes(ctx, prepared.layout, node_names, ctx.check_mode)
     if not moves and not restart_plan.is_resumed:
         return _build_nothing_to_drain_result(initial, node_names, did_cordon)
     if restart_plan.is_resumed:
@@ -255,9 +272,10 @@ def _build_plan(
 
 def _build_options(ctx: ModuleContext, initial: ClusterStateBeforeRestart) -> UpgradeOptions:
     # A restart changes the update strategy only if the user set a partition, or to finish an earlier update.
-    partition, sts = ctx.params["rest_partition"], initial.observation.sts
+    options = build_upgrade_options(ctx, leader_last=True, max_updated_members=None)
+    partition, sts = options.rest_partition, initial.observation.sts
     return replace(
-        build_upgrade_options(ctx, leader_last=True, max_updated_members=None),
+        options,
         rest_partition=partition
         if partition or history.has_unfinished_rollout(initial.statefulset)
         else None,

@@ -70,6 +70,8 @@ def build_upgrade_options(
         max_write_pause_seconds=params["pause_writes"],
         final_stable_seconds=params.get("final_stable_seconds"),
         has_write_probe=params["write_probe"],
+        max_write_gap_ms=params["max_write_gap_ms"],
+        mqtt_secret=params["mqtt_secret"],
         **read_timing_options(params),
     )
 
@@ -190,7 +192,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._restart_plan = restart_plan
         measure = ctx.params["min_free_percent"] > 0
         self._observer = replace(self.run.observer, measure=measure, restart_pod_uids=restart_plan.pod_uids)
-        self._client_gate = ClientGate(self.run, restart_plan.annotation)
+        self._client_gate = ClientGate(self.run, restart_plan.annotation, ctx.params["write_probe"])
         self._recorder = UpgradeRecorder(self.run, self._client_gate)
         self.watchers = [self._recorder]
         self.initial_stability = Stability()

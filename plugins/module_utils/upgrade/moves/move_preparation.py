@@ -135,7 +135,7 @@ class MovePreparation:
         )
         if not missing:
             return 0.0
-        timeout_seconds = min(PULL_TIMEOUT_SECONDS, ctx.params["step_timeout"])
+        timeout_seconds = min(PULL_TIMEOUT_SECONDS, self._run.waiter.timeout_seconds)
         try:
             seconds_by_node = pre_pull_image(
                 ctx.kube,
