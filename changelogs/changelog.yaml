@@ -108,3 +108,204 @@ releases:
         name: canonical
         namespace: null
     release_date: '2026-12-27'
+  0.3.0:
+    changes:
+      bugfixes:
+      - A change of the image across RobustMQ v0.4.2, or across any release from v0.4.4
+        to v0.4.9, fails with ``storage_format_moved``, because these releases cannot
+        read earlier data. An unfinished upgrade across such a release can be rolled
+        back, but not continued.
+      - A new cluster with more than one raft group of a kind is refused, because
+        those groups share a snapshot file.
+      - A rolling update prints ``log_window`` while it waits for a lower write rate.
+      - A warning that applies to several members is printed once. Results and metrics
+        still list each member.
+      - AWX - ``docs/awx/awx_cli.py`` runs the import on Python versions on which
+        the ``awx`` command crashes.
+      - AWX - an unanswered survey question no longer overrides the inventory. Before,
+        a job for one host could change another cluster. Import ``assets.yml`` again
+        to get this fix.
+      - AWX - the ``fleet`` template checks the configured cluster and all other hosts.
+      - Clusters with the same namespace and name no longer overwrite each other's
+        metrics, reports, support bundles and receipts.
+      - Every reason code has advice. Some codes, such as ``write_lost``, only pointed
+        to the documentation.
+      - If the inventory describes clusters and a run names none, a playbook that
+        writes is refused instead of using the default cluster. A playbook that only
+        reads warns. The same applies if an empty extra variable hides a host's namespace,
+        name, context or kubeconfig.
+      - Loss checks count retained messages, last wills, delayed messages and QoS
+        2 state as having one copy, because replicas cannot serve them.
+      - Offered commands keep the run's kubeconfig, ``K8S_AUTH_*`` settings, inventory,
+        variables files and vault options. They could reach another cluster.
+      - Offered commands name the affected member and the new backup. The offered
+        ``drill`` could test an older backup.
+      - Operations block evictions through ``minAvailable`` if the PodDisruptionBudget
+        uses that field, so that a manifest in Git stays valid.
+      - The playbooks reject an octal number in a vault file, settings under a key
+        ``vars`` in a variables file, and a name such as ``PC_CONTEXT`` that contradicts
+        ``pc_context``.
+      - Where a restart changes a member's address, every write rate limit includes
+        a DNS cache of 30 seconds. Before, an upgrade below the stated limit could
+        leave a member with missing records. The limit of an upgrade on such a cluster
+        is about 25 writes per second.
+      - backup - a backup of a recreated or restored cluster no longer makes the earlier
+        backups expire. Before, the backup of an empty cluster could delete the backup
+        that had the data. The earlier backups now stay until you delete them, and
+        the run warns with ``earlier_backups_kept``. If backups run as CronJobs or
+        in AWX, rebuild their image to get this fix.
+      - backup - a backup that has vanished from its restic repository is reported
+        and no longer counts. A title line in a key file no longer signs.
+      - deploy - ``pc_network_policy=false`` also deletes a NetworkPolicy ``NAME-monitoring``
+        that an earlier run left behind.
+      - deploy - the empty volume of a member that stored messages is accepted only
+        with ``pc_discard_messages``.
+      - fleet - reports an impossible namespace or name as ``bad_input``, instead
+        of as a cluster that is down.
+      - monitoring - ``pc_http_clients`` also admits the scrapers to the Pushgateway.
+      - monitoring - accepts the same kubeconfig files and annotations as the other
+        playbooks, and reports a failed write with a documented reason code.
+      - monitoring - the alerts and the dashboard use only the newest ``status`` or
+        ``fleet`` run. An old run could silence an alert or keep it firing.
+      - monitoring - the rules work without the metrics that OpenShift drops, and
+        the default scrapers include OpenShift's Prometheus.
+      - recover, replace_member, restore - new PVCs get the finalizer of ``pc_guard_claims``.
+      - restore - a confirmed restore ends a stopped upgrade or a fence, instead of
+        failing with ``revisions_differ`` or ``member_fenced``.
+      - restore - neither a restic lock nor a failed restore that stopped no member
+        blocks a restore. A recreated StatefulSet gets the current administrator password.
+      - restore, upgrade - clusters of one member work.
+      - schedule - a failed Job expires after the next run, so ``KubeJobFailed`` stops
+        firing.
+      - schedule - the Jobs opt out of a service mesh's sidecar, which kept them running
+        until their deadline.
+      - status - a passed restore test still counts after its backup has expired.
+      - status, fleet - ``pc_metrics_dest`` rejects ``HOST:PORT`` and a URL with a
+        query, and treats a path with a final slash as a folder.
+      major_changes:
+      - The new playbook and role ``broker`` run one MQTT broker for RobustMQ 0.4.
+        Backups (manifest schema 3), restores and the other playbooks include it.
+      minor_changes:
+      - A member whose only damage is in the consumer offsets gets the warning ``offsets_differ``,
+        and no longer has to be replaced.
+      - A new ``v0_4`` cluster without a preset in ``pc_probes`` gets the new preset
+        ``quick``, whose readiness probe starts after 1 second instead of 45. Existing
+        clusters keep their probes.
+      - A readiness probe that gets HTTP 404 is also reported as ``pod_config``, and
+        stops a run after ``pc_wait_patience`` instead of the step timeout.
+      - AWX - every survey asks for ``pc_hosts``. Surveys also ask for ``pc_force``,
+        ``pc_allow_unknown_version``, ``pc_allow_small``, ``pc_accept_unsigned`` and
+        ``pc_monitoring_labels`` where they apply.
+      - AWX - there is a credential type for a kubeconfig, and a job template that
+        lists and deletes backups and kept volumes.
+      - Every playbook prints what it is waiting for at least every 30 seconds, with
+        the probe failures and events of the pods and PVCs that are not ready.
+      - On RobustMQ 0.4, the probe preset ``quick`` restarts a frozen member before
+        a broker can deliver messages under the wrong topic.
+      - On an ansible-core that is newer than the tested versions, the collection
+        does not use Ansible's internals, and failures are printed in Ansible's usual
+        way.
+      - The ``status`` playbook shows that updates are paused.
+      - The collection supports ansible-core 2.16 and newer. On an older version,
+        the playbooks stop with one clear error.
+      - The manual is shorter. The page ``fleets`` is now part of ``fleet``, ``openshift``
+        of ``platforms``, and ``kubernetes_versions`` of ``supported_versions``.
+      - The playbooks run in a plain clone, as ``deploy.yml`` or ``playbooks/NAME.yml``,
+        without installing the collection.
+      - With ``pc_status_probe=true``, ``status`` tests whether MQTT messages flow,
+        and exports the result as a metric with an alert.
+      - backup - a volume can have about 20,000 files. A backup of more than 3,000
+        files has manifest schema 4.
+      - backup - the summary says where the backup is, and names the deleted backups.
+        ``pc_list_kept`` and ``pc_delete_kept`` list and delete backups and kept volumes.
+      - deploy - ``pc_log_hold=true`` keeps the raft log of RobustMQ 0.4.8 to 0.4.11
+        while a member is absent. The member then returns with all records, and operations
+        allow much higher write rates. ``status`` offers the hold (``log_not_held``),
+        and a metric and an alert show its room.
+      - deploy - members of a new ``v0_4`` cluster each get a Service with a fixed
+        address, so that a planned restart does not stall MQTT clients. ``pc_member_services=true``
+        switches an existing cluster. The optional Role in ``member-services.yml``
+        has the permissions.
+      - monitoring - finds the labels by which Prometheus selects rules and PodMonitors,
+        or warns. The new variable ``pc_monitoring_labels`` sets them without restarting
+        a member, and later runs keep them.
+      - monitoring - the dashboard's health panels have colours, show the Ready members
+        in percent, and show "never" for a cluster without a backup.
+      - pc_monitoring - the new option ``apply`` also writes the planned objects.
+      - recover - binds the volume of a deleted PVC again, accepts volumes that another
+        tool restored, and returns to the volumes in ``pc_volumes``.
+      - restore - ``pc_restore_storage_class`` restores to another StorageClass.
+      - scale - removes a voter that has no pod.
+      - schedule - checks the backup settings and shows the next run times. ``destroy``
+        suspends the schedules.
+      - schedule - supports ``--diff``. The default Pushgateway is v1.11.3.
+      - status - warns about a suspended or overdue schedule, an unused repository
+        and an incomplete backup. The last also has a metric and an alert.
+      - upgrade, restart, drain - if MQTT messages flowed before the first restart,
+        the operation continues after each member only when they flow again (``clients_stalled``).
+      - upgrade, rollback, restart - on ``v0_1`` and ``v0_4``, a helper pod keeps
+        an attached volume mounted, so that the member is back sooner.
+      - upgrade, rollback, restart, drain - if a RobustMQ 0.4 broker is registered,
+        the write probe also sends MQTT messages through the broker. The summary,
+        the receipt and the report show the publish gap and the delivery delay. This
+        needs the Python package ``paho-mqtt`` and the Role in ``client-probe.yml``;
+        without them, the operation runs with a warning. ``pc_mqtt_secret`` selects
+        other MQTT credentials.
+      - wake - accepts volumes that another tool restored, with ``pc_confirm``.
+      release_summary: 'This release is about MQTT clients. It runs the broker, keeps
+        the clients'' wait during a restart to seconds, and measures what they see.
+
+
+        To upgrade from 0.2.0 or earlier, follow ``docs/docsite/rst/collection_upgrade.rst``.
+        Read the security fixes first: some ask you to replace a credential.
+
+        '
+      security_fixes:
+      - Kubeconfigs - a kubeconfig in base64 in ``pc_kubeconfig`` or ``KUBECONFIG``
+        was printed as a file name. If a log shows one, replace its credentials.
+      - Kubeconfigs - a server address without a scheme no longer gets credentials
+        over plain HTTP. A certificate authority together with ``insecure-skip-tls-verify``
+        is rejected, as in kubectl.
+      - New clusters of RobustMQ 0.4.10 or later get a generated MQTT superuser password,
+        in the Secret ``NAME-mqtt``. ``status`` warns about the published one.
+      - With two brokers, clients receive other clients' messages. ``status`` and
+        an alert now report that.
+      - monitoring - a Kubernetes token that ended in a line break was printed in
+        an error, and its start was stored in the job artifact. If a ``monitoring``
+        run has failed with ``Invalid header value``, replace that token.
+      - monitoring - the objects are now written as the same user that planned them.
+        Before, the writes ignored a kubeconfig's impersonation, and could prefer
+        the kubeconfig's token to ``K8S_AUTH_API_KEY``.
+      - schedule - the accounts for backups and drills get only the permissions that
+        their work needs, and ``fence.yml`` lists both accounts. Run ``schedule``
+        again to reduce the existing Roles.
+    fragments:
+    - 0.3.0.yml
+    - alerts-stay-loaded.yml
+    - ansible-and-inventory.yml
+    - awx-hosts.yml
+    - broker.yml
+    - client-probe.yml
+    - formats-waits-probes.yml
+    - log-hold.yml
+    - member-services.yml
+    - monitoring-connection.yml
+    - offered-commands.yml
+    - retention-lineage.yml
+    - schedule-accounts.yml
+    - testbed-clients.yml
+    modules:
+    - description: Run one MQTT broker for a RobustMQ 0.4 cluster
+      name: pc_broker
+      namespace: ''
+    objects:
+      role:
+      - description: Run one MQTT broker for a RobustMQ 0.4 cluster
+        name: broker
+        namespace: null
+    plugins:
+      test:
+      - description: Test whether a path names a file that ansible\-vault has encrypted
+        name: vault_file
+        namespace: null
+    release_date: '2026-12-31'
