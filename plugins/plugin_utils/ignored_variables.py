@@ -49,7 +49,8 @@ def check_wrapped_variables(wrapped: object, unset: t.Container[str]) -> list[Re
     if not ignored:
         return []
     text = f"A variables file sets {', '.join(ignored)} under the key vars, where Ansible does not read them."
-    return [Refused("variable_unread", text, "Remove the line with that key, and the indentation below it.")]
+    hint = "Remove the line ``vars:`` from the variables file, and unindent the variables below that line."
+    return [Refused("variable_unread", text, hint)]
 
 
 def check_ignored_vars_files(

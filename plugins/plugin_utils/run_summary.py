@@ -323,7 +323,10 @@ def _suggest_step_for_fleet(run: PlaybookRun, result: Result) -> tuple[str, list
 
 def _suggest_step_after_backup(result: Result) -> str:
     if "listed" in result:
-        return "Name items in pc_delete_kept to delete them, or volumes in pc_volumes to recover from them."
+        return (
+            "To delete listed backups or volumes, name them in pc_delete_kept. To recover from listed"
+            " volumes, name them in pc_volumes."
+        )
     if "plan" in result:  # a deletion
         return "Review the warnings." if result.get("warnings") else "No action is needed."
     if result.get("level") == 0:

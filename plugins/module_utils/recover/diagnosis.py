@@ -299,8 +299,8 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
     member_count, peer_count = len(damage.ordinals), len(peers.read_configured_peers(state))
     if not damage.surviving_ordinals and state.can_accept_writes:
         message = (
-            "Cannot recover the cluster: no member could restart on its PVC, but the cluster is still"
-            " serving."
+            "Cannot recover the cluster: it is still serving, but no member could restart on its PVC once"
+            " its pod stops."
         )
         hint = (
             "Keep the pods running, because they may have the only copy of the data. Run the ``status``"

@@ -11,7 +11,7 @@ from ..errors import Refused
 from ..volumes.kept import ClusterVolume
 from ..volumes.model import parse_persistent_volume
 
-LIST_HINT = "For the kept volumes, run the ``backup`` playbook with ``pc_list_kept=true``."
+LIST_HINT = "To list the kept volumes, run the ``backup`` playbook with ``pc_list_kept=true``."
 
 
 def select_named_volumes(

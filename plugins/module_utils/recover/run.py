@@ -123,9 +123,8 @@ def _recover_with_statefulset(ctx: ModuleContext, options: RecoverOptions, may_c
         result = Recovery(ctx, options).recover(may_copy)
     if switch_plan:
         result["summary"] = (
-            "The cluster has returned to the named volumes, and the replaced volumes are kept."
-            " If you run your"
-            " own broker, restart it."
+            "The cluster now uses the volumes named in pc_volumes, and the replaced volumes are kept."
+            " If you run your own broker, restart it."
         )
     if result["changed"] and not ctx.check_mode and not result.get("then"):
         failures = [each.message for each in try_finish_new_pvcs(ctx.create_observer())]

@@ -130,7 +130,9 @@ def _choose_profile(
     if ordinals and ctx.profile.first_ordinal not in ordinals:
         hint = "Use the variables that you deployed with, above all ``pc_image`` and any ``pc_profile``."
         raise Refused(
-            "profile_unknown", "Cannot tell which server version wrote the remaining volumes.", hint
+            "profile_unknown",
+            f"Cannot tell which server version wrote the remaining volumes of cluster {ctx.name}.",
+            hint,
         )
     return ctx.profile
 
@@ -144,12 +146,16 @@ def _read_named_volumes(
     chosen = named_volumes.select_named_volumes(volume_names, volumes, spec.pvcs)
     given_up = {pvc for pvc, volume in chosen.items() if pvc in spec.pvcs and _is_given_up(volume.raw)}
     if given_up and any(pvc not in given_up for pvc in spec.pvcs if pvc in pvcs or pvc in chosen):
-        text = "Cannot use pc_volumes: it would mix the volumes of a destroyed cluster with later volumes."
+        text = (
+            "Cannot use pc_volumes: some members would get volumes of a destroyed cluster, and the other"
+            " members would use volumes from a later deployment."
+        )
         raise Refused("bad_input", text, named_volumes.LIST_HINT)
     pvcs = {*pvcs, *(each.pvc for each in volumes.values() if not get_claim_ref(each.raw).uid)}
     if taken := [pvc for pvc, volume in chosen.items() if pvc in pvcs and volume.is_kept]:
         hint = "Recover without ``pc_volumes`` first, which starts the cluster. Then switch the volumes."
-        raise Refused("claim_taken", f"Cannot use pc_volumes yet: PVC {taken[0]} has another volume.", hint)
+        text = f"Cannot use pc_volumes yet: PVC {taken[0]} has another volume than the one that you named."
+        raise Refused("claim_taken", text, hint)
     return chosen
 
 
@@ -214,8 +220,8 @@ def _raise_if_member_count_would_be_lost(spec: settings.ClusterSpec) -> None:
     if spec.replicas != settings.DEFAULT_REPLICAS:
         raise Refused(
             "replicas_changed",
-            f"Only the Terminating PVCs record that the cluster has {spec.replicas} members, and the new"
-            " deployment needs that number after they are gone.",
+            "Cannot recover without pc_replicas: only the Terminating PVCs record that the cluster has"
+            f" {spec.replicas} members, and the recovery needs that number after those PVCs are gone.",
             f"Set ``pc_replicas={spec.replicas}``.",
         )
 

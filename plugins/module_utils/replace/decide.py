@@ -268,8 +268,8 @@ def check_replacement_needed(
 
     if any(reason.code == "claim_unknown" and reason.member == member.ordinal for reason in health.reasons):
         message = (
-            f"Cannot replace member {member.ordinal}: the member already runs on another volume than the"
-            " recorded one, and is a voter in every raft group."
+            f"Cannot replace member {member.ordinal}: the member is a voter in every raft group, and already"
+            " runs on another volume than the one recorded on the StatefulSet."
         )
         hint = (
             "Run the ``deploy`` playbook, which checks the member's records and accepts the new volume. If"

@@ -93,8 +93,8 @@ def explain_empty_volume_risk(membership: RaftMembership, observation: Observati
     )
     if not risk and any(raft_membership.find_membership_change_blockers(membership, health)):
         return (
-            "The member could neither leave nor rejoin the raft groups, because that needs one member to"
-            " lead all groups and they have different leaders."
+            "To start on an empty volume, the member would have to leave and rejoin the raft groups. That"
+            " needs one member to lead all groups, but the groups have different leaders."
         )
     return risk
 

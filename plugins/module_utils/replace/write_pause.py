@@ -77,7 +77,8 @@ def explain_why_pause_is_required(state: ReplaceState, options: ReplaceOptions) 
         size_mib = math.ceil(options.file_copy_bytes / (1 << 20))
         if options.is_file_copy_requested:
             message = (
-                f"You chose to copy the files (up to {size_mib} MiB), which no running server may have open."
+                f"You chose to copy a member's volume file by file (up to {size_mib} MiB), so that member"
+                " must be stopped during the copy."
             )
             return Reason("pause_required", message, options.ordinal)
         message = (
@@ -197,7 +198,8 @@ def require_clone_source_can_stop(source: Member, current_state: ReplaceState) -
     ):
         raise Refused(
             "changed_meanwhile",
-            f"Member {source.ordinal} has changed since it was chosen as the source of the copy.",
+            f"Member {source.ordinal} has stopped, restarted or installed a raft snapshot since it was chosen"
+            " as the source of the volume copy.",
         )
     if obstacle := find_restart_obstacle(member, current_state.observation):
         raise Refused(

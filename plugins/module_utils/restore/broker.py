@@ -35,7 +35,8 @@ def build_journal_entry(ctx: ModuleContext, manifest: Object, member_settings: O
     other = current or read_broker(ctx.kube, ctx.namespace, entry["name"])
     if other and not (current and current.name == entry["name"]):
         text = (
-            f"Cannot restore the backup's broker {entry['name']}: StatefulSet {other.name} is another broker."
+            f"Cannot restore the backup's broker {entry['name']}: a different broker already exists, as"
+            f" StatefulSet {other.name}."
         )
         raise Refused("set_foreign", text, f"Delete StatefulSet {other.name}, then run the playbook again.")
     return entry

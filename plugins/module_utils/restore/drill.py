@@ -223,7 +223,10 @@ class RestoreTester:
         """
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
-            describe_wait("The first test members have not caught up yet.", self.scratch_namespace)
+            describe_wait(
+                "The members that start first in the test cluster have not caught up yet.",
+                self.scratch_namespace,
+            )
             if have_first_members_caught_up(observer, self.manifest):
                 return
         first_members = format_member_list(manifests.read_restore_layout(self.manifest).start_first)
@@ -267,7 +270,9 @@ class RestoreTester:
                 last_logged_code = failures[0].code
                 self.log(f"waiting: {last_logged_code}: {failures[0].message}")
             if is_blocked(failures, time.monotonic()):  # this says nothing about the backup
-                raise Refused(failures[0].code, f"Cannot check the test members. {failures[0].message}")
+                raise Refused(
+                    failures[0].code, f"Cannot check the test cluster's members. {failures[0].message}"
+                )
             if last_logged_code == verify.CONTENT_LOST_CODE:
                 break
 

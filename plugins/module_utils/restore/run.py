@@ -76,7 +76,7 @@ def restore_cluster(ctx: ModuleContext) -> Object:
         with RunContext(ctx, "broker") as run:
             lines, warnings = restore_mqtt_service(run, plan.manifest, plan.is_already_restored)
     except PcError as error:
-        text = f"The members are restored, but the MQTT service is not. {error}"
+        text = f"The members are restored, but the MQTT service (the broker) could not be restored. {error}"
         raise Refused(error.reason, text, error.hint, result) from error
     concerns = [*result["concerns"], *_format_warnings(warnings)]
     return {**result, "changed": result["changed"] or bool(lines), "concerns": concerns}
@@ -87,7 +87,7 @@ def _start_broker_after_rollback(ctx: ModuleContext, result: Object) -> Object:
     try:
         return lifecycle.finish_restart(ctx, result)
     except PcError as error:
-        warning = Reason("broker_outdated", f"The broker is still stopped. {error}")
+        warning = Reason("broker_outdated", f"The broker is still stopped after the rollback. {error}")
         return {**result, "concerns": [*result.get("concerns", ()), *_format_warnings([warning])]}
 
 

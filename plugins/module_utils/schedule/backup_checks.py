@@ -70,5 +70,7 @@ def _check_repository(ctx: ModuleContext, mover: DataMoverConfig) -> t.Iterator[
         yield Reason(error.reason, str(error))
     if not ctx.kube.exists("Secret", mover.secret_name, ctx.namespace):
         yield Reason(
-            "secret_missing", f"Secret {mover.secret_name}, for the repository's password, does not exist."
+            "secret_missing",
+            f"Secret {mover.secret_name}, which must contain the backup repository's password, does not"
+            " exist.",
         )

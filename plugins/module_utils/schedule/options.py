@@ -97,7 +97,8 @@ def select_variables(playbook: str, variables: Options) -> Object:
                 "pc_metrics_dest",
                 f"...@{dest.rpartition('@')[2]}",
                 "it must not contain credentials, because other users can read a CronJob.",
-                "Use a Pushgateway that needs no password, or unset ``pc_metrics_dest`` to get a new one.",
+                "Use a Pushgateway that needs no password, or unset ``pc_metrics_dest`` so that the"
+                " playbook deploys its own Pushgateway.",
             )
         selected["pc_metrics_dest"] = dest
     return selected

@@ -168,7 +168,7 @@ class KeyValueClient:
         path, body = call
         last_error = "There is no member pod to send the write to."
         for _attempt in poll_until_timeout(self.write_timeout_seconds, WRITE_RETRY_INTERVAL_SECONDS):
-            describe_wait("No member has accepted the write yet.")
+            describe_wait("No member has accepted the playbook's write request yet.")
             for pod in pods:
                 try:
                     result = protocol.parse_write_reply(*self._send_request(pod, path, body, retry=False))

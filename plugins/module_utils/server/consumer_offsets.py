@@ -52,7 +52,9 @@ def decode_offset(message: bytes) -> Offset:
     fields = decode_protobuf_fields(message)
     shard, position = fields.get(2), fields.get(3, 0)
     if not isinstance(shard, bytes) or not isinstance(position, int):
-        raise MalformedReply("The member returned a consumer offset with an unknown layout.")
+        raise MalformedReply(
+            "The member returned a consumer offset in a format that this collection cannot read."
+        )
     return Offset(shard.decode(errors="replace"), position, message)
 
 

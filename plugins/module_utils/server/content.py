@@ -142,7 +142,9 @@ class RecordStreamDecoder:
         self.hashes.extend(struct.unpack(f">{len(digests)}Q", b"".join(digests)))
         self._frame_bytes_left -= offset - start
         if offset < end and end - offset >= self._frame_bytes_left:
-            raise MalformedReply("The member's reply has a record that is longer than its gRPC frame.")
+            raise MalformedReply(
+                "The member's list of records is malformed: a record is longer than its gRPC frame."
+            )
         return offset
 
 
@@ -157,7 +159,9 @@ def _parse_varint_length(data: bytes, offset: int, end: int) -> tuple[int, int]:
             return size, offset
         shift += 7
         if shift > 35:
-            raise MalformedReply("The member's reply has a record with an invalid length prefix.")
+            raise MalformedReply(
+                "The member's list of records is malformed: a record has an invalid length prefix."
+            )
     return 0, -1
 
 

@@ -105,7 +105,9 @@ def decode_first_string_field(message: bytes) -> str:
     :raises MalformedReply: the field is absent or truncated.
     """
     if not message or message[0] != 0x0A:
-        raise MalformedReply("The member's reply does not have the expected string field.")
+        raise MalformedReply(
+            "The member's gRPC reply cannot be decoded: it does not have the expected string field."
+        )
 
     size = shift = 0
     for offset in range(1, min(len(message), 11)):
@@ -116,7 +118,7 @@ def decode_first_string_field(message: bytes) -> str:
             if len(value) < size:
                 break
             return value.decode("utf-8", "replace")
-    raise MalformedReply("The string field in the member's reply is truncated.")
+    raise MalformedReply("The member's gRPC reply cannot be decoded: its string field is truncated.")
 
 
 def format_body_excerpt(body: bytes) -> str:

@@ -46,7 +46,9 @@ class _RecordReader:
     def read_bytes(self, size: int) -> bytes:
         start, self._position = self._position, self._position + size
         if self._position > len(self._record):
-            raise MalformedReply("The member returned a broker record with an unknown layout.")
+            raise MalformedReply(
+                "The member returned a broker record in a format that this collection cannot read."
+            )
         return self._record[start : self._position]
 
     def read_strings(self, count: int) -> list[bytes]:

@@ -100,12 +100,13 @@ def decode_offsets(messages: t.Sequence[bytes]) -> OffsetRange | None:
     """
     if len(messages) != 1:
         raise MalformedReply(
-            f"The reply with the shard's offsets has {len(messages)} messages instead of one."
+            f"The member answered a query for a message shard's offsets with {len(messages)} gRPC messages"
+            " instead of one."
         )
     fields = decode_protobuf_fields(messages[0])
     end, start, available = (fields.get(number, 0) for number in (1, 3, 4))
     if not isinstance(start, int) or not isinstance(end, int):
-        raise MalformedReply("The member returned a shard offset that is not a number.")
+        raise MalformedReply("The member returned an offset for a message shard that is not a number.")
     return OffsetRange(start, end) if available == 1 else None
 
 
@@ -181,7 +182,7 @@ def list_records(messages: t.Iterable[bytes]) -> t.Iterator[bytes]:
     """
     for _number, record in (field for message in messages for field in _iter_protobuf_fields(message)):
         if not isinstance(record, bytes):
-            raise MalformedReply("The member's reply is not a list of records.")
+            raise MalformedReply("The member's reply cannot be decoded: it is not a list of records.")
         yield record
 
 
@@ -260,7 +261,9 @@ class ByteReader:
             value |= (byte & 0x7F) << shift
             if not byte & 0x80:
                 return value
-        raise MalformedReply("The member's reply has a protobuf integer that is longer than 64 bits.")
+        raise MalformedReply(
+            "The member's reply cannot be decoded: it has a protobuf integer that is longer than 64 bits."
+        )
 
     def read_string(self) -> str:
         """Read a bincode string."""
@@ -281,7 +284,9 @@ def _iter_protobuf_fields(message: bytes) -> t.Iterator[tuple[int, int | bytes]]
     while not reader.is_at_end():
         number, wire_type = divmod(reader.read_varint(), 8)
         if wire_type not in (0, 2):
-            raise MalformedReply(f"The member's reply has the unexpected protobuf wire type {wire_type}.")
+            raise MalformedReply(
+                f"The member's reply cannot be decoded: it has the unexpected protobuf wire type {wire_type}."
+            )
         value = reader.read_varint()
         yield number, reader.read_bytes(value) if wire_type == 2 else value
 
@@ -289,7 +294,7 @@ def _iter_protobuf_fields(message: bytes) -> t.Iterator[tuple[int, int | bytes]]
 def _extract_bincode_record(message: bytes) -> bytes:
     record = decode_protobuf_fields(message).get(1)
     if not isinstance(record, bytes):
-        raise MalformedReply("The member's reply contains no shard record.")
+        raise MalformedReply("Cannot list the message shards: an entry in the member's reply has no data.")
     return record
 
 
@@ -346,7 +351,9 @@ def _decode_segment(record: bytes) -> _Segment:
             continue
         if state_reader.is_at_end() and state.status < _SEGMENT_STATE_COUNT:
             return _Segment(name, number, tuple(replicas), state, read_layout)
-    raise MalformedReply("The member returned a segment record with an unknown layout.")
+    raise MalformedReply(
+        "The member returned a message shard's segment in a format that this collection cannot read."
+    )
 
 
 def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, int]]:

@@ -105,7 +105,7 @@ def _validate_clusters(clusters: t.Any) -> list[Object]:
             "clusters",
             "...",
             "it must be a list of one or more dictionaries.",
-            "Give each dictionary a unique host, and its options as a dictionary.",
+            "Give each entry of ``clusters`` a unique ``host``, and a dictionary as its ``options``.",
         )
     return completed
 

@@ -143,8 +143,8 @@ class ClientGate:
         self._run.log(f"MQTT messages flow through the broker in pod {figures['broker']}.")
         if uncovered := {member.ordinal for member in observation.members} - set(figures["members"]):
             self._warn_not_measured(
-                f"The topics on member {', '.join(map(str, sorted(uncovered)))} are not measured, because the"
-                " server places the probe's topics on nodes with fewer shards."
+                f"MQTT delays are not measured for topics on member {', '.join(map(str, sorted(uncovered)))},"
+                " because the server placed the test topics on other members, which have fewer shards."
             )
 
     def _warn_not_measured(self, message: str) -> None:

@@ -131,19 +131,24 @@ def _check_member_can_catch_up(
 
     sentences = [end_sentence(reason.message)]
     if will_move:
-        sentences.append(f"The member moves to another node. {policy.node_changes.costs.basis}")
+        sentences.append(
+            f"The restart would move the member to another node. {policy.node_changes.costs.basis}"
+        )
     if not pause_would_help:
-        sentences.append("Pausing writes does not help at this rate: the member would still miss too much.")
+        sentences.append(
+            "Pausing writes does not help at this rate: the member would still miss too many raft log"
+            " entries."
+        )
     elif companion:
         sentences.append(
             f"The restart is safe if writes are paused for up to {pause_seconds} s. To allow that, set"
             f" ``pc_pause_writes={pause_seconds}``."
         )
     else:
-        volumes = ", and volumes that are not ReadWriteOncePod" if will_move else ""
+        volumes = " The volumes must not be ReadWriteOncePod." if will_move else ""
         sentences.append(
-            f"A write pause needs exactly {WRITE_PAUSE_MEMBER_COUNT} members, one of which keeps its node"
-            f" and its revision{volumes}."
+            f"Writes cannot be paused: a write pause needs exactly {WRITE_PAUSE_MEMBER_COUNT} members, and a"
+            f" second member that can be restarted so that it keeps its node and its revision.{volumes}"
         )
     reason = Reason(reason.code, " ".join(sentences), reason.member)
     return (

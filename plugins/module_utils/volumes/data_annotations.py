@@ -221,7 +221,7 @@ def check_pvcs_can_be_reused(
             f" {desired.image} directly on that data."
         )
         next_step = (
-            "No upgrade leads to the requested image, because its storage format differs."
+            "You cannot upgrade to the requested image afterwards, because its storage format differs."
             if versions.check_storage_format(profile, images, desired.image)
             else "Then change the image with the ``upgrade`` playbook."
         )

@@ -62,7 +62,7 @@ def record_pvcs_on_statefulset(
             should_wait and time.monotonic() < deadline
         ):
             return result
-        describe_wait("The PVCs cannot be recorded until the members have caught up.")
+        describe_wait("The PVCs cannot be recorded on the StatefulSet until the members have caught up.")
         time.sleep(RETRY_INTERVAL_SECONDS)
 
 

@@ -102,8 +102,8 @@ class MovePreparation:
         else:
             ctx, annotation = self._ctx, storage_timings.get_timings_annotation(MEASUREMENT)
             basis = (
-                f"A volume move was measured at {move_seconds:.0f} s (StatefulSet {ctx.name}, annotation"
-                f" {annotation}; remove it to measure again)."
+                f"Moving a volume to another node was measured at {move_seconds:.0f} s. To measure again,"
+                f" remove the annotation {annotation} from StatefulSet {ctx.name}."
             )
         return node_changes.estimate_move_costs(move_seconds, self._read_start_costs(), basis, pull_seconds)
 
@@ -149,7 +149,10 @@ class MovePreparation:
         except PcError as error:
             if error.reason == "image_unavailable":
                 raise
-            self._warn(f"A member may have to pull its image while it is down. {end_sentence(str(error))}")
+            self._warn(
+                "Cannot pre-pull the image on the destination nodes, so a moving member may be down for"
+                f" longer while its image is pulled. {end_sentence(str(error))}"
+            )
             return 0.0
         return max(seconds_by_node.values(), default=0.0) if len(missing) > MAX_PULLING_NODES else 0.0
 

@@ -70,7 +70,9 @@ def measure_volume_move(
         volume = run.kube.get("PersistentVolume", trial_pvc["spec"]["volumeName"])
         usable = [name for name in node_names if scheduling.can_mount_volume(layout.nodes[name], volume)]
         if len(usable) < 2:
-            raise PcError("The temporary volume was created where fewer than two of the nodes can mount it.")
+            raise PcError(
+                "The temporary test volume cannot be moved: fewer than two of the nodes can mount it."
+            )
         destination, source = usable[:2]
 
         timeout_seconds = run.waiter.timeout_seconds

@@ -60,7 +60,8 @@ def estimate_move_costs(
 
 
 UNMEASURED_BASIS = (
-    f"A volume move was not measured, so {UNMEASURED_MOVE_SECONDS:.0f} s of downtime are assumed."
+    "The time to move a volume to another node was not measured, so the member is assumed to be down for"
+    f" {UNMEASURED_MOVE_SECONDS:.0f} s."
 )
 UNMEASURED_MOVE_COSTS = MoveCosts(
     UNMEASURED_MOVE_SECONDS,
