@@ -25,7 +25,7 @@ from .steps import generate_backup_id
 from .store import BackupStore
 
 POLL_SECONDS = 1.0
-LIST_HINT = "For the names, run the ``backup`` playbook with ``pc_list_kept=true``."
+LIST_HINT = "To list the backups and kept volumes, run the ``backup`` playbook with ``pc_list_kept=true``."
 
 
 class KeptStorageOptions(t.NamedTuple):
@@ -56,12 +56,14 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
         missing = [name for name in requested if name not in found]
         result: Object = {"changed": bool(found), "state": "done", "plan": plan, "removed": []}
         if missing:
-            storage.warnings.append(f"Not found, or already deleted: {', '.join(missing)}.")
+            storage.warnings.append(
+                f"These backups or volumes were not found, or are already deleted: {', '.join(missing)}."
+            )
         if storage.is_last_usable_backup_among(found):
             storage.warnings.append("No usable backup of this cluster is left after the deletion.")
         if latest := [name for name in found if storage.is_latest_volume(name)]:
             storage.warnings.append(
-                f"The cluster's latest data may be lost with these volumes: {', '.join(latest)}."
+                f"Deleting these volumes may destroy the cluster's latest data: {', '.join(latest)}."
             )
         result["warnings"] = storage.warnings
         ctx.progress.log_changes([f"plan: {line}" for line in plan])
@@ -97,7 +99,9 @@ class _KeptStorage:
             if len(requested_ids) < len(set(options.names_to_delete)):
                 raise
             self._all_volumes = {}
-            self.warnings.append(f"The kept volumes are unknown. {error}")
+            self.warnings.append(
+                f"Could not list the PersistentVolumes kept from earlier operations. {error}"
+            )
         self.volumes = {name: volume for name, volume in self._all_volumes.items() if volume.is_kept}
 
     def _list_backups(self, requested_ids: set[str]) -> list[manifests.StoredBackup]:
@@ -114,7 +118,9 @@ class _KeptStorage:
         lines = list(map(self.describe_item, [*self.backups, *self.volumes]))
         self._ctx.progress.log_changes(lines)
         if self.backups and not self._keys:
-            self.warnings.append("No backup can be verified without its key. Set pc_backup_signing_key_file.")
+            self.warnings.append(
+                "Cannot verify the backups, because no signing key was found. Set pc_backup_signing_key_file."
+            )
         summary = f"The cluster has {len(self.backups)} backup(s) and {len(self.volumes)} kept volume(s)."
         return {"state": "done", "listed": lines, "summary": summary, "warnings": self.warnings}
 
@@ -153,7 +159,10 @@ class _KeptStorage:
         for name in requested:
             backup, volume = self.backups.get(name), self._all_volumes.get(name)
             if backup and not catalog.is_finished_and_signed(backup, self._keys):
-                text = f"Cannot delete backup {name}: its manifest cannot be trusted to name the right data."
+                text = (
+                    f"Cannot delete backup {name}: its manifest cannot be trusted (it is unfinished or"
+                    " could not be verified), so the wrong data might be deleted."
+                )
                 yield Refused(catalog.find_problem_code(backup, self._keys), text)
             elif backup and name in ids_in_use:
                 text = f"Cannot delete backup {name}: a restore test is reading it, or was interrupted."

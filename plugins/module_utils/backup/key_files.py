@@ -133,8 +133,8 @@ def warn_about_text_lines(keys: t.Sequence[bytes]) -> list[Reason]:
     if any(isinstance(key, LegacyKey) and key.flaw == TITLE_FLAW for key in keys):
         text = (
             "The signing key file starts with a line of text. New backups are signed with the key below that"
-            " line. Anyone who guesses the line can still forge a backup, so remove it unless an earlier"
-            " release signed backups with it that you need."
+            " line, but the line is also accepted as a key, so anyone who guesses it can forge a backup."
+            " Remove the line, unless you need backups that an earlier release signed with it."
             " If that line was meant to be the key, put a generated key above it."
         )
     elif keys and keys[0].isascii() and b" " in keys[0] and PEM_HEADER.encode() not in keys[0]:

@@ -477,9 +477,13 @@ def decompress_annotation(text: str) -> dict[str, str]:
         decompressed = decompressor.decompress(base64.b64decode(text, validate=True), MAX_DECOMPRESSED_BYTES)
         files = parse_json_object(decompressed)
     except (ValueError, zlib.error) as exc:
-        raise ValueError("The manifest annotation cannot be decompressed.") from exc
+        raise ValueError(
+            "The backup manifest in the VolumeSnapshotContent's annotation cannot be decompressed."
+        ) from exc
     if not decompressor.eof:
-        raise ValueError("The manifest annotation is truncated or too large.")
+        raise ValueError(
+            "The backup manifest in the VolumeSnapshotContent's annotation is truncated or too large."
+        )
     return {str(name): str(content) for name, content in files.items()}
 
 

@@ -81,7 +81,11 @@ def list_snapshots(
     snapshots = mover_output.parse_snapshot_list(log)
     # A lost or truncated log must not make backups look removed.
     if (not snapshots and "[]" not in log.split()) or "could not load snapshots" in log:
-        raise Refused("listing_incomplete", f"The log of Job {task.name} has no complete list of snapshots.")
+        raise Refused(
+            "listing_incomplete",
+            f"Cannot tell which backups the restic repository contains: the log of Job {task.name} has no"
+            " complete list of snapshots.",
+        )
     return snapshots
 
 
@@ -150,7 +154,10 @@ def _run_deleting_task(
 
 def _describe_backups_left(backup_ids: t.Sequence[str], cause: str) -> str:
     named = format_backup_ids(backup_ids)
-    return f"The repository still has snapshots of {named}: {cause or 'restic reported no error'}"
+    return (
+        f"Could not delete the restic snapshots of {named} from the repository:"
+        f" {cause or 'restic reported no error'}"
+    )
 
 
 def select_snapshots_to_forget(

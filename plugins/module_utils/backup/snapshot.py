@@ -168,7 +168,7 @@ def _find_owner_namespaces(kube: Kube, handle: str) -> set[str]:
 
 
 def _format_wrong_namespace_error(handle: str, owners: t.Iterable[str]) -> str:
-    return f"Storage snapshot {handle} belongs to namespace {', '.join(sorted(owners))}."
+    return f"Storage snapshot {handle} belongs to another namespace ({', '.join(sorted(owners))})."
 
 
 def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Object) -> str:

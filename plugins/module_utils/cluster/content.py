@@ -323,7 +323,9 @@ def warn_about_differing_offsets(observation: Observation) -> t.Iterator[Reason]
         elif _list_damaged_groups(member, observation) and not _list_groups_missing_records(
             member, observation
         ):
-            text = "After an empty raft snapshot, consumer offsets may be missing or outdated"
+            text = (
+                "The leader sent a raft snapshot without data, so consumer offsets may be missing or outdated"
+            )
         else:
             continue
         yield Reason("offsets_differ", f"{text} on member {member.ordinal}.", member.ordinal)

@@ -278,8 +278,8 @@ def list_client_stall_warnings(observation: Observation, profile: Profile) -> li
         text = "Each restart gives a member a new address, which can stall MQTT clients for 30 to 90 s."
     elif undelayed := [pod.name for pod in pods if not pod.stop_delay_seconds]:
         text = (
-            "These pods have no preStop sleep in which to leave their Services, so the restart of each"
-            f" can stall MQTT clients for 30 to 60 s: {', '.join(undelayed)}."
+            "These pods have no preStop sleep, so they stop while their Services still route to them. Each"
+            f" restart can stall MQTT clients for 30 to 60 s: {', '.join(undelayed)}."
         )
     else:
         return []
@@ -429,7 +429,11 @@ def _check_member_responses(member: Member, observation: Observation) -> t.Itera
     if not member.raft:
         yield Reason("no_answer", f"Could not read the raft metrics of pod {pod.name}.", member.ordinal)
     elif _has_unqueried_health_endpoint(member, PROFILES.get(observation.profile)):
-        yield Reason("no_answer", f"A health endpoint of pod {pod.name} was not queried.", member.ordinal)
+        yield Reason(
+            "no_answer",
+            f"The health of pod {pod.name} is unknown, because one of its health endpoints was not queried.",
+            member.ordinal,
+        )
 
 
 def _has_unqueried_health_endpoint(member: Member, profile: Profile | None) -> bool:

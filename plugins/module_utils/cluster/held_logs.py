@@ -16,8 +16,9 @@ from .model import Member, Observation, Reason, StatefulSetView
 
 MIN_DELAYED_ENTRIES = 400
 UNCONFIRMED_CAUSES = (
-    "The group has had too few writes to show the hold, or the hold has reached a limit, such as less than"
-    f" {log_hold.LIMITS.min_free_percent}% free space. The members' logs name that limit after 'log hold:'."
+    "Either there have been too few writes to tell, or the log hold has stopped at a limit, such as less than"
+    f" {log_hold.LIMITS.min_free_percent}% free disk space. To see which limit, search the pod logs for"
+    " 'log hold:'."
 )
 
 
@@ -45,9 +46,15 @@ def describe_for_plan(observation: Observation) -> list[str]:
         return []
     notes = []
     if rooms := observation.snapshot_behavior.hold_room_entries:
-        notes.append(f"That limit does not apply where the log hold has room: {_format_rooms(rooms)}.")
+        notes.append(
+            "The write rate limit does not apply while the log hold can keep more raft log entries for a"
+            f" restarting member. Room left: {_format_rooms(rooms)}."
+        )
     if groups := _list_unconfirmed_groups(observation):
-        notes.append(f"The log hold is not confirmed in {', '.join(groups)}. {UNCONFIRMED_CAUSES}")
+        notes.append(
+            "The log hold, which keeps the raft log for a member that is down, is not confirmed in"
+            f" raft group(s) {', '.join(groups)}. {UNCONFIRMED_CAUSES}"
+        )
     return notes
 
 
@@ -58,7 +65,10 @@ def list_status_warnings(observation: Observation, profile: Profile) -> t.Iterat
         return
     if not sts.has_log_hold:
         entries = profile.raft_snapshots.lag_threshold_entries
-        text = f"The log hold is off, so a member that misses {entries} raft log entries loses records."
+        text = (
+            "The log hold is off, so the raft log is not kept for a member that is down. A member that misses"
+            f" {entries} raft log entries loses records."
+        )
         yield Reason("log_not_held", text)
         return
 
@@ -66,10 +76,15 @@ def list_status_warnings(observation: Observation, profile: Profile) -> t.Iterat
     is_member_absent = not all(member.raft for member in observation.members)
     if rooms and (is_member_absent or min(rooms.values()) < log_hold.LIMITS.max_entries / 2):
         yield Reason(
-            "log_held", f"The members are keeping their raft log. Room left: {_format_rooms(rooms)}."
+            "log_held",
+            "The members are keeping their raft log so that an absent or lagging member can catch up."
+            f" Room left: {_format_rooms(rooms)}.",
         )
     if is_member_absent and (groups := _list_unconfirmed_groups(observation)):
-        text = f"A member is absent, and the log hold is not confirmed in {', '.join(groups)}."
+        text = (
+            "A member is absent and may lose records: the log hold, which keeps the raft log for that member,"
+            f" is not confirmed in raft group(s) {', '.join(groups)}."
+        )
         hint = "Start the absent member. Then run the ``status`` playbook, which checks the member's records."
         yield Reason("log_not_held", f"{text} {UNCONFIRMED_CAUSES}", hint=hint)
 

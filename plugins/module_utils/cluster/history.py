@@ -146,7 +146,9 @@ def build_history_result(
         "paused": get_annotation(statefulset, "paused") == "true",
         "previous": previous["metadata"]["name"] if previous else "",
     }
-    state_lines = _format_operation_state(result) or ["No operation is in progress or stopped."]
+    state_lines = _format_operation_state(result) or [
+        "No operation is in progress, and none has stopped midway."
+    ]
     return {**result, "table": format_history_table(result), "summary": state_lines[-1]}
 
 

@@ -138,7 +138,7 @@ def check_pvc_volume_unchanged(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.
 def format_hint_to_accept_volumes(statefulset_name: str, namespace: str) -> str:
     """Return the hint for a cluster in which half of the members or more use unrecorded volumes."""
     return (
-        "Comparing the members cannot show whether the new volumes have all the data, so check that yourself."
+        "Check yourself that the PVCs' new volumes have all the data; comparing the members cannot show that."
         " Then run the ``recover`` playbook, which offers to accept the new volumes or to return"
         " to the earlier"
         " ones. An account that may only deploy can accept them with 'kubectl annotate statefulset"

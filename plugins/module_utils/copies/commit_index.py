@@ -214,7 +214,12 @@ def list_raft_changes_during_copy(
     changes = []
     for name in sorted(leaders_before.keys() - leaders_after.keys()):
         changes.append(
-            Reason("bracket_broken", f"Could not read raft group {name} after the copy.", group=name)
+            Reason(
+                "bracket_broken",
+                f"Could not read the status of raft group {name} after the volume was copied, so its leader"
+                " may have changed during the copy.",
+                group=name,
+            )
         )
 
     for name in sorted(leaders_before.keys() & leaders_after.keys()):

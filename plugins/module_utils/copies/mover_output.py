@@ -288,7 +288,9 @@ def validate_snapshot_id(snapshot_id: object) -> str:
     :raises Refused: the value is not a valid snapshot ID.
     """
     if not _SNAPSHOT_ID_PATTERN.fullmatch(str(snapshot_id)):
-        raise Refused("data_damaged", "The backup's restic snapshot ID is not a valid snapshot ID.")
+        raise Refused(
+            "data_damaged", "Cannot use the backup: its restic snapshot ID is not 8 or 64 hexadecimal digits."
+        )
     return str(snapshot_id)
 
 

@@ -140,7 +140,7 @@ class PodSchedulingBlocker:
             "pause_impossible",
             end_sentence(
                 f"Cannot pause writes: the node did not accept blocker pod {name}, which is needed to keep"
-                f" the source member stopped: {cause}"
+                f" a member stopped while its volume is copied: {cause}"
             ),
         )
 

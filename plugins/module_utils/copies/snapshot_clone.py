@@ -132,7 +132,10 @@ class VolumeCopier:
         """
 
         def attempt(flush_delay_seconds: int) -> ClonedVolume:
-            self.waiter.sleep(flush_delay_seconds, "The kernel must first write the member's data to disk.")
+            self.waiter.sleep(
+                flush_delay_seconds,
+                "Waiting for the kernel to flush the member's data to disk before copying it.",
+            )
             with self.clone_pvc_name_with_cleanup(record) as name:
                 return self._clone_and_verify(name, source, state, record.node)
 
@@ -314,7 +317,12 @@ class VolumeCopier:
             commit_index.describe_raft_groups(state.observation, state.health)
         )
         if isolation_risk:
-            return [Refused("not_opened", f"Cannot verify a copy safely: {isolation_risk}")]
+            return [
+                Refused(
+                    "not_opened",
+                    f"Cannot safely start a test server to verify a volume copy: {isolation_risk}",
+                )
+            ]
         if not other_pvcs:
             return [Refused("no_voter_fit", "No other member has a PVC that could be copied.")]
         try:

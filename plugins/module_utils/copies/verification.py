@@ -89,7 +89,8 @@ def keep_disk_synced(
                 f" {exc}"
             )
             runner.waiter.sleep(
-                flushed_at - time.monotonic(), "The kernel must first write the member's data to disk."
+                flushed_at - time.monotonic(),
+                "Waiting for the kernel to flush the member's data to disk before copying it.",
             )
         yield
 
@@ -109,7 +110,10 @@ def list_files_with_hashes(
     read_error = mover_output.find_file_read_error(result.log)
     if read_error:
         raise Refused("backup_incomplete", f"Job {job_name} could not read a file: {read_error}")
-    raise Refused("listing_incomplete", f"The file list in the log of Job {job_name} is truncated.")
+    raise Refused(
+        "listing_incomplete",
+        f"Cannot verify the volume's files: the file list in the log of Job {job_name} is truncated.",
+    )
 
 
 PROBE_AND_LIFECYCLE_KEYS = ("livenessProbe", "readinessProbe", "startupProbe", "lifecycle")

@@ -205,8 +205,9 @@ def check_raft_group_counts_unchanged(
     return [
         Refused(
             "raft_groups_changed",
-            f"Cannot create a cluster with {path} = {settings[path]}: groups of one kind share a snapshot"
-            " file, so a member that restarts loads another group's log position.",
+            f"Cannot create a cluster with {path} = {settings[path]}: with more than 1, the server"
+            " uses one snapshot file for several raft groups, so a member that restarts loads the wrong"
+            " group's log position.",
             "Remove the key from ``pc_config``.",
         )
         for path in defaults.RAFT_GROUP_COUNT_KEYS

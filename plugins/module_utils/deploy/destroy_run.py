@@ -59,7 +59,10 @@ def _suspend_schedules(ctx: ModuleContext, result: Object) -> Object:
         for cronjob in active:
             schedules.set_suspended(ctx, cronjob, is_suspended=True)
     except Forbidden as error:
-        return {**result, "warnings": [*result["warnings"], f"The schedules were not suspended. {error}"]}
+        return {
+            **result,
+            "warnings": [*result["warnings"], f"Could not suspend the cluster's CronJobs. {error}"],
+        }
     return {
         **result,
         "changed": True,

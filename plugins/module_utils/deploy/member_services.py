@@ -47,7 +47,7 @@ def is_supported(profile: Profile) -> bool:
 
 def format_fallback_warning(obstacle: Refused) -> str:
     """Return the warning for a new or restored cluster that cannot have member Services."""
-    text = "The members use their pods' addresses, so a restart stalls MQTT clients."
+    text = "The members have no fixed addresses, so MQTT clients stall when a member restarts with a new IP."
     return f"restart_stalls_clients: {text} {obstacle.full_message}"
 
 

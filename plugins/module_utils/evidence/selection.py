@@ -127,7 +127,7 @@ def list_bundle_limitations(profile: Profile) -> list[str]:
     """Return notes for the user about data that this server version cannot provide, such as logs."""
     if profile.writes_logs:
         return []
-    text = f"A server with profile {profile.name} writes no log."
+    text = f"This server version (profile {profile.name}) writes no log."
     return [f"{text} The files in the logs directory are empty, except for the output of a crash."]
 
 

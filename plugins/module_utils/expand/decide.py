@@ -111,7 +111,8 @@ def decide(state: ExpandState, options: ExpandOptions) -> Action:
 def _choose_next_action(state: ExpandState, options: ExpandOptions) -> Action:
     template = find_data_pvc_template(state.storage)
     if template is None:
-        return Hold((Reason("set_missing", "The StatefulSet or its volumeClaimTemplate does not exist."),))
+        text = "Cannot expand the volumes: the StatefulSet or its volumeClaimTemplate does not exist."
+        return Hold((Reason("set_missing", text),))
 
     pvcs_to_resize = []
     for pvc in list_pvcs_in_resize_order(state.storage):

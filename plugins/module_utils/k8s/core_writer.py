@@ -90,8 +90,8 @@ class CoreWriter:
 
 def _build_import_error(exc: ImportError) -> MissingLibrary:
     if not (exc.name or "").startswith("ansible_collections"):
-        return compat.build_missing_library_error("Cannot write the objects", exc)
+        return compat.build_missing_library_error("Cannot write Kubernetes objects", exc)
     return MissingLibrary(
-        "Cannot write the objects: the collection kubernetes.core is not installed.",
+        "Cannot write Kubernetes objects: the collection kubernetes.core is not installed.",
         "Install the collection with ``ansible-galaxy collection install kubernetes.core``.",
     )

@@ -65,5 +65,8 @@ def check_secret(name: str, secret: Object | None) -> Object:
 def _require_library() -> None:
     if not HAS_CRYPTOGRAPHY:
         raise Refused(
-            "missing_library", "The Python package cryptography is not installed.", "Install it with pip."
+            "missing_library",
+            "Cannot create or check the broker's TLS certificate: the Python package cryptography is not"
+            " installed.",
+            "Install it with pip.",
         )

@@ -18,7 +18,8 @@ from ...server.shards import has_message_storage
 def check_published_password(mqtt: MqttClient) -> list[Reason]:
     """Return a warning if the server's published credentials log in."""
     text = (
-        "The MQTT user admin has the server's published password, so anyone who reaches a broker can log in."
+        "The MQTT user admin has the server's publicly known default password, so anyone who reaches a broker"
+        " can log in."
     )
     return [Reason("mqtt_published", text)] if mqtt.accepts(PUBLISHED_LOGIN) else []
 

@@ -74,7 +74,8 @@ def _recover_login(members: Members) -> Login | None:
 def _parse_secret(secret: Object) -> Login:
     name = secret["metadata"]["name"]
     hint = (
-        f"Correct the keys username and password of Secret {name}, or delete it to get the stored password."
+        f"Correct the keys username and password of Secret {name}. Or delete the Secret, so that the next run"
+        " recreates it with the password that is stored in the cluster."
     )
     try:
         login = Login(
@@ -83,5 +84,9 @@ def _parse_secret(secret: Object) -> Login:
     except Refused as error:
         raise Refused(error.reason, str(error), hint) from None
     if login.password == PUBLISHED_LOGIN.password:
-        raise Refused("mqtt_published", f"Secret {name} has the server's published MQTT password.", hint)
+        raise Refused(
+            "mqtt_published",
+            f"Cannot use Secret {name}: its MQTT password is the server's publicly known default.",
+            hint,
+        )
     return login

@@ -34,7 +34,11 @@ def rewind_offsets(run: RunContext, members: Members, is_broker_empty: bool = Fa
     subscriptions = mqtt.list_subscriptions()
     listed = read_shards(run.kube, cluster.namespace, mqtt.pods[0], cluster.profile) if subscriptions else []
     if listed is None:
-        raise Refused("unknown_fact", "Cannot check the consumer offsets: the members list no shards.")
+        raise Refused(
+            "unknown_fact",
+            "Cannot check the consumer offsets: could not read the list of message shards from pod"
+            f" {mqtt.pods[0]}.",
+        )
     pods = {cluster.profile.member_id(ordinal): f"{cluster.name}-{ordinal}" for ordinal in cluster.ordinals}
     last_segments = {shard.name: shard for shard in listed}
     nodes = {node for node, pod in pods.items() if pod in mqtt.pods} | (

@@ -97,7 +97,11 @@ def _delete_topics(members: Members, node_ids: set[int]) -> None:
     mqtt = members.mqtt
     listed = read_all_shards(mqtt.kube, mqtt.namespace, mqtt.pods[0], mqtt.profile)
     if listed is None:
-        raise Refused("unknown_fact", "Cannot unregister a broker: the members list no shards.")
+        raise Refused(
+            "unknown_fact",
+            "Cannot unregister a broker: could not find out which topics it stores, because pod"
+            f" {mqtt.pods[0]} did not return the list of message shards.",
+        )
     nodes_by_topic_id: dict[str, set[int]] = {}
     for shard in listed:
         nodes_by_topic_id.setdefault(shard.name.rpartition("-")[0], set()).update(shard.replicas)
@@ -125,6 +129,7 @@ def _check_stopped(members: Members, broker: RegisteredBroker) -> None:
     pod = broker_pod.find_pod(broker.address, members.mqtt.kube.list_objects("Pod", namespace).items)
     if pod or broker.id in map(members.spec.profile.member_id, members.spec.ordinals):
         hint = (
-            "Stop that broker first, for example by scaling its StatefulSet down. A member is never removed."
+            "Stop that broker first, for example by scaling its StatefulSet down. A broker that is also a"
+            " raft member cannot be unregistered."
         )
         raise Refused("messages_at_risk", f"Cannot unregister {broker}: it is still running.", hint)

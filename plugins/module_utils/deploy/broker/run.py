@@ -155,7 +155,11 @@ def _restart(run: RunContext, members: Members) -> Object:
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if broker is None:
         hint = "To restart a broker of your own, delete its pod."
-        raise Refused("set_missing", f"Cluster {ctx.name} has no managed broker.", hint)
+        raise Refused(
+            "set_missing",
+            f"Cannot restart the broker: cluster {ctx.name} has no broker that this collection manages.",
+            hint,
+        )
     lines = [lifecycle.describe_restart(broker.name)]
     if lifecycle.announce_plan(run, lines):
         lifecycle.restart(run, members, broker)
@@ -179,7 +183,7 @@ def _describe_outside_access(service: Object | None) -> list[str]:
         return []
     if service["spec"]["type"] == "NodePort":
         ports = ", ".join(f"{port['nodePort']} ({port['name']})" for port in service["spec"]["ports"])
-        return [f"From outside Kubernetes, they connect to any node, on port {ports}."]
+        return [f"From outside Kubernetes, MQTT clients connect to any node, on port {ports}."]
     addresses = [
         each.get("hostname") or each["ip"] for each in service["status"]["loadBalancer"].get("ingress", ())
     ]

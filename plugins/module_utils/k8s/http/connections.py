@@ -83,7 +83,7 @@ def open_connection(options: t.Mapping[str, t.Any]) -> Connection:
         raise
     except Exception as exc:  # the libraries raise many types, and all mean unusable settings
         raise kubeconfig.build_settings_error(
-            f"The certificates, credentials or proxy cannot be used: "
+            f"The certificates, credentials or proxy for the Kubernetes API server cannot be used: "
             f"{format_safe_excerpt(credentials.hide_secrets(str(exc)))}",
             f"Check the files that the kubeconfig and the K8S_AUTH variables name."
             f" {kubeconfig.OTHER_KUBECONFIG_HINT}",
