@@ -32,7 +32,7 @@ def resolve_output_directory(option: str, configured: str | None, kind: str) -> 
             option,
             "",
             "it has no default, because this user has no home directory.",
-            "Set the option to an output directory.",
+            f"Set the option {option} to a directory for the output files.",
         )
     return os.path.join(state_home, STATE_DIRECTORY_NAME, kind)
 

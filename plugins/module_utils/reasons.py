@@ -63,9 +63,9 @@ _REPLACE_FROM_COPY_HINT = (
 )
 _NEW_PVC_HINT = (
     "When the other members are healthy, give the member a new PVC: run"
-    " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member and"
-    " ``pc_discard`` set to the name of its pod. The new PVC gets the settings of the"
-    " volumeClaimTemplate, which a deployment cannot change."
+    " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member and ``pc_discard``"
+    " set to the name of its pod. The new PVC gets the settings of the volumeClaimTemplate, and deploying"
+    " again cannot change that template."
 )
 _TRY_OTHER_BACKUP_HINT = (
     "Roll back by running the ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different"
@@ -82,8 +82,8 @@ RULES: t.Mapping[str, Rule] = {
         " name, number of members and server profile."
     ),
     "config_other_version": Rule(
-        "Remove the key from ``pc_config``, use the key that replaces it in this release, or choose an image"
-        " that supports it."
+        "Remove the key from ``pc_config``, use the key that replaces it in this server release, or choose"
+        " an image that supports the key."
     ),
     "raft_groups_changed": Rule(
         "Remove the key from ``pc_config``, so that the cluster keeps its number of raft groups. A different"
@@ -113,11 +113,12 @@ RULES: t.Mapping[str, Rule] = {
         "Change the value in the administrator's Secret to printable UTF-8 text of 1 to 4096 bytes."
     ),
     "admin_published": Rule(
-        "Replace the publicly known value in the Secret with a random one, for example from"
+        "Replace the publicly known value in the administrator's Secret with a random one, for example from"
         " ``openssl rand -base64 48``."
     ),
     "jwt_secret_weak": Rule(
-        "Set jwt_secret in the Secret to a random value, for example from ``openssl rand -base64 48``."
+        "Set jwt_secret in the administrator's Secret to a random value, for example from"
+        " ``openssl rand -base64 48``."
     ),
     "admin_copy_differs": Rule(
         "Delete the altered copy of the administrator's Secret with"
@@ -168,8 +169,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "service_missing": Rule("Run the ``deploy`` playbook to recreate the Service.", is_stuck=True),
     "service_name_taken": Rule(
-        "Rename or delete the other Service. To deploy without member Services instead, set"
-        " ``pc_member_services`` to false."
+        "Rename or delete the existing Service that has the name of a member's Service. To deploy without a"
+        " Service for each member instead, set ``pc_member_services`` to false."
     ),
     "set_foreign": Rule(
         "Run the ``deploy`` playbook with ``pc_adopt=true`` to take over the StatefulSet without restarting"
@@ -181,11 +182,12 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "bootstrap_unfinished": Rule("Run the ``deploy`` playbook again to start the remaining members."),
     "profile_differs": Rule(
-        "Unset ``pc_profile``. If the StatefulSet's profile annotation is wrong, remove the annotation."
+        "Unset ``pc_profile``, so that the server generation is detected from the StatefulSet. If the"
+        " StatefulSet's annotation placement-center.robustmq.io/profile is wrong, remove the annotation."
     ),
     "profile_unknown": Rule(
-        "Use the release of this collection that wrote the StatefulSet's profile annotation, or remove the"
-        " annotation."
+        "Use the release of this collection that wrote the StatefulSet's annotation"
+        " placement-center.robustmq.io/profile, or remove the annotation."
     ),
     "set_not_observed": Rule(
         "Wait for the StatefulSet controller. If this persists, check that kube-controller-manager is"
@@ -211,12 +213,14 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_discard_messages`` to the pods that the error names."
     ),
     "single_copy_topics": Rule(
-        "Run the ``backup`` playbook regularly. More replicas do not protect retained messages, last wills or"
-        " QoS 2 state, and their failover can lose acknowledged messages."
+        "Run the ``backup`` playbook regularly. Configuring more replicas per topic is not enough: they do"
+        " not protect retained messages, last wills or QoS 2 state, and a failover between replicas can lose"
+        " acknowledged messages."
     ),
     "mqtt_published": Rule(
-        "Run the ``broker`` playbook with ``pc_broker_action=replace_password``, which also works with your"
-        " own broker. Clients that use the published password then need other credentials."
+        "Run the ``broker`` playbook with ``pc_broker_action=replace_password``, which also works with a"
+        " broker that you deployed yourself. Clients that use the publicly known password then need other"
+        " credentials."
     ),
     "brokers_several": Rule(
         "Stop every broker but one. Then run the ``broker`` playbook with ``pc_broker_action=remove``, which"
@@ -228,7 +232,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "tls_secret_invalid": Rule(
         "Put a PEM certificate and its unencrypted key into the keys tls.crt and tls.key of a Secret. Set"
-        " ``pc_broker_tls_secret`` to its name. The broker loads it at the next run of its playbook."
+        " ``pc_broker_tls_secret`` to the Secret's name. The broker loads the certificate the next time you"
+        " run ``robustmq.placement_center.broker``."
     ),
     "restart_stalls_clients": Rule(
         "Run the ``deploy`` playbook with ``pc_member_services=true``, which restarts the members one at a"
@@ -245,8 +250,8 @@ RULES: t.Mapping[str, Rule] = {
         " the pod's name."
     ),
     "log_held": Rule(
-        "Start the absent or lagging member before the room is used up. If all members are healthy and the"
-        " room keeps shrinking, run the ``restart`` playbook."
+        "Start the absent or lagging member before the raft log that is kept for it reaches its size limit."
+        " If all members are healthy and the log keeps growing, run the ``restart`` playbook."
     ),
     "log_not_held": Rule(
         "Run the ``deploy`` playbook with ``pc_log_hold=true``, which restarts the members one at a time. The"
@@ -259,8 +264,9 @@ RULES: t.Mapping[str, Rule] = {
     "log_window": Rule(
         "If the message suggests a value for ``pc_pause_writes``, set that variable to let the playbook"
         " pause writes for that many seconds. Otherwise reduce the write rate, or try again at a quieter"
-        " time. On RobustMQ 0.4, member Services and the log hold raise the limit:"
-        ' see the documentation pages "Member Services" and "Log hold".'
+        " time. On RobustMQ 0.4, a higher write rate is possible with a Service for each member and with the"
+        ' log hold, which keeps the raft log for an absent member: see the documentation pages "Member'
+        ' Services" and "Log hold".'
     ),
     "member_held": Rule(
         "If no member replacement is running, finish the interrupted one now: run the ``replace_member``"
@@ -362,7 +368,8 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "not_stable": Rule(
-        "Look for a member that keeps switching between healthy and unhealthy.",
+        "If this wait keeps starting over, look for a member that keeps switching between healthy and"
+        " unhealthy.",
         silent_in_operations=("expand", "replace", "upgrade"),
     ),
     "starting": Rule(
@@ -383,11 +390,11 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "proxy_blocked": Rule(
         "Grant this account the RBAC verbs get and create on pods/portforward if it lacks them; no"
-        " NetworkPolicy affects that path. To unblock the proxy, run the"
-        " ``robustmq.placement_center.deploy`` playbook with the cluster's usual variables, which renews the"
-        " API server's addresses in the policy. If that does not help, also set ``pc_api_server_cidrs`` to"
-        " the addresses or NetworkPolicy peers that the API server's traffic comes from, but never to the"
-        " range of all pods.",
+        " NetworkPolicy affects a port-forward. To let the API server's pod proxy reach the members again,"
+        " run the ``robustmq.placement_center.deploy`` playbook with the cluster's usual variables, which"
+        " renews the API server's addresses in the policy. If that does not help, also set"
+        " ``pc_api_server_cidrs`` to the addresses or NetworkPolicy peers that the API server's traffic"
+        " comes from, but never to the range of all pods.",
         sort_rank=-1,
         is_stuck=True,
         blocks_backup=True,
@@ -409,8 +416,8 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "garbled": Rule(
-        "Check that the profile (``pc_profile``) matches the server in the image, and that no other program"
-        " listens on the member's port.",
+        "Check that the server profile (``pc_profile``) matches the RobustMQ version in the image, and that"
+        " no other program listens on the member's port.",
         fixable_by_new_pod=True,
     ),
     "raft_not_ready": Rule(
@@ -457,9 +464,9 @@ RULES: t.Mapping[str, Rule] = {
         needs_intervention=True,
     ),
     "founded_apart": Rule(
-        "Fix what keeps the members from reaching each other: ``pc_cluster_domain`` or a NetworkPolicy. Then"
-        " bootstrap the cluster again: run the ``destroy`` playbook with ``pc_destroy_claims=true``, which"
-        " deletes the PVCs, and then the ``deploy`` playbook.",
+        "Fix what keeps the members from reaching each other: a wrong ``pc_cluster_domain`` or a"
+        " NetworkPolicy. Then bootstrap the cluster again: run the ``destroy`` playbook with"
+        " ``pc_destroy_claims=true``, which deletes the PVCs, and then the ``deploy`` playbook.",
         sort_rank=0,
         is_stuck=True,
         blocks_backup=True,
@@ -692,7 +699,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "live_copy_refused": Rule(
         "Set ``pc_backup_source`` to ``snapshot`` or ``cold``. A copy of a running member's files can be"
-        " unreadable or miss writes. To accept that risk, set ``pc_grade_c`` to true."
+        " unreadable or miss writes. To accept that risk and copy the live files anyway, set ``pc_grade_c``"
+        " to true."
     ),
     "voter_not_fit": Rule(
         "Unset ``pc_ordinal`` so that a suitable member is chosen for you, or wait until the requested"
@@ -714,7 +722,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "fence_not_reached": Rule("Wait for the member to catch up. If it does not, check its disk and network."),
     "bracket_broken": Rule(
-        "Find out why the raft groups hold elections so often, then run the playbook again."
+        "Read the members' logs to find out why the raft groups hold elections so often, then run the"
+        " playbook again."
     ),
     "snapshot_failed": Rule(
         "Fix the error that the CSI driver reports, then run the playbook again. It removes what the failed"
@@ -834,7 +843,8 @@ RULES: t.Mapping[str, Rule] = {
         " already did, the manifest was forged or altered: do not restore this backup."
     ),
     "manifest_too_large": Rule(
-        "Find out why the members' ConfigMaps or file names are so large. The manifest contains them."
+        "Check for unusually large ConfigMaps of the members, and for many files or long file names on their"
+        " volumes. The backup manifest contains those ConfigMaps and file names."
     ),
     "repository_unused": Rule(
         "Set ``pc_backup_method=restic`` for your backups and schedules, or unset ``pc_backup_repository``."
@@ -844,12 +854,12 @@ RULES: t.Mapping[str, Rule] = {
         " ``robustmq.placement_center.schedule`` shows the next run times."
     ),
     "format_newer": Rule(
-        "Use the release of this collection that started the operation, or a newer release. Do not edit"
-        " the record."
+        "Use the release of this collection that started the operation, or a newer release. Do not edit the"
+        " saved state that the message names."
     ),
     "earlier_backups_kept": Rule(
-        "If the cluster is missing data, restore an earlier backup. When you no longer need the earlier"
-        " backups, name them in ``pc_delete_kept``."
+        "If the cluster is missing data, restore an earlier backup. To delete the earlier backups when you"
+        " no longer need them, name them in ``pc_delete_kept``."
     ),
     "retention_failed": Rule(
         "Fix the error that the message reports. The next backup tries again to remove the old backups. If"
@@ -909,8 +919,9 @@ RULES: t.Mapping[str, Rule] = {
         " records its progress. Without the journal, you must bind the PVCs to their volumes by hand."
     ),
     "volume_foreign": Rule(
-        "This volume or snapshot does not belong to the cluster. Find out which PVC, restore journal or"
-        " backup manifest refers to it, and who wrote that reference."
+        "This volume or snapshot does not belong to the cluster. Look for its name in the members' PVCs, in"
+        " the restore journal (ConfigMap NAME-restore) and in the backup manifest. The managedFields of the"
+        " object that names it show which client wrote that reference."
     ),
     "identity_unknown": Rule(
         "Report this as a bug, and include the file that the message names. No member was stopped."
@@ -920,7 +931,8 @@ RULES: t.Mapping[str, Rule] = {
         "Wait for the volume to be detached. If it stays attached, check the CSI driver and the node."
     ),
     "volume_gone": Rule(
-        "Roll back by running the ``restore`` playbook with ``pc_restore_rollback=true``. Then start again."
+        "Roll back by running the ``restore`` playbook with ``pc_restore_rollback=true``. Then start a new"
+        " restore."
     ),
     "claim_unexpected": Rule(
         "Find out what created the PVC. Then delete the PVC and run the playbook again. Its volume is kept"
@@ -933,16 +945,18 @@ RULES: t.Mapping[str, Rule] = {
     "index_behind": Rule(_TRY_OTHER_BACKUP_HINT),
     "content_lost": Rule(_TRY_OTHER_BACKUP_HINT),
     "canary_missing": Rule(
-        "Wait for the member to catch up. If the test record stays missing, roll back by running the"
-        " ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different backup."
+        "Wait for the member to catch up. If the member still does not have the record that was written to"
+        " test the restored cluster, roll back by running the ``restore`` playbook with"
+        " ``pc_restore_rollback=true``. Then try a different backup."
     ),
     "clients_stalled": Rule(
         "Check the broker's pod and its log, then run the operation again. To continue although MQTT messages"
         " do not flow, set ``pc_write_probe`` to false. A rollback does not need a working broker."
     ),
     "clients_not_measured": Rule(
-        "The probe needs a running broker, the Python package paho-mqtt, and the permissions in"
-        " ``docs/permissions/client-probe.yml``. To use other MQTT credentials, set ``pc_mqtt_secret``."
+        "To send MQTT test messages, the run needs a running broker, the Python package paho-mqtt, and the"
+        " permissions in ``docs/permissions/client-probe.yml``. To use other MQTT credentials, set"
+        " ``pc_mqtt_secret``."
     ),
     "clients_not_kept_away": Rule(
         "Before the next restore, fix the cause that the message names. If the API server's addresses could"
@@ -1012,9 +1026,9 @@ RULES: t.Mapping[str, Rule] = {
         " name."
     ),
     "volume_left": Rule(
-        "If scaling has already started, first scale back to the previous value of ``pc_replicas``. Whether"
-        " or not it had started, make sure that the leftover PVC's PersistentVolume has the reclaim policy"
-        " Retain. Then delete the leftover PVC, and scale up again."
+        "If scaling has already started, first scale back to the previous value of ``pc_replicas``. In every"
+        " case, make sure that the leftover PVC's PersistentVolume has the reclaim policy Retain, so that"
+        " its data is kept. Then delete the leftover PVC, and scale up again."
     ),
     "volume_changed": Rule(
         "Run the ``recover`` playbook, because the member's volume is not the one that it had when the"
@@ -1097,8 +1111,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "bad_input": Rule("Correct the value that the message names, and run the playbook again."),
     "variable_overruled": Rule(
-        "Set the variable that the message recommends, and remove the role variable from your extra"
-        " variables and facts."
+        "Set the pc_ variable that the message names, and remove the role variable that overrides it from"
+        " your extra variables and facts."
     ),
     "variable_unread": Rule(
         "Pass the variable as an extra variable, for example with ``-e @FILE``. If Ansible ignores your"
@@ -1134,16 +1148,17 @@ RULES: t.Mapping[str, Rule] = {
         " string that looks like one."
     ),
     "admin_unknown": Rule(
-        "Unset ``pc_admin_secret``, or set it to the original Secret. If the server does have an"
-        " administrator account, correct ``pc_profile``."
+        "Unset ``pc_admin_secret``, or set it to the administrator's Secret instead of this collection's"
+        " copy of that Secret. If the message wrongly says that the server has no administrator account,"
+        " correct ``pc_profile``."
     ),
     "admin_secret_in_config": Rule(
         "Move the credentials to a Secret, and set ``pc_admin_secret`` to that Secret's name."
     ),
     "invalid_object": Rule("Correct the field or value that the message names."),
     "field_conflict": Rule(
-        "Keep the other field manager's value, or set ``pc_force`` to true to overwrite it. If a schedule"
-        " needs a name that is taken, delete or rename the existing object."
+        "Keep the other field manager's value, or set ``pc_force`` to true to overwrite it. If an existing"
+        " object has the name that a scheduled run's object needs, delete or rename the existing object."
     ),
     "operation_running": Rule(
         "Wait until the other operation has ended. To stop a rolling update before its next member, use"
@@ -1184,7 +1199,10 @@ RULES: t.Mapping[str, Rule] = {
         " so that a deployment creates the missing one. If the cluster's PVCs already use the StorageClass,"
         " recreate it with its original settings."
     ),
-    "config_missing": Rule("Run the config role, with the cluster's profile, before the statefulset role."),
+    "config_missing": Rule(
+        "Run the config role, which creates the members' ConfigMap, before the statefulset role. Give both"
+        " roles the same server profile."
+    ),
     "quota_exceeded": Rule("Raise the ResourceQuota, or request fewer resources."),
     "node_too_small": Rule("Lower the requests in ``pc_resources``, or add a larger node."),
     "image_unnamed": Rule(
@@ -1250,14 +1268,14 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "revision_missing": Rule("Set ``pc_revision`` to a revision that the ``history`` playbook lists."),
     "signing_key_invalid": Rule(
-        "Restore the Secret from your copy of the key, or set ``pc_backup_signing_key_file``. To replace the"
-        " key, move the old key to another entry of the Secret, where it still verifies older backups. Then"
-        " store a new key in the entry 'key'. If there are no backups yet, you can instead delete the Secret;"
-        " the next backup creates a new key."
+        "Restore the Secret from your copy of the backup signing key, or set ``pc_backup_signing_key_file``."
+        " To replace the key, move the old key to another entry of the Secret, where it still verifies older"
+        " backups. Then store a new key in the entry 'key'. If there are no backups yet, you can instead"
+        " delete the Secret; the next backup creates a new key."
     ),
     "signing_key_legacy": Rule(
-        "Take a new backup, which is signed with a proper key. When you no longer need the older backups,"
-        " remove the comments and short keys from the key file or the Secret."
+        "Take a new backup, so that you have one that is signed with a strong key. When you no longer need"
+        " the older backups, remove the comment lines and short keys from the signing key's file or Secret."
     ),
     "signing_key_new": Rule(
         "Add your saved copy of the old key to the Secret NAME-backup-key, as an additional entry with any"
@@ -1272,17 +1290,19 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "journal_foreign": Rule(
         "Check who can write ConfigMaps in this namespace. If no restore of this cluster is in progress,"
-        " delete the journal's ConfigMap."
+        " delete the ConfigMap NAME-restore, the journal in which a restore records its progress."
     ),
     "journal_unproven": Rule(
         "Set ``pc_backup_signing_key_file`` to the key with which the restore was started. If an earlier"
-        " version of the collection started the restore, the journal has no signature. In that case set"
-        " ``pc_accept_unsigned`` to true, read the plan, and confirm only if every volume in it is correct."
+        " version of the collection started the restore, the journal (the saved progress of the restore) has"
+        " no signature. In that case set ``pc_accept_unsigned`` to true, read the plan, and confirm only if"
+        " every volume in it is correct."
     ),
     "namespace_in_use": Rule(
-        "For a temporary namespace, remove the restore test's labels from the namespace, or move its"
-        " workloads elsewhere. For a name conflict, choose another ``pc_drill_namespace``, or wait if another"
-        " cluster's restore test is using it. Then run the playbook again."
+        "If the restore test's temporary namespace contains other workloads, move them elsewhere, or remove"
+        " the restore test's labels from the namespace. If an object's name is already taken, choose another"
+        " ``pc_drill_namespace``, or wait if another cluster's restore test is using the namespace. Then run"
+        " the playbook again."
     ),
     "no_claim_template": Rule(
         "A volumeClaimTemplate cannot be added to an existing StatefulSet. Save the members' data, then"
@@ -1292,7 +1312,10 @@ RULES: t.Mapping[str, Rule] = {
         "Save the members' data before any pod is deleted. Then mount the volume at the server's data"
         " directory."
     ),
-    "claim_foreign": Rule("Find out whose data the PVC contains before a member starts on it."),
+    "claim_foreign": Rule(
+        "The PVC may contain another StatefulSet's data. Check its labels and ownerReferences before a"
+        " member starts on it."
+    ),
     "claim_larger": Rule(
         "Run the ``expand`` playbook with ``pc_storage_size`` set to the size of the largest PVC. It also"
         " updates the volumeClaimTemplate."
@@ -1309,8 +1332,8 @@ RULES: t.Mapping[str, Rule] = {
         "Set ``pc_receipt_dest`` to a directory that your user can write to, or free up disk space."
     ),
     "event_not_written": Rule(
-        "Grant your account the RBAC verb create on events. Or read the progress lines and the receipt"
-        " instead."
+        "Grant your account the RBAC verb create on events. Or do without Events, and read the playbook's"
+        " output and the receipt (operation record) instead."
     ),
 }
 DEFAULT_RULE = Rule("")

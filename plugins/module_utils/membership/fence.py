@@ -156,8 +156,8 @@ def choose_action_to_fence_member(state: StepState, ordinal: int, mover: jobs.Da
         return t.cast(Action, steps.plan_pod_or_pvc_deletion(state, fence_pod, description))
     if not pod_view.container_running:
         message = (
-            f"The container of the fence pod {pod_view.name} is not running (pod phase {pod_view.phase})."
-            f" {pod_view.message}"
+            f"The container of the fence pod {pod_view.name}, which mounts the stopped member's volume for"
+            f" inspection, is not running (pod phase {pod_view.phase}). {pod_view.message}"
         ).strip()
         return steps.decide_wait_or_stop(
             state, Reason(pod_view.problem_code or "not_started", end_sentence(message))

@@ -191,7 +191,8 @@ def _check_leader_can_stop(
     ):
         yield Reason(
             "too_few_voters",
-            "Cannot move the raft leaders: every member is either unhealthy or excluded from leading.",
+            "Cannot move the raft leaders: no member can take over, because every member is either unhealthy"
+            " or excluded from leading.",
         )
     if obstacle := find_restart_obstacle(leader, state.observation):
         yield Reason("pause_impossible", obstacle, leader.ordinal)
@@ -377,7 +378,10 @@ def _choose_action_during_election_round(
         # The blocker pod's container fails with this error on purpose. The error shows that the kubelet is
         # counting down the pod's deadline, and that the node still has the member's image.
         if blocker_view.problem_code != "pod_config":
-            message = f"Pod {blocker_view.name}, which blocks {pod_name} from restarting, is not active yet."
+            message = (
+                f"Helper pod {blocker_view.name} is not active yet. It is needed to keep {pod_name} stopped"
+                " while the other members elect a leader."
+            )
             return steps.decide_wait_or_stop(
                 state, Reason(blocker_view.problem_code or "not_started", message)
             )

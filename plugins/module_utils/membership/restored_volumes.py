@@ -85,4 +85,8 @@ def _delete_temporary_objects(run: RunContext) -> None:
         describe_wait(text)
         client = VolumeSnapshotClient(run.kube, ctx.namespace, run.waiter)
         client.delete_objects_and_their_data(obj for obj in objects if not names.is_terminating(obj))
-    raise TimedOut(text, "Find out what blocks the deletion, then run the playbook again.")
+    raise TimedOut(
+        text,
+        "Check the object's finalizers and events to find out what blocks the deletion, then run the"
+        " playbook again.",
+    )

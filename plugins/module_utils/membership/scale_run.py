@@ -332,8 +332,8 @@ class ScaleOperation(StepwiseOperation):
             != record
         ):
             raise Conflict(
-                f"Annotation {names.SCALING_ANNOTATION} of StatefulSet {ctx.name} was changed while a volume"
-                " was being copied."
+                f"Annotation {names.SCALING_ANNOTATION} of StatefulSet {ctx.name}, which records the"
+                " progress of scaling, was changed while a volume was being copied for the new member."
             )
 
         annotations = {

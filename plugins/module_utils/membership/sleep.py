@@ -105,7 +105,7 @@ def choose_action_to_hibernate_cluster(state: StepState) -> Action:
             **leader_only_spec,
         )
     if not sts.generation_observed:
-        message = f"The controller has not yet observed the scale-down of StatefulSet {sts.name}."
+        message = f"The StatefulSet controller has not yet observed the scale-down of StatefulSet {sts.name}."
         return steps.decide_wait_or_stop(state, Reason("set_not_observed", message))
 
     pods_to_stop = [

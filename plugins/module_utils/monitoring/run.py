@@ -156,8 +156,8 @@ def _build_leases(
             times = {key: format_kubernetes_microtime(time) for key, time in seconds.items() if time}
         except Forbidden as exc:
             warnings.append(
-                "The existing backups could not be read, so the age alerts fire until the next backup and"
-                f" the next restore test: {exc}"
+                "The existing backups could not be read, so the alerts for an overdue backup and an overdue"
+                f" restore test will fire until each has run again: {exc}"
             )
     return {key: render.build_lease(target, key, times.get(key), existing.get(key)) for key in keys}
 

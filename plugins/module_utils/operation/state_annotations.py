@@ -88,7 +88,8 @@ def read_record_from_annotation(
     ):
         raise Refused(
             "note_damaged",
-            f"Annotation {key} is damaged: its value is not in the JSON format that this collection writes.",
+            f"Annotation {key}, which records an operation's progress, is damaged: its value is not in the"
+            " JSON format that this collection writes.",
         )
     return record_type(*(values[name] for name in field_types))
 

@@ -45,7 +45,11 @@ def decide_next_recovery_action(
             != damage.lost_members.keys()
         ):
             return Hold.from_reasons(
-                Reason("changed_meanwhile", "The list of lost volumes has changed since the plan was made.")
+                Reason(
+                    "changed_meanwhile",
+                    "Cannot start the recovery: the list of lost volumes has changed since the plan was"
+                    " made.",
+                )
             )
         if blockers := tuple(check_preconditions(state, damage)):
             return Hold(blockers)
@@ -143,7 +147,10 @@ def _decide_how_to_rebind_volume(
     volume, pvc = find_last_known_good_volume(state, ordinal), state.find_pvc(ordinal)
     pvc_name = state.sts.pvc_name(ordinal)
     if volume is None:
-        message = f"The last known good PersistentVolume of PVC {pvc_name} is no longer available."
+        message = (
+            f"Cannot bind PVC {pvc_name} to the member's last known good PersistentVolume: that volume is no"
+            " longer available."
+        )
         return Hold.from_reasons(Reason("changed_meanwhile", message, ordinal))
 
     if is_pvc_in_the_way(state, ordinal):

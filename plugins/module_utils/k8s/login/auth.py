@@ -275,7 +275,8 @@ def _select_context(options: ReadOnlyDict, env: ReadOnlyDict) -> Context:
         return _select_context_in_pod(documents, origin, env)
     if not documents:
         raise build_settings_error(
-            "An API server host is set, but there are no credentials for it.",
+            "The API server's address is set (K8S_AUTH_HOST or the module option host), but there are no"
+            " credentials for it.",
             "Set K8S_AUTH_API_KEY, or set K8S_AUTH_CLIENT_CERT and K8S_AUTH_CLIENT_KEY, or provide a"
             " kubeconfig.",
         )
@@ -390,8 +391,8 @@ def _read_impersonation(options: ReadOnlyDict, env: ReadOnlyDict, user: Entry) -
         raise Refused(
             "bad_input",
             "Cannot impersonate a group, a UID or extra fields without a user. The API server requires one.",
-            "Also set K8S_AUTH_IMPERSONATE_USER (module option impersonate_user), or the field as in the"
-            " kubeconfig.",
+            "Also set K8S_AUTH_IMPERSONATE_USER (module option impersonate_user), or the field 'as' of the"
+            " kubeconfig's user.",
         )
     for name, value in headers:
         if not value.isprintable():

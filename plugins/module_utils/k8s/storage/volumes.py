@@ -71,8 +71,8 @@ def patch_pv_after_owner_check(
     if not is_own_pvc(ref):
         owner = f"PVC {ref.namespace}/{ref.name}" if ref.name else "no PVC"
         message = (
-            f"Cannot change PersistentVolume {name}: it belongs to {owner}, so this operation is not allowed"
-            " to use it."
+            f"Cannot change PersistentVolume {name}: it belongs to {owner}, and this operation may change"
+            " only the volumes of its own PVCs."
         )
         raise Refused("volume_foreign", message)
     _merge_patch_pv(kube, volume, patch, dry_run)

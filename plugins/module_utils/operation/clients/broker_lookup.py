@@ -58,15 +58,15 @@ class BrokerLookup:
             answer = read(self.kube, self.namespace, pod, self.profile)
             if answer is not None:
                 return answer
-        raise ProbeFailure(f"No member could list the {subject}.")
+        raise ProbeFailure(f"Could not read the list of {subject} from any member.")
 
     def _read_login(self, host: str) -> BrokerLogin:
         namespace = broker_pod.get_namespace_of_host(host, self.namespace)
         pod = broker_pod.find_pod(host, self.kube.list_objects("Pod", namespace).items)
         if pod is None:
             raise ProbeFailure(
-                f"No running pod in namespace {namespace} has the broker's registered address"
-                f" {format_safe_excerpt(host)}."
+                f"Cannot find the MQTT broker: no running pod in namespace {namespace} has the broker's"
+                f" registered address {format_safe_excerpt(host)}."
             )
 
         @functools.cache

@@ -70,8 +70,8 @@ def build_login(pod: Object, read_data: ReadData, cluster_namespace: str, secret
     # A cluster that was restored into another namespace still lists the brokers of the original cluster.
     if meta["namespace"] != cluster_namespace and not settings.has_members_in(cluster_namespace):
         raise ProbeUnusable(
-            f"The meta_addrs of the registered broker, {title}, name no member in namespace"
-            f" {cluster_namespace}."
+            f"The registered broker, {title}, seems to belong to another cluster: its setting meta_addrs"
+            f" names no member in namespace {cluster_namespace}."
         )
 
     if secret_name:
@@ -85,8 +85,9 @@ def build_login(pod: Object, read_data: ReadData, cluster_namespace: str, secret
         labels = {f"{key}={value}" for key, value in (meta.get("labels") or {}).items()}
         if not labels.issuperset(map(str.strip, secret.get("labels", DEFAULT_BROKER_LABELS).split(","))):
             raise ProbeUnusable(
-                f"The registered broker, {title}, does not have the labels in the key labels of Secret"
-                f" {secret_name} (default: {DEFAULT_BROKER_LABELS})."
+                f"The MQTT credentials in Secret {secret_name} are not sent to the registered broker,"
+                f" {title}: the pod does not have the labels that the Secret's key 'labels' requires"
+                f" (default: {DEFAULT_BROKER_LABELS})."
             )
     else:
         username = settings.get_login_setting("default_user") or DEFAULT_USERNAME

@@ -69,7 +69,7 @@ class ClientProbe:
                 for topic, leaders in self._topics.items()
                 if not self._log.is_flowing(topic, len(leaders), since, now)
             ]
-            problem = "" if self._topics else "The probe has not yet sent a message through a broker."
+            problem = "" if self._topics else ("No MQTT test message has been sent through a broker yet.")
         if stalled:
             problem = (
                 f"The broker in pod {self._broker} has not delivered the test messages that are stored on"
@@ -97,7 +97,9 @@ class ClientProbe:
                 failure_class = ProbeUnusable if isinstance(error, Forbidden) else ProbeDisconnected
                 self._failure = failure_class(end_sentence(str(error)))
             except Exception as error:  # paho raises many types for a malformed packet, and may quote it
-                self._failure = ProbeFailure(f"The MQTT client failed with {type(error).__name__}.")
+                self._failure = ProbeFailure(
+                    f"The MQTT client that sends the test messages failed with {type(error).__name__}."
+                )
             self._stop_event.wait(RECONNECT_SECONDS)
             with self._lock:
                 self._advance_clock(is_excluded=isinstance(self._failure, ProbeDisconnected))
@@ -116,7 +118,9 @@ class ClientProbe:
         except ProbeFailure as failure:
             if self.lookup.kube.is_reachable(self.lookup.kube.request_timeout):
                 raise
-            raise ProbeDisconnected("The probe cannot reach the API server.") from failure
+            raise ProbeDisconnected(
+                "The MQTT test client cannot reach the API server, through which it connects to the broker."
+            ) from failure
         from . import mqtt_connection  # imported late: a cluster without a broker needs no MQTT library
 
         self._broker = f"{login.namespace}/{login.pod}"
@@ -148,7 +152,9 @@ class ClientProbe:
                 self._progress_at = time.monotonic()
         if chosen := topics.choose_topics(shards, self._ordinal_by_id):
             return chosen
-        raise ProbeFailure("No member has an available shard of the probe's topics.")
+        raise ProbeFailure(
+            "Cannot send MQTT test messages: no member has an available message shard for the test topics."
+        )
 
     def _exchange_messages(self, connection: MqttConnection) -> None:
         in_flight: dict[int, Message] = {}
