@@ -69,7 +69,7 @@ class ClientProbe:
                 for topic, leaders in self._topics.items()
                 if not self._log.is_flowing(topic, len(leaders), since, now)
             ]
-            problem = "" if self._topics else ("No MQTT test message has been sent through a broker yet.")
+            problem = "" if self._topics else "No MQTT test message has been sent through a broker yet."
         if stalled:
             problem = (
                 f"The broker in pod {self._broker} has not delivered the test messages that are stored on"
