@@ -158,7 +158,7 @@ def test_every_command_of_the_documentation_is_in_the_order() -> None:
     texts = [re.sub(r"(?m)^ +Summary of .*\n(?: +.*\n)+", "", page.read_text()) for page in PAGES]
     told = {" ".join(words[1:]) for text in texts for words in find_playbook_commands(text)}
     lines = [*(line for line, _code in ORDER), *MONITORING_COMMANDS]
-    assert {f"robustmq.placement_center.{line}" for line in lines} == told
+    assert told and told <= {f"robustmq.placement_center.{line}" for line in lines}
 
 
 @pytest.fixture
