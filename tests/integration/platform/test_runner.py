@@ -87,6 +87,7 @@ def test_a_scheduled_status_of_two_clusters_fails_and_keeps_both_results(awx: Aw
 
 
 @pytest.mark.core
+@pytest.mark.long
 def test_a_canary_that_breaks_is_explained_and_taken_back(awx: Awx, cluster: Cluster) -> None:
     with Writer(cluster) as writer:
         held = awx.run_job("canary", "failed", pc_image=BROKEN)

@@ -121,6 +121,7 @@ def packs(folder: pathlib.Path) -> list[pathlib.Path]:
 
 
 @pytest.mark.core
+@pytest.mark.long
 def test_a_manifest_or_a_snapshot_that_was_changed_is_never_restored(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:

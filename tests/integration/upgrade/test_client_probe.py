@@ -65,6 +65,7 @@ def assert_not_measured(run: PlaybookResult, cause: str) -> None:
 
 
 @pytest.mark.core
+@pytest.mark.long
 @pytest.mark.usefixtures("long_dns_cache")
 def test_no_client_stalls_and_the_reported_figures_match_those_of_independent_sensors(
     cluster: Cluster, tmp_path: pathlib.Path

@@ -29,6 +29,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
 
 
 @pytest.mark.core
+@pytest.mark.long
 def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)

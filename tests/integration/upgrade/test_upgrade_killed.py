@@ -77,6 +77,7 @@ def at_phase(ordinal: int, phase: str) -> t.Callable[[PlaybookProcess], bool]:
 
 
 @pytest.mark.core
+@pytest.mark.long
 def test_killed_after_each_step_of_the_partition_and_in_each_phase_of_a_wait(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
