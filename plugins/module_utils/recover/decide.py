@@ -47,8 +47,8 @@ def decide_next_recovery_action(
             return Hold.from_reasons(
                 Reason(
                     "changed_meanwhile",
-                    "Cannot start the recovery: the list of lost volumes has changed since the plan was"
-                    " made.",
+                    "Cannot start the recovery: the list of members with lost volumes has changed since this"
+                    " run checked the volumes.",
                 )
             )
         if blockers := tuple(check_preconditions(state, damage)):
@@ -68,7 +68,7 @@ def decide_next_recovery_action(
     if actions := [action for action in _list_steps_for_pvcs(state, damage) if action]:
         return actions[0]
     if not damage.has_surviving_majority:
-        return Done("Every surviving volume is bound to its PVC.")
+        return Done("Every volume that was not lost is bound to its member's PVC.")
     return (
         _decide_how_to_start_surviving_members(state, damage)
         or sleep.restore_client_access(state)
@@ -133,7 +133,11 @@ def _wait_for_other_members(state: StepState, ordinal: int) -> Action | None:
         each for each in steps.list_health_problems(state, [ordinal]) if each.code not in PVC_PROBLEM_CODES
     ]
     reasons += [
-        Reason("not_caught_up", f"Member {member.ordinal} is not serving yet.", member.ordinal)
+        Reason(
+            "not_caught_up",
+            f"Member {member.ordinal} is not serving yet: its pod is missing, not Ready or terminating.",
+            member.ordinal,
+        )
         for member in state.observation.members
         if member.ordinal != ordinal and not members.is_serving(member)
     ]
@@ -148,8 +152,8 @@ def _decide_how_to_rebind_volume(
     pvc_name = state.sts.pvc_name(ordinal)
     if volume is None:
         message = (
-            f"Cannot bind PVC {pvc_name} to the member's last known good PersistentVolume: that volume is no"
-            " longer available."
+            f"Cannot bind PVC {pvc_name} to the PersistentVolume that member {ordinal} used when it was last"
+            " healthy: that volume no longer exists or is no longer safe to use for this member."
         )
         return Hold.from_reasons(Reason("changed_meanwhile", message, ordinal))
 
@@ -231,7 +235,7 @@ def _decide_how_to_start_surviving_members(state: StepState, damage: VolumeLossA
             return Hold.from_reasons(
                 Reason(
                     "changed_meanwhile",
-                    f"Member {ordinal} lost its volume during the recovery: {cause}.",
+                    f"The recovery stopped because member {ordinal} has just lost its volume: {cause}.",
                     ordinal,
                 )
             )
