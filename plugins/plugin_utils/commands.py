@@ -118,7 +118,10 @@ def describe_omitted_settings(target: ClusterArguments, offered: t.Iterable[str]
     names = [*target.connection.secret_names, *(f"-e {name}" for name in target.list_unprintable_variables())]
     if not names or all(command.startswith(REPEAT_INSTRUCTION) for command in offered):
         return ""
-    return f"Also pass these settings of this run, whose values may be secret: {', '.join(names)}."
+    return (
+        "Add these settings of this run to the suggested commands, which omit them because their values may"
+        f" be secret: {', '.join(names)}."
+    )
 
 
 def build_commands_from_hint(

@@ -44,8 +44,11 @@ NEXT_BY_OPERATION = {
 # After a success, the hint of the first of these warnings is the next step.
 URGENT_WARNINGS = ("brokers_several", "broker_outdated", "mqtt_published")
 UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the rollback playbook."
-FLEET_ADVICE = "For all findings of a cluster, run the status playbook on its host. For the worst cluster:"
-SELECT_CLUSTER_ADVICE = "First make sure that this is the cluster that you meant; see the last warning."
+FLEET_ADVICE = (
+    "To see all findings of one cluster, run the status playbook for that cluster's inventory host. For the"
+    " cluster in the worst state, run:"
+)
+SELECT_CLUSTER_ADVICE = "First check that this run selected the right cluster; see the last warning above."
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
 READ_ONLY = ("history", "status")
 
@@ -324,8 +327,9 @@ def _suggest_step_for_fleet(run: PlaybookRun, result: Result) -> tuple[str, list
 def _suggest_step_after_backup(result: Result) -> str:
     if "listed" in result:
         return (
-            "To delete listed backups or volumes, name them in pc_delete_kept. To recover from listed"
-            " volumes, name them in pc_volumes."
+            "To delete any of the listed backups or volumes, run the backup playbook with their names in"
+            " pc_delete_kept. To put the cluster back on listed volumes, run the recover playbook with their"
+            " names in pc_volumes."
         )
     if "plan" in result:  # a deletion
         return "Review the warnings." if result.get("warnings") else "No action is needed."

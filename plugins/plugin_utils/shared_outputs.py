@@ -72,8 +72,9 @@ def _reject_shared_path(variable: str, task_vars: Options) -> Object | None:
         if own.dest and own.dest == other.dest:
             hint = f"Give each host its own {variable} in the inventory."
             message = (
-                f"Cannot write to {own.dest}: the hosts {task_vars['inventory_hostname']} and {name} are"
-                f" different clusters, and would overwrite each other's output. {hint}"
+                f"Cannot write to {own.dest}: the inventory hosts {task_vars['inventory_hostname']} and"
+                f" {name} describe different clusters, but both use this path and would overwrite each"
+                f" other's output. {hint}"
             )
             return {"failed": True, "changed": False, "reason": "bad_input", "msg": message, "hint": hint}
     return None

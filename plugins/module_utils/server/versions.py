@@ -125,8 +125,8 @@ def check_image_can_read_data(profile: Profile, data_image: str, server_image: s
     if check_storage_format(profile, [data_image], server_image):  # no upgrade could set that image
         hint = (
             "Delete the StatefulSet with the ``robustmq.placement_center.destroy`` playbook, which stops the"
-            " cluster and keeps its PVCs and backups. Then repeat this command: the restore recreates the"
-            f" StatefulSet with the backup's own image, {data_image}."
+            " cluster and keeps its PVCs and backups. Then repeat the restore, which recreates the"
+            f" StatefulSet with the image that wrote the backup's data, {data_image}."
         )
     return [Refused(refusal.reason, str(refusal), hint) for refusal in refusals]
 

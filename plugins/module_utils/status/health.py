@@ -219,7 +219,10 @@ def _report_unreplicated_topics(
         observer, observation, {member.id for member in observation.members}, limit=MAX_SHARDS_MEASURED
     )
     if placement is None:
-        text = "Cannot tell which topics have only one copy, because no member could list the message shards."
+        text = (
+            "Cannot tell which MQTT topics are stored on only one member, because no member could list where"
+            " the topics' messages are stored (the message shards)."
+        )
         # If no member answers, the health reasons already explain why.
         has_raft_status = any(member.raft for member in observation.members)
         return None, [Reason("single_copy_topics", text)] if has_raft_status else []

@@ -148,8 +148,8 @@ def list_protection_warnings(
 
     if protection.get("backup_id") and not protection["backup_complete"]:
         text = (
-            f"The newest backup, {protection['backup_id']}, is incomplete: the MQTT messages of a volume"
-            " are missing from the backup."
+            f"The newest backup, {protection['backup_id']}, is incomplete: it does not contain the MQTT"
+            " messages that are stored on at least one of the cluster's volumes."
         )
         warnings.append(Reason("messages_not_covered", text))
     for run in last_runs:

@@ -111,22 +111,25 @@ def _check_settings_can_be_applied(statefulset: Object, requested: Object, templ
         owner != FIELD_MANAGER for owner, _op in selector_owners
     ):
         return (
-            f"Another tool created StatefulSet {name}, so these settings apply only to helper pods and not to"
-            f" the members: {fields}. To give them to the members, change the pod template with that tool."
+            f"These settings apply only to this collection's helper pods, not to the members: {fields}."
+            f" Another tool created StatefulSet {name}, so use that tool to add the settings to the members'"
+            " pod template."
         )
     if requested != statefulset["spec"]["template"]:
         return ""
     if history.has_unfinished_rollout(statefulset):
         return (
             f"These settings are not applied to the members of StatefulSet {name}, because an update is"
-            f" unfinished: {fields}. Run the deploy playbook with the same variables afterwards."
+            f" unfinished: {fields}. When the update has finished, run the deploy playbook with the same"
+            " variables to apply the settings."
         )
     raise Refused(
         "template_changed",
-        f"The members of StatefulSet {name} do not have these settings: {fields}. An earlier release of this"
-        " collection wrote the pod template, so an upgrade does not restart the members only to add them.",
-        "To add the settings, run the ``deploy`` playbook with all of the cluster's variables. Otherwise"
-        " remove the settings from the variables.",
+        f"Cannot add these settings to the members of StatefulSet {name} with an upgrade: {fields}. An"
+        " earlier release of this collection wrote the pod template without them, and an upgrade does not"
+        " restart the members when nothing else changes.",
+        "To add the settings to the members, run the ``deploy`` playbook with all of the cluster's variables."
+        " If the members do not need the settings, remove them from your Ansible variables.",
     )
 
 

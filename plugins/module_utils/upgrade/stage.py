@@ -168,9 +168,9 @@ def check_pods_can_start(
             f"Cannot restart a member, because the API server would reject its new pod: {admission_error}"
         )
         hint = (
-            "Fix the problem that the API server reports. This check creates a pod as a dry run with your"
-            " account. If only your account's pods are rejected, use an account that is not allowed to"
-            " create pods; the check is then skipped."
+            "Fix the problem that the API server reports. The pod was tested in a dry run with your account,"
+            " but the StatefulSet controller creates the real pod. If a policy rejects only your account's"
+            " pods, skip the dry run by using an account that has no permission to create pods."
         )
         refusals.append(Refused("pod_cannot_be_created", message, hint))
     return refusals

@@ -136,8 +136,8 @@ def _check_member_can_catch_up(
         )
     if not pause_would_help:
         sentences.append(
-            "Pausing writes does not help at this rate: the member would still miss too many raft log"
-            " entries."
+            "Pausing writes does not help at this rate of writes: even with a pause, the restarted member"
+            " would miss too many raft log entries to catch up."
         )
     elif companion:
         sentences.append(
@@ -147,8 +147,9 @@ def _check_member_can_catch_up(
     else:
         volumes = " The volumes must not be ReadWriteOncePod." if will_move else ""
         sentences.append(
-            f"Writes cannot be paused: a write pause needs exactly {WRITE_PAUSE_MEMBER_COUNT} members, and a"
-            f" second member that can be restarted so that it keeps its node and its revision.{volumes}"
+            "Writes cannot be paused for this restart. A pause stops a second member, so the cluster must"
+            f" have exactly {WRITE_PAUSE_MEMBER_COUNT} members. When the second member's pod is recreated, it"
+            f" must be certain that the pod keeps its node and its revision.{volumes}"
         )
     reason = Reason(reason.code, " ".join(sentences), reason.member)
     return (

@@ -221,7 +221,8 @@ def check_pvcs_can_be_reused(
             f" {desired.image} directly on that data."
         )
         next_step = (
-            "You cannot upgrade to the requested image afterwards, because its storage format differs."
+            f"A later upgrade to {desired.image} is not possible either, because that version stores its data"
+            " in a different format."
             if versions.check_storage_format(profile, images, desired.image)
             else "Then change the image with the ``upgrade`` playbook."
         )

@@ -101,10 +101,10 @@ def _build_hint_to_start_members(
         names.format_pvc_name(name, first_ordinal + index, template) in intact_names
         for index in range(member_count)
     ):
-        return f"The stopped members still have their PVCs, so start them again with ``{command}``."
+        return f"Scale the StatefulSet back up with ``{command}``. The stopped members still have their PVCs."
     return (
-        "Do not scale the StatefulSet back by hand, because a stopped member has no usable PVC and would"
-        " start empty. Run the ``recover`` playbook, which reports how it would bring the members back."
+        "Run the ``recover`` playbook, which shows a plan to bring the stopped members back. Do not scale the"
+        " StatefulSet back up by hand: a stopped member has no usable PVC and would start without data."
     )
 
 
@@ -113,11 +113,14 @@ def _build_hint_to_remove_pods(
 ) -> str:
     """Return the hint for extra pods. One that the configuration lists may have made itself a voter."""
     if not any(group.writes_possible for group in health.groups):
-        return f"The cluster has no quorum, so stop the extra pods with ``{command}``."
+        return (
+            f"Stop the extra pods with ``{command}``. Use kubectl instead of a playbook, because the cluster"
+            " has no quorum."
+        )
 
     hint = (
-        f"Run the ``scale`` playbook with ``pc_replicas={member_count}``, which removes the extra pods, their"
-        " PVCs and any raft votes that they have."
+        f"Run the ``scale`` playbook with ``pc_replicas={member_count}``. It deletes the extra pods and their"
+        " PVCs, and removes any of those pods that became raft voters from the raft groups."
     )
     voter_ids = {raft_id for group in health.groups for raft_id in group.voters}
     if all(

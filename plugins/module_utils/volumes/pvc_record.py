@@ -102,8 +102,9 @@ def check_empty_volumes_accepted(
     topics = "unknown topics" if loss.unknown else format_topics(loss.topics)
     text = f"{pods} started on a new volume. The earlier volume {volumes} had the messages of {topics}."
     hint = (
-        f"If the earlier volume still exists, run the ``recover`` playbook with ``pc_volumes={volumes}``. To"
-        f" accept the loss instead, deploy with pc_discard_messages={pods}."
+        "To get the MQTT messages back if the earlier volume still exists, run the ``recover`` playbook with"
+        f" ``pc_volumes={volumes}``. To accept the loss of the messages instead, deploy with"
+        f" pc_discard_messages={pods}."
     )
     return (Reason("messages_at_risk", text, loss.ordinals[0], hint=hint),)
 
@@ -124,7 +125,7 @@ def format_unrecorded_pvc_warnings(result: PvcRecordUpdateResult) -> list[str]:
     The warning gives only the first reason. The list is empty if nothing blocked the recording.
     """
     return [
-        "The members' PVCs were not recorded in the StatefulSet annotation that is used to detect a replaced"
-        f" PVC: {reason.code}: {reason.message}"
+        "The members' current PVCs were not recorded in the StatefulSet's annotation, so health checks may"
+        f" not notice if one of them is replaced. Cause: {reason.code}: {reason.message}"
         for reason in result.blockers[:1]
     ]

@@ -62,7 +62,10 @@ def record_pvcs_on_statefulset(
             should_wait and time.monotonic() < deadline
         ):
             return result
-        describe_wait("The PVCs cannot be recorded on the StatefulSet until the members have caught up.")
+        describe_wait(
+            "The members have not caught up with the raft leader yet. When they have, their PVCs are recorded"
+            " in a StatefulSet annotation that is used to detect a replaced PVC."
+        )
         time.sleep(RETRY_INTERVAL_SECONDS)
 
 

@@ -59,8 +59,9 @@ class MoveControl:
                 raise Refused(
                     "pod_cannot_be_created",
                     f"Cannot create the helper pod that keeps member {ordinal} on node {pod.node}: {error}",
-                    "Allow one more small pod in the namespace. Without that pod, the member might restart on"
-                    " another node and be down for too long to catch up from the raft log.",
+                    "Change the namespace's quota or admission policy to allow one small helper pod, which"
+                    " keeps the member on its node. On another node, the restarted member might be down for"
+                    " too long to catch up from the raft log.",
                 ) from error
 
     def prepare_pause(self, observation: Observation, moving: int, stopped: int, seconds: int) -> None:

@@ -79,7 +79,10 @@ class MovePreparation:
         pull_seconds = 0.0 if self._ctx.check_mode else self._pull_image(statefulset, image, layout, moves)
         move = next((move for move in moves if node_changes.needs_detach(layout, move)), None)
         if move is None:
-            basis = "The members' volumes need no detaching, so a move takes as long as a restart."
+            basis = (
+                "Moving a member to another node takes only as long as a restart, because its volume does not"
+                " have to be detached from the old node."
+            )
             return node_changes.estimate_move_costs(0.0, self._read_start_costs(), basis, pull_seconds)
 
         move_seconds = self._read_stored_move_seconds()

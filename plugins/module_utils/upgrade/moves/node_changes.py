@@ -60,8 +60,8 @@ def estimate_move_costs(
 
 
 UNMEASURED_BASIS = (
-    "The time to move a volume to another node was not measured, so the member is assumed to be down for"
-    f" {UNMEASURED_MOVE_SECONDS:.0f} s."
+    "The time to move a volume to another node was not measured, so a member that changes nodes is"
+    f" assumed to be down for {UNMEASURED_MOVE_SECONDS:.0f} s."
 )
 UNMEASURED_MOVE_COSTS = MoveCosts(
     UNMEASURED_MOVE_SECONDS,
