@@ -85,7 +85,10 @@ def validate_secret_name(cluster: ClusterSpec, secret_name: str) -> None:
         )
         raise BadInput("statefulset.admin_secret", secret_name, problem, hint, "admin_unknown")
     if is_admin_secret_copy(secret_name, cluster.name):
-        hint = "Set ``pc_admin_secret`` to the original Secret instead of its immutable copy, or unset it."
+        hint = (
+            "Set ``pc_admin_secret`` to the Secret in which you keep the administrator credentials, not to"
+            " the immutable copy that this collection creates from it. Or unset the variable."
+        )
         raise BadInput(
             "statefulset.admin_secret",
             secret_name,

@@ -117,8 +117,9 @@ def add_missing_secrets_to_backup_manifest(
     if name != referenced_name and statefulset is not None:
         problem = "does not exist either" if admin_secret.needs_creation else "now contains different values"
         text = (
-            f"The members need Secret {referenced_name}, which does not exist. It cannot be recreated"
-            f" because its source, Secret {admin_secret.name}, {problem}."
+            f"The members read the administrator credentials from Secret {referenced_name}, which does not"
+            f" exist. It was a copy of Secret {admin_secret.name} and cannot be recreated, because that"
+            f" Secret {problem}."
         )
         raise Refused("named_missing", text)
 

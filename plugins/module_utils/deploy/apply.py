@@ -460,8 +460,8 @@ def _dry_run_secret(kube: Kube, desired: Object, cluster_name: str) -> ObjectCha
     is_intact = data.items() <= desired["data"].items() and data.keys() >= set(admin_credentials.SECRET_KEYS)
     if not is_intact and meta["name"] != get_login_secret_name(cluster_name):  # users may change that one
         text = (
-            f"Secret {meta['name']} should be a copy of the administrator credentials, but its content"
-            " does not match the hash in its name."
+            f"Secret {meta['name']} should be an exact copy of the administrator credentials, but it"
+            " contains different data. The end of its name is a hash of the expected data."
         )
         delete_command = f"kubectl delete secret {meta['name']} -n {meta['namespace']}"
         raise Refused(

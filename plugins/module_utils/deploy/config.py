@@ -168,8 +168,9 @@ def _reject_unsafe_node_timeout(merged: Options, profile: Profile) -> None:
             settings.get(defaults.NODE_TIMEOUT_KEY),
             "with this timeout a member could lose its messages after a restart, because topics have only one"
             " replica.",
-            "Make this change with the ``deploy`` playbook instead. It also switches the members from"
-            " DNS names to IP addresses, which avoids this data loss.",
+            "Change the heartbeat timeout with the ``deploy`` playbook instead. That playbook also makes"
+            " the members register IP addresses instead of DNS names, so that a timeout does not lose their"
+            " messages.",
             "config_invalid",
         )
 

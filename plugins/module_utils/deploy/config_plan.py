@@ -40,7 +40,10 @@ def resolve_mounted_config(
             f"ConfigMap {cluster.config_map_name} has no file {cluster.profile.config_file}, because it was"
             f" created for profile {matching_profiles[0]}."
         )
-        hint = f"First run the config role with profile {cluster.profile.name} to update the ConfigMap."
+        hint = (
+            f"First run this collection's config role with profile {cluster.profile.name}, which rewrites"
+            " the members' ConfigMap for that profile."
+        )
         raise Refused("config_missing", text, hint)
     return name, config_map.get("data", {})
 
@@ -205,9 +208,9 @@ def check_raft_group_counts_unchanged(
     return [
         Refused(
             "raft_groups_changed",
-            f"Cannot create a cluster with {path} = {settings[path]}: with more than 1, the server"
-            " uses one snapshot file for several raft groups, so a member that restarts loads the wrong"
-            " group's log position.",
+            f"Cannot create a cluster with {path} = {settings[path]}: the value must not be more than 1."
+            " Otherwise several raft groups share one snapshot file, and a member that restarts loads the"
+            " wrong group's log position.",
             "Remove the key from ``pc_config``.",
         )
         for path in defaults.RAFT_GROUP_COUNT_KEYS

@@ -102,14 +102,14 @@ def format_leftover_warnings(name: str, leftovers: t.Sequence[str], is_template_
     if not leftovers:
         return []
     found = (
-        f"The pod template of StatefulSet {name} has fields that an earlier release of this collection or a"
-        f" restore wrote, and that the variables do not declare: {', '.join(leftovers)}."
+        f"The pod template of StatefulSet {name} has fields that your variables do not declare:"
+        f" {', '.join(leftovers)}. A restore or an earlier release of this collection wrote these fields."
     )
     if is_template_changed:
         return [f"{found} They are removed together with the requested change."]
     advice = (
-        "Removing them would restart the members, so they stay until the next change to the pod template. To"
-        " keep a field, add it to the variables."
+        "Removing these fields would restart the members, so they stay until the next change to the pod"
+        " template. To keep a field after that change, declare it in your variables."
     )
     return [f"{found} {advice}"]
 

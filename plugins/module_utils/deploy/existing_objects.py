@@ -52,8 +52,9 @@ def check_start_ordinal_unchanged(statefulset: Object, desired: Object) -> t.Ite
             f" start it at ordinal {desired_start}. That would change the members' raft ids."
         )
         hint = (
-            "If you changed spec.ordinals.start of the StatefulSet, change it back. Otherwise, deploying is"
-            " not supported for this cluster, but all other playbooks work."
+            "If you changed spec.ordinals.start of the StatefulSet, change it back. If you did not, you"
+            " cannot use ``robustmq.placement_center.deploy`` on this cluster, but all other playbooks"
+            " work."
         )
         yield Refused("set_immutable", text, hint)
 
@@ -72,9 +73,9 @@ def would_new_template_change_raft_ids(profile: Profile) -> bool:
 def build_raft_id_mismatch_error(profile: Profile) -> Refused:
     """Return the error for a StatefulSet whose raft ids differ from its ordinals."""
     text = (
-        f"Cannot replace the pod template: the members' raft ids would change. The pod with ordinal"
-        f" {profile.first_ordinal} has raft id 1, but this collection's template uses the ordinal as the"
-        " raft id."
+        "Cannot replace the pod template: the members' raft ids would change. The pod with ordinal"
+        f" {profile.first_ordinal} has raft id 1 now. It would get raft id {profile.first_ordinal}, because"
+        " this collection's template uses the ordinal as the raft id."
     )
     hint = (
         "Set ``pc_adopt=true`` (module option ``adopt``) to keep the existing pod template. To change that"
@@ -94,8 +95,8 @@ def _check_pvc_template_unchanged(
             f" {DEFAULT_PVC_TEMPLATE}, but it has: {', '.join(template_names) or 'none'}."
         )
         hint = (
-            "The volumeClaimTemplates are immutable, so deploying is not supported for this StatefulSet. All"
-            " other playbooks work."
+            "You cannot use ``robustmq.placement_center.deploy`` on this StatefulSet, because its"
+            " volumeClaimTemplates are immutable. All other playbooks work."
         )
         yield Refused("claim_template_changed", text, hint)
         return
@@ -215,8 +216,8 @@ def check_unfinished_image_update(
     if not other_images or not history.has_unfinished_rollout(statefulset):
         return None
     text = (
-        f"The update from {', '.join(other_images)} to {image} is not finished. This run specifies no image,"
-        " so it is unclear which image the members should run."
+        f"The rolling update from {', '.join(other_images)} to {image} is not finished. This run does not"
+        " set pc_image, so it cannot tell whether to finish or undo that update."
     )
     hint = (
         f"Set the image that all members should run: ``pc_image={shlex.quote(image)}``, or"

@@ -62,7 +62,10 @@ def check_permissions(kube: Kube, namespace: str) -> list[Refused]:
         for permission in MEMBER_DNS_PERMISSIONS
         if not kube.is_allowed(permission.verb, permission.group, permission.resource, namespace)
     )
-    text = f"Cannot give the members fixed addresses: this account may not {denied} in namespace {namespace}."
+    text = (
+        "Cannot give the members fixed addresses (one Service per member). This account is missing these"
+        f" permissions in namespace {namespace}: {denied}."
+    )
     return [Refused("forbidden", text, PERMISSION_HINT)] if denied else []
 
 

@@ -74,13 +74,13 @@ def list_unsafe_restart_warnings(
         return []
     if profile.advertised_address_key not in preserved_settings.parse_config(profile, member.files):
         text = (
-            "Members register their pod's IP address, so brokers may stop delivering messages after a"
-            " member's pod is replaced."
+            "Members register their pod's IP address instead of a DNS name. When a member's pod is"
+            " replaced, that address changes, and brokers may stop delivering messages."
         )
     elif has_single_copies and defaults.is_shard_failover_enabled(settings):
         text = (
-            f"A member that is down for more than {settings[NODE_TIMEOUT_KEY] // 1000} s can lose the"
-            " messages of the shards that only it stores."
+            f"If a member is down for more than {settings[NODE_TIMEOUT_KEY] // 1000} s (the heartbeat"
+            " timeout), it can lose the messages that have no replica on another member."
         )
     else:
         return []

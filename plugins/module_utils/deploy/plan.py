@@ -206,9 +206,9 @@ def build_template_changed_error(change: ObjectChange) -> Refused:
         )
     )
     hint = (
-        "Changing the pod template restarts the members. Set the stage option, which returns the new template"
-        " without applying it. Then roll the template out with the pc_partition_step module, as the playbooks"
-        " do."
+        "Changing the pod template restarts the members, so this module does not apply the change. Set the"
+        " module option ``stage: true`` to have the new template returned. Then roll that template out with"
+        " the modules pc_stage and pc_partition_step, as the playbooks do."
     )
     return Refused(
         "template_changed",
@@ -296,9 +296,10 @@ def _check_namespace_not_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
         yield Refused(
             "namespace_terminating",
             f"Namespace {name} is being deleted.",
-            "Wait until the namespace is gone, or choose another one with ``pc_namespace``. If the namespace"
-            " had a cluster that you want back, run the ``recover`` playbook instead. It also releases"
-            " guarded PVCs, which would keep the namespace in Terminating.",
+            "Wait until the namespace is gone, or choose another one with ``pc_namespace``. To get back a"
+            " cluster that was in the namespace, run the ``recover`` playbook instead. PVCs with this"
+            " collection's finalizer (``pc_guard_claims``) keep the namespace in Terminating until that"
+            " playbook releases them.",
         )
 
 
@@ -318,8 +319,8 @@ def _check_profile_unchanged(
             yield Refused(
                 refusal.reason,
                 text,
-                "Keep the current profile and its image. To discard the volumes instead,"
-                f" {leftover_volumes.START_OVER_HINT}.",
+                "Keep the current server version: do not change ``pc_profile`` or ``pc_image``. To"
+                f" discard the volumes instead, {leftover_volumes.START_OVER_HINT}.",
             )
         else:
             yield refusal

@@ -312,8 +312,9 @@ def _format_wait_or_stop_line(action: Action) -> str:
 
 
 INVALID_CONFIGMAP_HINT = (
-    "Check who can write ConfigMaps in this namespace. Restore the ConfigMap's original content or delete"
-    " the ConfigMap. The deploy and expand playbooks can then continue."
+    "The ConfigMap with the saved StatefulSet definition may have been edited, so check who can write"
+    " ConfigMaps in this namespace. Restore that ConfigMap's original content, or delete it. The deploy and"
+    " expand playbooks can then continue."
 )
 EMPTY_VALUES: tuple[t.Any, ...] = (None, {}, [])  # in a pod template, these equal an omitted field
 PRESERVED_METADATA_KEYS = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences")

@@ -55,7 +55,11 @@ def plan_objects(
     version = versions.parse_image_version(member_config.image)
     if version and version < admin_credentials.MQTT_PASSWORD_MIN_VERSION:
         text = f"Cannot manage a broker with image {member_config.image}: it needs RobustMQ 0.4.10 or later."
-        raise Refused("config_other_version", text, "Upgrade the members, or run your own broker.")
+        raise Refused(
+            "config_other_version",
+            text,
+            "Upgrade the members to RobustMQ 0.4.10 or later, or run your own broker.",
+        )
     if not access["meta_addrs"]:
         raise Refused(
             "config_missing",

@@ -66,8 +66,14 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
     is_valid = named and all(name.removeprefix("broker-").isdecimal() and "-" in name for name in named)
     if not is_valid and (registered or objects):
         losses = " ".join(f"{describe_topics(members, broker)}." for broker in registered)
-        hint = f"Set ``pc_discard_messages`` to the brokers to remove, such as broker-{BROKER_ID}."
-        hint += " Use the names in this message, not pod names. Stop a broker of your own first."
+        hint = (
+            "To confirm that their messages may be lost, list the brokers to remove in"
+            f" ``pc_discard_messages``, such as broker-{BROKER_ID}."
+        )
+        hint += (
+            " Use the broker names from the error, not pod names. If you run one of these brokers yourself,"
+            " stop it first."
+        )
         raise Refused("messages_at_risk", f"Removing a broker discards its messages. {losses}", hint)
 
     leaving = [broker for broker in registered if f"broker-{broker.id}" in named]
@@ -99,8 +105,8 @@ def _delete_topics(members: Members, node_ids: set[int]) -> None:
     if listed is None:
         raise Refused(
             "unknown_fact",
-            "Cannot unregister a broker: could not find out which topics it stores, because pod"
-            f" {mqtt.pods[0]} did not return the list of message shards.",
+            f"Cannot unregister a broker: the topics that it stores are unknown. Pod {mqtt.pods[0]} did not"
+            " return the list of message shards, which shows where each topic is stored.",
         )
     nodes_by_topic_id: dict[str, set[int]] = {}
     for shard in listed:

@@ -78,9 +78,9 @@ def decide_next_action(observation: Observation, health: Health, target: int) ->
 
     if _is_join_deadlocked(earlier, newest):
         text = (
-            f"The raft join of member {newest.ordinal} was interrupted and cannot finish. The leader needs"
-            " that member to complete the join, but the member exits at every start because the leader"
-            " rejects its new join request."
+            f"The raft join of member {newest.ordinal} was interrupted and is now deadlocked. The leader"
+            " cannot complete the join while that member is down. The member exits at every start, because"
+            " the leader rejects its new join request."
         )
         return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
 
@@ -91,7 +91,10 @@ def decide_next_action(observation: Observation, health: Health, target: int) ->
 
     leaders = {group.leader for group in health.groups}
     if len(leaders) > 1 and any(newest.id + 1 not in group.voters for group in health.groups):
-        text = "The server cannot add the next member because the raft groups have different leaders."
+        text = (
+            "Cannot add the next member: the raft groups have different leaders, and RobustMQ adds a member"
+            " only while one member leads all groups."
+        )
         return Wait(Reason("join_blocked", text), blocked=True)
     return Scale(len(started) + 1)
 

@@ -253,8 +253,8 @@ def _check_orphaned_pod_count(cluster: ClusterSpec, facts: DeployFacts) -> None:
     member_count = max(ordinals) - first + 1
     if member_count != cluster.replicas:
         text = (
-            f"Found {member_count} members whose StatefulSet was deleted, but this deployment requests"
-            f" {cluster.replicas} members."
+            f"The StatefulSet was deleted, and its remaining pods and PVCs show that it had {member_count}"
+            f" members. This deployment requests {cluster.replicas} members instead."
         )
         raise Refused(
             "replicas_changed",
@@ -276,8 +276,8 @@ def _build_orphaned_pods_error(cluster: ClusterSpec, facts: DeployFacts, fields:
     images = sorted(set(image_by_pod.values()))
     image_setting = f"``pc_image={shlex.quote(images[0])}``"
     advice = (
-        f"Deploy with the pods' current image ({image_setting}) and the options that they were created"
-        " with. Update the pods afterwards."
+        f"Deploy with the image that the running pods use ({image_setting}) and with the variables that"
+        " created those pods. Make your changes in a later run."
     )
     if len(images) > 1:
         advice = "The pods run different images, so no single StatefulSet can adopt them without a restart."
@@ -326,7 +326,7 @@ def build_error_for_update_while_scaled_in(cluster: ClusterSpec, change: ObjectC
         iter_changed_paths("", current_spec["template"], change.dry_run_result["spec"]["template"])
     )
     text = (
-        f"Cannot change the pod template while StatefulSet {cluster.name} is scaled to"
+        f"Cannot change the pod template while StatefulSet {cluster.name} is scaled down to"
         f" {current_spec['replicas']} of {cluster.replicas} members. Fields that differ:"
         f" {', '.join(fields[:MAX_FIELDS_SHOWN])}."
     )

@@ -127,8 +127,8 @@ def _check_terminating_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
         hint = "Wait until the PVC is gone, then run the playbook again."
         if names.has_guard_or_replacement_finalizer(finalizers):
             hint = (
-                "Run the ``recover`` playbook, which gives the PVC's volume to a new PVC. To start"
-                f" again without the data, {START_OVER_HINT}."
+                "To keep the data, run the ``recover`` playbook, which binds the PersistentVolume to a new"
+                f" PVC. To start again without the data, {START_OVER_HINT}."
             )
         yield Refused("claim_terminating", f"{text}, so no member can start on it.", hint)
 
@@ -238,8 +238,9 @@ def check_pvcs_match_template(
         if size_differs or current_class != storage_class:
             text = f"PVC {name} already exists with size {sizes[name]} and StorageClass {current_class}."
             hint = (
-                f"This deployment requests size {size} and StorageClass {storage_class}. Request"
-                f" StorageClass {current_class} and size {smallest_size} instead"
-                f" (``pc_storage_size={smallest_size}``), or remove that PVC if you no longer need its data."
+                f"This deployment requests size {size} and StorageClass {storage_class}. To reuse the"
+                f" existing PVC, request StorageClass {current_class} and size {smallest_size} instead"
+                f" (``pc_storage_size={smallest_size}``). If you no longer need the PVC's data, you can"
+                " delete the PVC."
             )
             yield Refused("claim_taken", text, hint)

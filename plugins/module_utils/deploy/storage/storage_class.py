@@ -91,9 +91,9 @@ def list_parameter_warnings(current: Object | None) -> list[str]:
 
 def _format_recreation_hint(storage_class: Object) -> str:
     return (
-        "To correct the class for new volumes, run"
-        f" ``kubectl delete storageclass {storage_class['metadata']['name']}``, then run the playbook again."
-        " Existing volumes stay as they are."
+        "To correct the StorageClass for new volumes, run ``kubectl delete storageclass"
+        f" {storage_class['metadata']['name']}``, then run the playbook again to recreate it. Existing"
+        " volumes stay as they are."
     )
 
 
