@@ -224,8 +224,8 @@ def find_key_flaw(signing_keys: SigningKeys | None, is_signed: t.Callable[[Signi
 def build_legacy_signature_warning(subject: str, flaw: str) -> Reason:
     """Return the warning that a signature was accepted although a ``LegacyKey`` made it."""
     text = (
-        f"The signature of {subject} is accepted, but it was made with {flaw}. Take a new backup. Keep a copy"
-        " of the unchanged key file or Secret for as long as you need the older backups."
+        f"The signature of {subject} is accepted, but its signing key was {flaw}. Take a new backup. As long"
+        " as you need the older backups, keep an unchanged copy of the key file or Secret to verify them."
     )
     return Reason("signing_key_legacy", text)
 

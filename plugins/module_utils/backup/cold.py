@@ -116,9 +116,9 @@ class StoppedMemberLagMonitor:
         entries_during_restart = max(self.write_rate.entries_per_second, default=0.0) * self._restart_seconds
         if entries_written + entries_during_restart >= self._raft_snapshot_settings.lag_threshold_entries:
             text = (
-                "Aborted the cold copy so that the stopped member can still catch up from the raft log."
-                f" {entries_written} entries were written while the member was stopped, and the log keeps"
-                f" only {self._raft_snapshot_settings.lag_threshold_entries}."
+                "Aborted the cold copy (a backup of a stopped member) so that the member can still catch up"
+                f" from the raft log. {entries_written} entries were written while the member was stopped,"
+                f" and the log keeps only {self._raft_snapshot_settings.lag_threshold_entries} entries."
             )
             raise Refused("log_window", text, HIGH_WRITE_RATE_HINT)
 

@@ -90,7 +90,9 @@ def describe_uncovered_shards(summary: Object | None) -> list[str]:
     :param summary: the shard summary; None if the shards could not be listed.
     """
     if summary is None:
-        return ["The affected topics are unknown, because no member could list where messages are stored."]
+        return [
+            "It is unknown which topics lose messages, because no member could list where they are stored."
+        ]
     return [
         f"The messages of {row['shards']} shard(s) are stored"
         f" {_LOCATION_TEXT_BY_REASON[row['reason']].format(node=row['node'])}. Topics: {_format_topics(row)}."

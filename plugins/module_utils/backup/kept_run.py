@@ -165,7 +165,10 @@ class _KeptStorage:
                 )
                 yield Refused(catalog.find_problem_code(backup, self._keys), text)
             elif backup and name in ids_in_use:
-                text = f"Cannot delete backup {name}: a restore test is reading it, or was interrupted."
+                text = (
+                    f"Cannot delete backup {name}: it is in use by a restore or a restore test that is still"
+                    " running or was interrupted."
+                )
                 yield Refused("operation_running", text, "Let the ``drill`` playbook finish first.")
             elif volume and (
                 volume.raw["status"]["phase"] not in ("Released", "Failed")
@@ -211,5 +214,7 @@ class _KeptStorage:
             if status["phase"] == "Failed":
                 break
         raise TimedOut(
-            text, "Check the volume's Events. If it has no provisioner, delete it in your storage system."
+            text,
+            "Check the PersistentVolume's Events. If the volume has no provisioner to delete it, delete"
+            " the volume yourself in your storage system.",
         )

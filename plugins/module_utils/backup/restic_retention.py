@@ -74,8 +74,8 @@ def list_snapshots(
     if LOCK_NOT_DELETED_TEXT in log:  # the lock files that stay would block every forget
         raise Refused(
             "retention_failed",
-            "The storage does not let restic delete even its own lock files, so they accumulate. Allow"
-            f" deletions in the repository's folder locks/. {APPEND_ONLY_ADVICE}",
+            "The repository's storage does not let restic delete files, so restic's lock files accumulate."
+            f" Allow deletions in the repository's locks/ folder. {APPEND_ONLY_ADVICE}",
         )
 
     snapshots = mover_output.parse_snapshot_list(log)

@@ -50,9 +50,9 @@ def select_expired_backups(
     expired_ids = [each for each in catalog.select_expired_backup_ids(candidates, policy) if each in lost_ids]
     expired = [by_id[each] for each in (*expired_ids, *catalog.select_expired_backup_ids(present, policy))]
     text = (
-        f"The retention rules were not applied to {catalog.format_backup_ids(other_lineage_ids)}, because the"
-        " cluster seems to have been recreated or restored since. The new backup may not contain the earlier"
-        " data."
+        f"The retention rules were not applied to {catalog.format_backup_ids(other_lineage_ids)}. The"
+        " cluster seems to have been recreated or restored in the meantime, so the new backup may not"
+        " contain the earlier data."
     )
     return expired, [Reason("earlier_backups_kept", text)] if other_lineage_ids else []
 
@@ -60,5 +60,8 @@ def select_expired_backups(
 def warn_about_vanished_backups(backups: t.Iterable[StoredBackup]) -> list[Reason]:
     """Return a warning that names the backups whose data is gone; an empty list if there are none."""
     lost_ids = [backup.id for backup in backups if backup.is_data_lost]
-    text = f"The stored data of {catalog.format_backup_ids(lost_ids)} has vanished, and cannot be restored."
+    text = (
+        f"The data of {catalog.format_backup_ids(lost_ids)} is no longer in the backup storage, and cannot"
+        " be restored."
+    )
     return [Reason("snapshot_gone", text)] if lost_ids else []

@@ -74,7 +74,7 @@ class RaftMonitor:
         commit_indexes: dict[str, int] = {}
         for _attempt in self.waiter.poll(POLL_SECONDS):
             state = self.wait_for_stable_raft()
-            describe_wait("No member that can be copied has applied all committed raft entries yet.")
+            describe_wait("Waiting for a member to apply all committed raft entries before it is copied.")
             commit_indexes = commit_indexes or commit_index.read_commit_indexes(*state)
             choice = plan.choose_source_member(*state, self.limits, self.options)
             problems = (

@@ -302,9 +302,9 @@ class BackupRun:
             for name, end in copy_context.start_commit_indexes.items()
         ):
             text = (
-                f"The copy of member {copy_context.member.ordinal} is missing {missing_count} of the"
-                f" {count_records(self.record_checker.expected_records)} records that raft group {group} had"
-                " both before and after the copy was taken."
+                f"The volume copy of member {copy_context.member.ordinal} is missing {missing_count} of the"
+                f" {count_records(self.record_checker.expected_records)} records that it must contain. Raft"
+                f" group {group} had those records both before and after the copy was taken."
             )
             hint = get_hint("content_missing", ordinal=copy_context.member.ordinal)
             raise Refused("content_missing", text, hint)

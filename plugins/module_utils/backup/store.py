@@ -35,8 +35,9 @@ from .protected_objects import KINDS_IN_DELETION_ORDER, ProtectedObjects
 SIGNING_KEY_ENTRY = "key"
 INVALID_KEY_HINT = (
     "Restore the signing key Secret from your copy of the key, or set ``pc_backup_signing_key_file`` to a"
-    " file that contains the key. To replace the key, move it to another entry of the Secret, where it still"
-    " verifies older backups. Then store the output of ``openssl rand -hex 32`` in the entry 'key'."
+    " file that contains the key. To switch to a new key instead, move the old key to another entry of the"
+    " Secret, where it still verifies older backups. Then store the output of ``openssl rand -hex 32`` in"
+    " the entry 'key'."
 )
 INVALID_KEY_FILE_HINT = (
     "Set ``pc_backup_signing_key_file`` to a file with at least 16 random bytes on each line. To generate a"

@@ -34,13 +34,13 @@ def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: 
 def _describe_start_during_hibernation(name: str, replicas: int) -> Reason:
     message = (
         f"The cluster is marked as hibernating (annotation {names.HIBERNATION_ANNOTATION}), but StatefulSet"
-        f" {name} has {replicas} replicas. Unless hibernating or waking is unfinished, another user or tool,"
-        " such as a GitOps controller, has started the members."
+        f" {name} has {replicas} replicas. Either the cluster has not finished hibernating or waking up, or"
+        " another user or tool, such as a GitOps controller, has started the members."
     )
     hint = (
-        "Run the ``wake`` playbook, which checks the members and lets clients in again. To keep the cluster"
-        " stopped instead, first stop the tool that scales the StatefulSet, and then use"
-        " ``robustmq.placement_center.hibernate``."
+        "To put the cluster back in service, run the ``wake`` playbook, which checks the members and lets"
+        " clients in again. To keep the cluster stopped instead, first stop the tool that scales the"
+        " StatefulSet, and then run ``robustmq.placement_center.hibernate``."
     )
     return Reason("asleep", message, hint=hint)
 
@@ -54,7 +54,8 @@ def _build_hint_for_pod_during_fence(reason: Reason, fenced_ordinal: int) -> str
         )
     if reason.code == "pod_missing" and (reason.member or 0) > fenced_ordinal:
         return (
-            "Kubernetes does not recreate a pod while a member with a lower ordinal is fenced. Run the"
-            f" ``fence`` playbook again with ``pc_ordinal={fenced_ordinal}``; it creates the missing pod."
+            f"Kubernetes does not recreate this pod while member {fenced_ordinal}, which has a lower"
+            " ordinal, is fenced (stopped on purpose). Run the ``fence`` playbook again with"
+            f" ``pc_ordinal={fenced_ordinal}``, which keeps that member stopped and creates the missing pod."
         )
     return ""

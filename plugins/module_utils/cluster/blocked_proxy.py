@@ -113,8 +113,8 @@ def explain_silent_pods(
         return None
     text = (
         f"The API server's pod proxy gets no answer from {_format_pods(pods)}, although Kubernetes reports"
-        f" {'that pod' if len(pods) == 1 else 'those pods'} as Ready. {_describe_cause(facts)}"
-        f" A port-forward could not be used instead: {port_forward_problem}."
+        f" {'that pod' if len(pods) == 1 else 'those pods'} as Ready. {_describe_cause(facts)} The fallback,"
+        f" a port-forward, could not be used either: {port_forward_problem}."
     )
     return Reason("policy_stale" if _list_new_addresses(facts) else "proxy_blocked", text)
 
@@ -124,8 +124,9 @@ def warn_about_policy(forwarded_pods: t.Sequence[str], facts: PolicyFacts) -> Re
     new_addresses = _list_new_addresses(facts)
     if forwarded_pods:
         text = (
-            f"Only a port-forward reaches {_format_pods(forwarded_pods)}; the API server's pod proxy gets no"
-            f" answer. {_describe_cause(facts)} Playbooks work for accounts that may use pods/portforward."
+            f"The API server's pod proxy gets no answer from {_format_pods(forwarded_pods)}, so a"
+            f" port-forward was used instead. {_describe_cause(facts)} The playbooks still work, but only"
+            " for accounts that have the pods/portforward permission."
         )
         return Reason("policy_stale" if new_addresses else "proxy_blocked", text)
     if new_addresses:
@@ -160,7 +161,10 @@ def _describe_cause(facts: PolicyFacts) -> str:
     if _list_new_addresses(facts):
         return _describe_stale_addresses(facts)
     if facts.policies == ():
-        return "No NetworkPolicy for the members was found, so a firewall probably blocks the proxy."
+        return (
+            "No NetworkPolicy for the members was found, so a firewall probably blocks traffic from the API"
+            " server to the pods."
+        )
 
     names = sorted(policy["metadata"]["name"] for policy in facts.policies or ()) or [facts.cluster_name]
     text = f"NetworkPolicy {' or '.join(names)} in namespace {facts.namespace} probably blocks the proxy."

@@ -180,9 +180,9 @@ def find_members_with_unverified_records(observation: Observation) -> t.Iterator
         if groups := _list_groups_missing_records(member, observation):
             defect, effect = SNAPSHOT_DEFECT_DESCRIPTIONS[SNAPSHOT_EMPTY]
             text = (
-                f"Member {member.ordinal} caught up from a raft snapshot in {', '.join(groups)}. On this"
-                f" server version a snapshot {defect}, so the member {effect}. A comparison with the other"
-                " members cannot detect every missing record."
+                f"Member {member.ordinal} caught up from a raft snapshot in raft group(s)"
+                f" {', '.join(groups)}. On this server version a snapshot {defect}, so the member {effect}."
+                " Comparing the member with the others may not reveal all of the missing records."
             )
             yield Reason("filled_by_snapshot", text, member.ordinal)
 
@@ -263,9 +263,9 @@ def warn_if_records_not_compared(observation: Observation) -> t.Iterator[Reason]
         return
     defect, effect = description
     text = (
-        "The members' records were not compared. On this server version, a member that falls"
-        f" {observation.snapshot_behavior.lag_threshold_entries} or more log entries behind gets a raft"
-        f" snapshot that {defect}. The member then shows lag 0 but {effect}."
+        "The members' records were not compared, so they may differ unnoticed. On this server version, a"
+        f" member that falls {observation.snapshot_behavior.lag_threshold_entries} or more log entries"
+        f" behind gets a raft snapshot that {defect}. The member then shows lag 0 but {effect}."
     )
     yield Reason("content_unknown", text)
 
@@ -413,9 +413,10 @@ def format_write_rate_warning(snapshots: RaftSnapshotBehavior, downtime_seconds:
     downtime_seconds += snapshots.dns_cache_seconds
     return [
         (
-            f"Keep writes below {int(entries / downtime_seconds)} per second. A restart may take up to"
-            f" {downtime_seconds:.1f} s, and a member that misses {entries} log entries catches up from an"
-            f" incomplete raft snapshot: it then shows lag 0 but {effect}.{_describe_dns_cache(snapshots)}"
+            f"Keep writes below {int(entries / downtime_seconds)} per second, so that a restarting member"
+            f" misses fewer than {entries} log entries. Otherwise the member catches up from an incomplete"
+            f" raft snapshot: it then shows lag 0 but {effect}. A restart may take up to"
+            f" {downtime_seconds:.1f} s.{_describe_dns_cache(snapshots)}"
         )
     ]
 

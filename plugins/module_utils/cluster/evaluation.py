@@ -76,7 +76,10 @@ def evaluate_health(observation: Observation, limits: HealthLimits) -> Health:
         warnings += unverified
 
     if is_each_member_its_own_empty_cluster(observation):
-        text = "Each member has bootstrapped a separate cluster. No data has been written to any of them."
+        text = (
+            "Each member has bootstrapped a separate cluster of its own instead of joining the others. None"
+            " of these clusters contains data yet."
+        )
         other_reasons = [reason for reason in reasons if reason.code != "split_brain"]
         reasons = [Reason("founded_apart", text), *other_reasons]
 
@@ -227,8 +230,8 @@ def _explain_quorum_loss(
     }
     if not has_quorum(leader_view.voters, caught_up):
         return (
-            f"Raft group {name} would lose its quorum. Its voters are raft ids {list(group.voters)}, and the"
-            f" healthy, caught-up members that would remain are raft ids {sorted(caught_up)}."
+            f"Raft group {name} would lose its quorum. Of its voters (raft ids {list(group.voters)}), only"
+            f" raft ids {sorted(caught_up)} would remain healthy and caught up."
         )
     return ""
 

@@ -275,11 +275,14 @@ def list_client_stall_warnings(observation: Observation, profile: Profile) -> li
         return []
     pods = [member.pod for member in observation.members if member.pod]
     if not observation.addresses.are_stable:
-        text = "Each restart gives a member a new address, which can stall MQTT clients for 30 to 90 s."
+        text = (
+            "A member gets a new IP address each time its pod is recreated, so a restart can stall MQTT"
+            " clients for 30 to 90 s."
+        )
     elif undelayed := [pod.name for pod in pods if not pod.stop_delay_seconds]:
         text = (
-            "These pods have no preStop sleep, so they stop while their Services still route to them. Each"
-            f" restart can stall MQTT clients for 30 to 60 s: {', '.join(undelayed)}."
+            f"These pods have no preStop sleep: {', '.join(undelayed)}. They stop while their Services still"
+            " route to them, so each restart can stall MQTT clients for 30 to 60 s."
         )
     else:
         return []
@@ -290,8 +293,9 @@ def _check_member_services(observation: Observation, sts: StatefulSetView) -> t.
     """Check that each member's DNS name leads to its Service, and that Service to its pod."""
     if misrouted_pods := observation.addresses.misrouted_pods:
         text = (
-            f"These pods' DNS names do not resolve to their member Services: {', '.join(misrouted_pods)}."
-            " A Service was deleted or recreated, or a deployment was interrupted."
+            "The DNS names of these pods do not resolve to the Service that gives each member its fixed"
+            f" address: {', '.join(misrouted_pods)}. A Service was deleted or recreated, or a run that"
+            " deploys the cluster was interrupted."
         )
         yield Reason("service_missing", text)
         return

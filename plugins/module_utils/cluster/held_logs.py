@@ -16,9 +16,9 @@ from .model import Member, Observation, Reason, StatefulSetView
 
 MIN_DELAYED_ENTRIES = 400
 UNCONFIRMED_CAUSES = (
-    "Either there have been too few writes to tell, or the log hold has stopped at a limit, such as less than"
-    f" {log_hold.LIMITS.min_free_percent}% free disk space. To see which limit, search the pod logs for"
-    " 'log hold:'."
+    "Either there have been too few writes to show that the log hold works, or the hold has ended because it"
+    f" reached a limit, such as less than {log_hold.LIMITS.min_free_percent}% free disk space. To see which"
+    " limit, search the pod logs for 'log hold:'."
 )
 
 
@@ -47,13 +47,13 @@ def describe_for_plan(observation: Observation) -> list[str]:
     notes = []
     if rooms := observation.snapshot_behavior.hold_room_entries:
         notes.append(
-            "The write rate limit does not apply while the log hold can keep more raft log entries for a"
-            f" restarting member. Room left: {_format_rooms(rooms)}."
+            "You need not limit the write rate while the log hold, which keeps the raft log for a restarting"
+            f" member, has space left. It can still keep {_format_rooms(rooms)}."
         )
     if groups := _list_unconfirmed_groups(observation):
         notes.append(
-            "The log hold, which keeps the raft log for a member that is down, is not confirmed in"
-            f" raft group(s) {', '.join(groups)}. {UNCONFIRMED_CAUSES}"
+            "Could not confirm that the log hold, which keeps the raft log for a member that is down, works"
+            f" in raft group(s) {', '.join(groups)}. {UNCONFIRMED_CAUSES}"
         )
     return notes
 
@@ -77,15 +77,18 @@ def list_status_warnings(observation: Observation, profile: Profile) -> t.Iterat
     if rooms and (is_member_absent or min(rooms.values()) < log_hold.LIMITS.max_entries / 2):
         yield Reason(
             "log_held",
-            "The members are keeping their raft log so that an absent or lagging member can catch up."
-            f" Room left: {_format_rooms(rooms)}.",
+            "The members are keeping their raft log so that a member that is down or lagging can catch up."
+            f" Until the log reaches its size limit, they can keep another {_format_rooms(rooms)}.",
         )
     if is_member_absent and (groups := _list_unconfirmed_groups(observation)):
         text = (
-            "A member is absent and may lose records: the log hold, which keeps the raft log for that member,"
-            f" is not confirmed in raft group(s) {', '.join(groups)}."
+            "A member is down or not answering, and may lose records. Could not confirm that the log hold,"
+            f" which keeps the raft log for that member, works in raft group(s) {', '.join(groups)}."
         )
-        hint = "Start the absent member. Then run the ``status`` playbook, which checks the member's records."
+        hint = (
+            "Start the member that is down. Then run the ``status`` playbook, which checks whether that"
+            " member has all records."
+        )
         yield Reason("log_not_held", f"{text} {UNCONFIRMED_CAUSES}", hint=hint)
 
 

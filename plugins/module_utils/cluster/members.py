@@ -187,7 +187,10 @@ def find_restart_obstacle(member: Member, observation: Observation) -> str:
     if not observation.sts.generation_observed or member.pod.revision != predict_pod_revision(
         member.ordinal, observation.sts
     ):
-        return f"Member {member.ordinal} would restart on a different revision of the pod template."
+        return (
+            f"If its pod were deleted, member {member.ordinal} would restart on a different revision of the"
+            " pod template than it runs now."
+        )
     return ""
 
 

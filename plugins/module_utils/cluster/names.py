@@ -539,8 +539,8 @@ def get_profile_for_image(image: str) -> Profile:
         return PROFILES[name]
     hint = (
         "Name the server version in ``pc_profile`` (module option ``profile``). Use ``pc_profile=v0_4`` for"
-        " RobustMQ 0.4, ``pc_profile=v0_1`` for RobustMQ 0.1, or ``pc_profile=contract`` for a server that"
-        " behaves like this collection's default image."
+        " RobustMQ 0.4, ``pc_profile=v0_1`` for RobustMQ 0.1, or ``pc_profile=contract`` for this"
+        " collection's default image and for servers that behave like it."
     )
     raise Refused("profile_unknown", f"Cannot detect the server version from the image name {image}.", hint)
 

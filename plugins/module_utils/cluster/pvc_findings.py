@@ -99,7 +99,8 @@ def check_pvc_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -
     consequence = "The PVC will disappear as soon as the pod that mounts it is deleted."
     if GUARD_FINALIZER in pvc.finalizers:
         consequence = (
-            "This collection's guard finalizer keeps the PVC in Terminating, and no new pod can use it."
+            f"This collection's guard finalizer ({GUARD_FINALIZER}) protects the data by keeping the PVC in"
+            " Terminating, but no new pod can use the PVC."
         )
     yield build_pvc_finding(pvc, "claim_terminating", f"PVC {pvc.name} is being deleted. {consequence}")
 
@@ -138,11 +139,11 @@ def check_pvc_volume_unchanged(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.
 def format_hint_to_accept_volumes(statefulset_name: str, namespace: str) -> str:
     """Return the hint for a cluster in which half of the members or more use unrecorded volumes."""
     return (
-        "Check yourself that the PVCs' new volumes have all the data; comparing the members cannot show that."
-        " Then run the ``recover`` playbook, which offers to accept the new volumes or to return"
-        " to the earlier"
-        " ones. An account that may only deploy can accept them with 'kubectl annotate statefulset"
-        f" {statefulset_name} -n {namespace} {PVC_RECORD_ANNOTATION}-' before the next deployment."
+        "First verify by hand that the PVCs' new volumes have all the data, because comparing the members"
+        " cannot show that. Then run the ``recover`` playbook, which offers to accept the new volumes or to"
+        " return to the earlier volumes. If your account only has the permissions to deploy, accept the new"
+        f" volumes before you deploy again, with 'kubectl annotate statefulset {statefulset_name} -n"
+        f" {namespace} {PVC_RECORD_ANNOTATION}-'."
     )
 
 
@@ -184,8 +185,9 @@ def check_pvcs_listed_in_annotation(
     if unrecorded:
         ordinals = ", ".join(map(str, unrecorded))
         text = (
-            f"The StatefulSet has no record of the volumes of these members: {ordinals}. If one of their PVCs"
-            " were deleted and recreated empty, that would not be detected."
+            f"The StatefulSet's annotation {PVC_RECORD_ANNOTATION} does not list the volumes of these"
+            f" members: {ordinals}. The playbooks therefore would not notice if the PVC of such a member"
+            " were deleted and recreated empty."
         )
         yield Reason("claim_unknown", text)
 

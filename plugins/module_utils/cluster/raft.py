@@ -103,8 +103,8 @@ def evaluate_group_health(
     if not is_acknowledged:
         age = "yet" if leader_view.quorum_ack_ms is None else f"for {leader_view.quorum_ack_ms} ms"
         text = (
-            f"In raft group {group}, no majority has acknowledged the leader,"
-            f" {format_raft_member(leader_id, ordinals)}, {age}."
+            f"The leader of raft group {group}, {format_raft_member(leader_id, ordinals)}, has not been"
+            f" acknowledged by a majority of the voters {age}."
         )
         reasons.append(Reason("quorum_stale", text, group=group))
 
@@ -280,8 +280,8 @@ def _check_voters(
 ) -> t.Iterator[Reason]:
     if len(leader_view.voters) != 1:
         text = (
-            f"The membership of raft group {group} is changing: it has {len(leader_view.voters)} voter"
-            " configurations instead of one."
+            f"The membership of raft group {group} is changing: the leader reports {len(leader_view.voters)}"
+            " sets of voters, and a finished change leaves one set."
         )
         yield Reason("membership_changing", text, group=group)
     voters = frozenset().union(*leader_view.voters)

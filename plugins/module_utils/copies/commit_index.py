@@ -308,7 +308,8 @@ def find_logs_older_than_records(
     return tuple(
         Reason(
             "copy_short",
-            f"The volume copy is inconsistent in raft group {name}: its raft log is older than its records.",
+            f"The volume copy is inconsistent in raft group {name}: its raft log was copied earlier than its"
+            " stored records, so raft would discard the log.",
             group=name,
         )
         for name, view in sorted(copy_views.items())

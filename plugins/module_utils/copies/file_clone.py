@@ -166,8 +166,8 @@ class FileCopier:
             if error.reason != "mover_killed" or time.monotonic() < deadline:
                 raise
             text = (
-                f"Member {source.ordinal} was stopped to copy its files, but the allowed pause ended before"
-                f" Job {task.name} was finished. The member is starting again."
+                f"Member {source.ordinal} was stopped to copy its files, but Job {task.name} did not finish"
+                " within the write pause that pc_pause_writes allows. The member is starting again."
             )
             raise Refused("pause_exceeded", text) from error
 
@@ -195,14 +195,15 @@ class FileCopier:
             occupied_nodes,
         ):
             text = (
-                f"Cannot copy PVC {source_pvc.name}: the copy would be created in the same node or zone"
-                f" as that PVC's volume, and member {member.ordinal} cannot be scheduled there."
+                f"Cannot copy PVC {source_pvc.name} for member {member.ordinal}: the copy would be created"
+                " in the same node or zone as the source volume, and the member's pod cannot be scheduled"
+                " there."
             )
             raise Refused(
                 "nowhere_to_go",
                 text,
-                "Add a node that can access the source volume. Or copy the volume with a snapshot, which"
-                " needs a VolumeSnapshotClass and ``pc_fill=seed``.",
+                "Add a node that can access the source volume. Or set ``pc_fill=seed`` to copy the volume"
+                " with a VolumeSnapshot instead of file by file. Snapshots need a VolumeSnapshotClass.",
             )
 
     def _read_statefulset(self) -> Object:

@@ -115,7 +115,8 @@ def explain_why_isolation_would_fail(groups: t.Mapping[str, t.Mapping[str, t.Any
             ip_address = parse_ip_address(str(address).rpartition(":")[0])
             if ip_address and not ip_address.is_loopback:
                 return (
-                    f"Raft node {node_id} is registered with the IP address {address}, so a server on"
-                    " the copy could reach the running cluster and act as a duplicate member."
+                    f"Raft node {node_id} is registered with the IP address {address} instead of a DNS name."
+                    " A test server started on the volume copy could therefore reach the running cluster and"
+                    " act as a duplicate member."
                 )
     return ""

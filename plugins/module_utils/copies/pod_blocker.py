@@ -75,8 +75,8 @@ class PodSchedulingBlocker:
         pod = self._read_pod(t.cast(Pod, source.pod).name)
         if pod is None or pod["spec"].get("nodeName"):
             text = (
-                f"Member {source.ordinal} was stopped to copy its volume, but the allowed pause ended before"
-                " the copy was finished. The member is starting again."
+                f"Member {source.ordinal} was stopped to copy its volume, but the copy did not finish within"
+                " the write pause that pc_pause_writes allows. The member is starting again."
             )
             raise Refused("pause_exceeded", text)
 
@@ -139,8 +139,8 @@ class PodSchedulingBlocker:
         raise Refused(
             "pause_impossible",
             end_sentence(
-                f"Cannot pause writes: the node did not accept blocker pod {name}, which is needed to keep"
-                f" a member stopped while its volume is copied: {cause}"
+                f"Cannot pause writes to copy a member's volume. Helper pod {name} must keep that member"
+                f" stopped during the copy, but the node did not accept the pod: {cause}"
             ),
         )
 
@@ -167,9 +167,9 @@ class PodSchedulingBlocker:
             if self.find_blocker_pod():
                 raise
             text = (
-                f"Cannot pause writes: pod {names.get_clone_blocker_pod_name(self.observer.name)}"
-                " already exists"
-                " and was not created by this collection."
+                "Cannot pause writes: the pause needs a helper pod named"
+                f" {names.get_clone_blocker_pod_name(self.observer.name)}, but a pod with that name already"
+                " exists and was not created by this collection."
             )
             raise Refused("pause_impossible", text) from conflict
 

@@ -364,7 +364,7 @@ class VolumeCopier:
         """
         pod_name = source.pod.name if source.pod else ""
         for _attempt in self.waiter.poll(POLL_SECONDS):
-            describe_wait(f"Pod {pod_name} does not have all raft log entries that the copy needs yet.")
+            describe_wait(f"Pod {pod_name} must catch up with the raft leaders before its volume is copied.")
             views, _failure = self.observer.read_raft_status(pod_name)
             log_ends = {group: view.last_log or 0 for group, view in (views or {}).items()}
             if all(log_ends.get(group, -1) >= index for group, index in required_indexes.items()):
@@ -551,8 +551,8 @@ class VolumeCopier:
         if not self._is_claim_ref_of_unused_clone(get_claim_ref(pv), pvc_name):
             text = (
                 f"Cannot use PersistentVolume {volume_name} for the member replacement. The StatefulSet's"
-                " replacement annotation names this volume, but the volume is not an unused copy that a"
-                " replacement created."
+                " replacement annotation names it as the copy for the new member, but its claimRef shows"
+                " that it is already in use or was not created by a replacement."
             )
             raise Refused("replacement_unfinished", text)
         return pv
