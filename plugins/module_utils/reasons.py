@@ -173,8 +173,9 @@ RULES: t.Mapping[str, Rule] = {
         " Service for each member instead, set ``pc_member_services`` to false."
     ),
     "set_foreign": Rule(
-        "Run the ``deploy`` playbook with ``pc_adopt=true`` to take over the StatefulSet without restarting"
-        " any pod. All other playbooks work without this step."
+        "To let this collection manage the existing StatefulSet, run the ``deploy`` playbook with"
+        " ``pc_adopt=true``. That restarts no pod. The other playbooks also work on a StatefulSet that has"
+        " not been adopted."
     ),
     "set_controlled": Rule(
         "Make your change in the resource that owns the StatefulSet. To manage the StatefulSet with this"
@@ -203,14 +204,14 @@ RULES: t.Mapping[str, Rule] = {
         "No action is needed. To roll back an upgrade that has finished, unset ``pc_unfinished_only``."
     ),
     "nothing_to_replace": Rule(
-        "To discard the member's volume although it has its data, set ``pc_discard`` to the name of its"
-        " pod. You also need that variable to replace the Lost or terminating PVC of a member that still"
-        " runs."
+        "To replace the member's volume although it still has its data, set ``pc_discard`` to the name of"
+        " the member's pod, which confirms that the volume may be discarded. A member that still runs needs"
+        " this confirmation even if its PVC is Lost or terminating."
     ),
     "messages_at_risk": Rule(
         "If a replica of a message shard is still catching up, wait and run the playbook again. Otherwise"
-        " the messages will be lost, so first consume those that you need. Then confirm the loss by setting"
-        " ``pc_discard_messages`` to the pods that the error names."
+        " the operation loses MQTT messages of the listed topics, so first consume the messages that you"
+        " need. Then accept the loss by setting ``pc_discard_messages`` to the pods that the error names."
     ),
     "single_copy_topics": Rule(
         "Run the ``backup`` playbook regularly. Configuring more replicas per topic is not enough: they do"
@@ -223,8 +224,9 @@ RULES: t.Mapping[str, Rule] = {
         " credentials."
     ),
     "brokers_several": Rule(
-        "Stop every broker but one. Then run the ``broker`` playbook with ``pc_broker_action=remove``, which"
-        " names the topics that each broker stores and asks which brokers to unregister."
+        "Only one broker may run, so stop all the others. Then unregister the stopped brokers: run the"
+        " ``broker`` playbook with ``pc_broker_action=remove``. It lists the topics that each broker stores,"
+        " and asks you which brokers to unregister."
     ),
     "broker_outdated": Rule(
         "Run the ``broker`` playbook. Its plan says whether it restarts the broker, which disconnects all"
@@ -240,33 +242,36 @@ RULES: t.Mapping[str, Rule] = {
         " time. The account needs the Role in docs/permissions/member-services.yml. Brokers need no change."
     ),
     "restart_unsafe": Rule(
-        "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. That turns off shard"
-        " failover, so that a restarting member is not removed from its shards. Run the ``deploy`` playbook,"
-        " which also makes the members register DNS names, and then the ``restart`` playbook. Finally,"
-        ' restart the brokers. See the documentation page "Node addresses".'
+        "First set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. A timeout this long"
+        " turns off shard failover, so a restarting member keeps its message shards. Next, run the"
+        " ``deploy`` playbook, which also makes the members register DNS names instead of pod IP addresses."
+        ' Then run the ``restart`` playbook. Finally, restart the brokers. See the documentation page "Node'
+        ' addresses".'
     ),
     "ordinal_unknown": Rule(
         "Set ``pc_ordinal`` to the ordinal of an existing member. The ordinal is the number at the end of"
         " the pod's name."
     ),
     "log_held": Rule(
-        "Start the absent or lagging member before the raft log that is kept for it reaches its size limit."
-        " If all members are healthy and the log keeps growing, run the ``restart`` playbook."
+        "Bring the absent or lagging member back soon: the other members keep their raft log so that it can"
+        " catch up, but only up to a size limit. If all members are healthy and the log keeps growing, run"
+        " the ``restart`` playbook."
     ),
     "log_not_held": Rule(
         "Run the ``deploy`` playbook with ``pc_log_hold=true``, which restarts the members one at a time. The"
         ' documentation page "Log hold" has the requirements and the cost.'
     ),
     "offsets_differ": Rule(
-        "No repair is needed. Brokers rewrite the offsets of connected MQTT subscribers within minutes. Other"
-        " subscribers may receive messages again after a broker restarts."
+        "No repair is needed. For connected MQTT subscribers, the broker saves the consumer offsets again"
+        " within minutes. Subscribers that are not connected may receive duplicate messages after a broker"
+        " restarts."
     ),
     "log_window": Rule(
-        "If the message suggests a value for ``pc_pause_writes``, set that variable to let the playbook"
-        " pause writes for that many seconds. Otherwise reduce the write rate, or try again at a quieter"
-        " time. On RobustMQ 0.4, a higher write rate is possible with a Service for each member and with the"
-        ' log hold, which keeps the raft log for an absent member: see the documentation pages "Member'
-        ' Services" and "Log hold".'
+        "Reduce the write rate, or try again at a quieter time. If the error suggests a value for"
+        " ``pc_pause_writes``, you can instead set that value, which lets the playbook pause writes for that"
+        " many seconds. On RobustMQ 0.4, two features allow a higher write rate: a Service for each member,"
+        " and the log hold, which keeps the raft log for an absent member. See the documentation pages"
+        ' "Member Services" and "Log hold".'
     ),
     "member_held": Rule(
         "If no member replacement is running, finish the interrupted one now: run the ``replace_member``"
@@ -274,8 +279,9 @@ RULES: t.Mapping[str, Rule] = {
         sort_rank=5,
     ),
     "pause_required": Rule(
-        "Set ``pc_pause_writes`` as the message says, to allow the write pause. Or unset ``pc_fill``, to let"
-        " the playbook copy a running member's volume with a snapshot."
+        "A file-by-file copy of a member's volume pauses all writes. To allow that, set ``pc_pause_writes``"
+        " to the number of seconds that the error gives. To copy the volume from a snapshot instead, while"
+        " the member keeps running, unset ``pc_fill``."
     ),
     "pause_exceeded": Rule("Increase ``pc_pause_writes`` (in seconds) and run the playbook again."),
     "pause_impossible": Rule(
@@ -389,12 +395,12 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "proxy_blocked": Rule(
-        "Grant this account the RBAC verbs get and create on pods/portforward if it lacks them; no"
-        " NetworkPolicy affects a port-forward. To let the API server's pod proxy reach the members again,"
-        " run the ``robustmq.placement_center.deploy`` playbook with the cluster's usual variables, which"
-        " renews the API server's addresses in the policy. If that does not help, also set"
-        " ``pc_api_server_cidrs`` to the addresses or NetworkPolicy peers that the API server's traffic"
-        " comes from, but never to the range of all pods.",
+        "To let the API server's pod proxy reach the members, run the ``robustmq.placement_center.deploy``"
+        " playbook with the cluster's usual variables. It renews the API server's addresses in the"
+        " NetworkPolicy. If that does not help, also set ``pc_api_server_cidrs`` to the API server's source"
+        " addresses or NetworkPolicy peers, never to the range of all pods. Meanwhile, playbooks can use"
+        " port-forward, which no NetworkPolicy affects, if this account has the RBAC verbs get and create on"
+        " pods/portforward.",
         sort_rank=-1,
         is_stuck=True,
         blocks_backup=True,
@@ -448,8 +454,8 @@ RULES: t.Mapping[str, Rule] = {
         is_transient=True,
     ),
     "member_empty": Rule(
-        "Check the member's PVC before you restart any member. Either the member is still joining, or its"
-        " volume is empty."
+        "Before you restart any member, check whether this member's PVC was recreated or is bound to a"
+        " different volume. The member has no raft data: either it is still joining, or its volume is empty."
     ),
     "two_of_one_id": Rule(
         "Stop the newer of the two members before both vote with the same raft ID. Then check which volumes"
@@ -457,15 +463,15 @@ RULES: t.Mapping[str, Rule] = {
         sort_rank=3,
     ),
     "split_brain": Rule(
-        "Do not restart any member, and stop all writes. Run the ``recover`` playbook, which stops the"
-        " member that split off and keeps its volume.",
+        "Do not restart any member, and stop all writes. Run the ``recover`` playbook. It stops the member"
+        " that has formed a separate raft cluster, and keeps that member's volume.",
         sort_rank=1,
         blocks_backup=True,
         needs_intervention=True,
     ),
     "founded_apart": Rule(
-        "Fix what keeps the members from reaching each other: a wrong ``pc_cluster_domain`` or a"
-        " NetworkPolicy. Then bootstrap the cluster again: run the ``destroy`` playbook with"
+        "The members started as separate clusters because they could not reach each other. Fix the cause: a"
+        " wrong ``pc_cluster_domain`` or a NetworkPolicy. Then start over: run the ``destroy`` playbook with"
         " ``pc_destroy_claims=true``, which deletes the PVCs, and then the ``deploy`` playbook.",
         sort_rank=0,
         is_stuck=True,
@@ -507,8 +513,9 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "membership_differs": Rule(
-        "Finish the interrupted join or removal: run the ``replace_member`` playbook with"
-        " ``pc_ordinal=ORDINAL``, the member that is a voter in only some raft groups.",
+        "A member is a voter in only some raft groups, because its join or removal was interrupted. To"
+        " finish that change, run the ``replace_member`` playbook for that member, with"
+        " ``pc_ordinal=ORDINAL``.",
         blocks_backup=True,
         is_transient=True,
     ),
@@ -564,8 +571,9 @@ RULES: t.Mapping[str, Rule] = {
         " can fail to deliver messages, and a backup can omit a member's messages."
     ),
     "member_leads": Rule(
-        "A member that is a raft leader still has its data. To remove or replace it anyway, set"
-        " ``pc_gather=true``, which first moves leadership to another member.",
+        "Check that you chose the right member: this one is a raft leader, so it has not lost its data. To"
+        " remove or replace it anyway, set ``pc_gather=true``, which first moves leadership to another"
+        " member.",
         needs_intervention=True,
     ),
     "too_few_voters": Rule(
@@ -671,12 +679,12 @@ RULES: t.Mapping[str, Rule] = {
         " run it again or run the ``deploy`` playbook. Either one allows evictions again."
     ),
     "voters_together": Rule(
-        "Add a node. If the volume of the member to move is in a zone, add the node in that zone, because"
-        " the member cannot leave it. Then move the member with the ``robustmq.placement_center.restart``"
-        " playbook, with ``pc_ordinal`` set to that member. A restart cannot move a member whose volume is a"
-        " local disk of the shared node. Only in that case, use the"
-        " ``robustmq.placement_center.replace_member`` playbook, with ``pc_discard`` set to the name of the"
-        " member's pod."
+        "Add a node, and move one of the members that share a node or zone to it. If that member's volume is"
+        " in a zone, the new node must be in the same zone. To move the member, run the"
+        " ``robustmq.placement_center.restart`` playbook with ``pc_ordinal`` set to its ordinal. A restart"
+        " cannot move a member whose volume is a local disk. Only in that case, use the"
+        " ``robustmq.placement_center.replace_member`` playbook, with ``pc_discard`` set to the member's pod"
+        " name."
     ),
     "spread_possible": Rule(
         "To keep the members on separate nodes, run the ``deploy`` playbook with"
@@ -738,7 +746,8 @@ RULES: t.Mapping[str, Rule] = {
         "Check that the member's data directory is on its PVC. An empty copy is never accepted as a backup."
     ),
     "source_small": Rule(
-        "If you expect the volume to have shrunk this much, set ``pc_allow_small`` to true."
+        "If you expect the member's data to have shrunk this much since the last verified backup, set"
+        " ``pc_allow_small`` to true to back it up anyway."
     ),
     "listing_incomplete": Rule(
         "Run the playbook again. If the list of files is cut off again, increase the kubelet's"
@@ -762,9 +771,9 @@ RULES: t.Mapping[str, Rule] = {
         " playbook. Then take a new backup."
     ),
     "messages_not_covered": Rule(
-        "A backup includes a broker's volume only if the collection manages that broker."
-        " To protect the messages that the members store,"
-        " take a new backup while all members are healthy, so that it contains every member's volume."
+        "To back up the MQTT messages that the members store, take a new backup while all members are"
+        " healthy, so that it contains every member's volume. MQTT messages on a broker's own volume are"
+        " backed up only if this collection manages that broker."
     ),
     "clock_off": Rule("Correct the clock of the host that runs the module."),
     "mover_stuck": Rule(
@@ -847,7 +856,8 @@ RULES: t.Mapping[str, Rule] = {
         " volumes. The backup manifest contains those ConfigMaps and file names."
     ),
     "repository_unused": Rule(
-        "Set ``pc_backup_method=restic`` for your backups and schedules, or unset ``pc_backup_repository``."
+        "To store backups in the repository, set ``pc_backup_method=restic`` for your backups and schedules."
+        " If you want only VolumeSnapshots, unset ``pc_backup_repository``."
     ),
     "schedule_stopped": Rule(
         "Check the CronJob's Events and that kube-controller-manager runs."
@@ -858,8 +868,9 @@ RULES: t.Mapping[str, Rule] = {
         " saved state that the message names."
     ),
     "earlier_backups_kept": Rule(
-        "If the cluster is missing data, restore an earlier backup. To delete the earlier backups when you"
-        " no longer need them, name them in ``pc_delete_kept``."
+        "Check whether the cluster is missing data. If so, restore a backup from before the cluster was"
+        " recreated or restored. The retention rules do not delete those earlier backups. When you no longer"
+        " need them, list their IDs in ``pc_delete_kept`` to delete them."
     ),
     "retention_failed": Rule(
         "Fix the error that the message reports. The next backup tries again to remove the old backups. If"
@@ -901,17 +912,18 @@ RULES: t.Mapping[str, Rule] = {
         "Run the ``restore`` playbook again with ``pc_restore_rollback=true`` to finish rolling back."
     ),
     "restore_opened": Rule(
-        "The volumes from before the restore still exist. To return to them and lose the newer writes,"
-        " name them in ``pc_volumes`` for ``robustmq.placement_center.recover``. To list them, run the"
-        " ``backup`` playbook with ``pc_list_kept=true``."
+        "The volumes from before the restore still exist. To list them, run the ``backup`` playbook with"
+        " ``pc_list_kept=true``. To switch back to those volumes, run ``robustmq.placement_center.recover``"
+        " with their names in ``pc_volumes``. Everything written since the restore is then lost."
     ),
     "drill_failed": Rule(
         "Rely on a different backup until you know why this restore test failed. Take a new backup and test"
         " that one."
     ),
     "drill_impossible": Rule(
-        "Configure the members to address their peers by DNS name. Until then, test backups by restoring"
-        " them in another Kubernetes cluster, which must have no network route to the production members."
+        "A restore test needs a backup whose raft membership lists the members by DNS name, so configure the"
+        " members to use DNS names for each other. Until then, test a backup by restoring it in another"
+        " Kubernetes cluster that has no network route to the production members."
     ),
     "nothing_to_roll_back": Rule("No action is needed, because no restore is in progress."),
     "journal_damaged": Rule(
@@ -919,9 +931,10 @@ RULES: t.Mapping[str, Rule] = {
         " records its progress. Without the journal, you must bind the PVCs to their volumes by hand."
     ),
     "volume_foreign": Rule(
-        "This volume or snapshot does not belong to the cluster. Look for its name in the members' PVCs, in"
-        " the restore journal (ConfigMap NAME-restore) and in the backup manifest. The managedFields of the"
-        " object that names it show which client wrote that reference."
+        "Find out why this cluster refers to a volume or snapshot that is not its own. Search for the"
+        " volume's or snapshot's name in the members' PVCs, the ConfigMap NAME-restore (the restore's saved"
+        " progress) and the backup manifest. In the object that contains the name, metadata.managedFields"
+        " shows which client wrote it."
     ),
     "identity_unknown": Rule(
         "Report this as a bug, and include the file that the message names. No member was stopped."
@@ -945,8 +958,8 @@ RULES: t.Mapping[str, Rule] = {
     "index_behind": Rule(_TRY_OTHER_BACKUP_HINT),
     "content_lost": Rule(_TRY_OTHER_BACKUP_HINT),
     "canary_missing": Rule(
-        "Wait for the member to catch up. If the member still does not have the record that was written to"
-        " test the restored cluster, roll back by running the ``restore`` playbook with"
+        "Wait for the member to catch up. If the member still does not receive the test record that was"
+        " written to the restored cluster, roll back: run the ``restore`` playbook with"
         " ``pc_restore_rollback=true``. Then try a different backup."
     ),
     "clients_stalled": Rule(
@@ -959,10 +972,10 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_mqtt_secret``."
     ),
     "clients_not_kept_away": Rule(
-        "Before the next restore, fix the cause that the message names. If the API server's addresses could"
-        " not be read, grant the permissions in ``docs/permissions/api-server.yml``. If the members have no"
-        " NetworkPolicy, deploy with ``pc_network_policy`` set to true. Or stop the clients yourself during"
-        " the restore."
+        "Before the next restore, make sure that clients cannot reach the members while it runs. Either stop"
+        " the clients yourself, or fix the cause that this warning names. If the API server's addresses"
+        " could not be read, grant the permissions in ``docs/permissions/api-server.yml``. If the members"
+        " have no NetworkPolicy, deploy with ``pc_network_policy`` set to true."
     ),
     "paper_not_kept": Rule(
         "No action is needed. The restore read the backup manifest from the copy that is stored with the"
@@ -986,10 +999,11 @@ RULES: t.Mapping[str, Rule] = {
         silent_in_operations=("expand",),
     ),
     "no_snapshot_class": Rule(
-        "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass."
-        " Otherwise back up to a restic repository: set ``pc_backup_method`` to restic, ``pc_backup_source``"
-        " to cold, and ``pc_backup_repository`` to the repository's address. To replace a member without"
-        " snapshots, set ``pc_pause_writes`` as the message says."
+        "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass. To"
+        " back up without snapshots, set ``pc_backup_method`` to restic, ``pc_backup_source`` to cold (which"
+        " stops a member for the copy), and ``pc_backup_repository`` to the repository's address. To replace"
+        " a member without snapshots, allow a write pause: set ``pc_pause_writes`` to the number of seconds"
+        " that the error gives."
     ),
     "retention_delete": Rule(
         "Set whenDeleted and whenScaled to ``Retain`` in the StatefulSet's"
@@ -1026,9 +1040,9 @@ RULES: t.Mapping[str, Rule] = {
         " name."
     ),
     "volume_left": Rule(
-        "If scaling has already started, first scale back to the previous value of ``pc_replicas``. In every"
-        " case, make sure that the leftover PVC's PersistentVolume has the reclaim policy Retain, so that"
-        " its data is kept. Then delete the leftover PVC, and scale up again."
+        "Delete the new member's leftover PVC, but only after two checks. If scaling has already started,"
+        " scale back to the previous value of ``pc_replicas``. To keep the PVC's data, make sure that its"
+        " PersistentVolume has the reclaim policy Retain. After you have deleted the PVC, scale up again."
     ),
     "volume_changed": Rule(
         "Run the ``recover`` playbook, because the member's volume is not the one that it had when the"
@@ -1040,9 +1054,10 @@ RULES: t.Mapping[str, Rule] = {
         needs_intervention=True,
     ),
     "writes_would_stop": Rule(
-        "To accept that writes stop, set ``pc_confirm`` to the cluster's name. If a member is down because"
-        " it lost its volume, you can instead let the ``robustmq.placement_center.replace_member`` playbook"
-        " give it a copy of a healthy member's volume, which does not stop writes."
+        "To continue and accept that all writes stop during each leader election, set ``pc_confirm`` to the"
+        " cluster's name. If a member is down because it lost its volume, you can avoid that outage: the"
+        " ``robustmq.placement_center.replace_member`` playbook gives that member a copy of a healthy"
+        " member's volume, and does not stop writes."
     ),
     "not_gathered": Rule(
         "Run the playbook again. Raft elections are random, so another attempt may succeed."
@@ -1056,10 +1071,10 @@ RULES: t.Mapping[str, Rule] = {
         " backup."
     ),
     "quorum_lives": Rule(
-        "The cluster still has a quorum, so run the ``replace_member`` playbook once for each member that"
-        " has lost its volume, starting with ``pc_ordinal=ORDINAL``. To rebuild the cluster from one volume"
-        " anyway, scale the StatefulSet to zero and run the ``robustmq.placement_center.recover`` playbook"
-        " again."
+        "The cluster still has a quorum, so replace only the lost volumes. Run the ``replace_member``"
+        " playbook with ``pc_ordinal=ORDINAL``, and then once for each other member that lost its volume. To"
+        " rebuild the whole cluster from one member's volume anyway, scale the StatefulSet to zero and run"
+        " the ``robustmq.placement_center.recover`` playbook again."
     ),
     "survivor_foreign": Rule(
         "Add the member's ordinal to ``pc_lost`` so that its volume is not used, or restore a backup instead."
@@ -1068,8 +1083,9 @@ RULES: t.Mapping[str, Rule] = {
         "Set ``pc_survivor`` to the ordinal of the member whose data the cluster should continue from."
     ),
     "survivor_lacks": Rule(
-        "Run the ``restore`` playbook with ``pc_backup_id=latest`` to use the newest backup. To continue"
-        " from the surviving volume anyway, set ``pc_survivor`` to its member's ordinal."
+        "Run the ``restore`` playbook with ``pc_backup_id=latest`` to use the newest backup. To rebuild the"
+        " cluster from a member's remaining volume although it is incomplete, set ``pc_survivor`` to that"
+        " member's ordinal."
     ),
     "not_resized": Rule(
         "Free up capacity on the member's node and run the playbook again. Or set ``pc_in_place=false`` to"
@@ -1089,8 +1105,9 @@ RULES: t.Mapping[str, Rule] = {
         "Run the playbook again; it resumes from the cluster's current state.", control_lost=True
     ),
     "content_unknown": Rule(
-        "If ``pc_content`` is off, unset it, so that the members' records are compared. Otherwise run the"
-        " playbook again. If a member still cannot list its records, read that member's log."
+        "If you turned off the comparison of the members' records with ``pc_content``, unset that variable."
+        " Otherwise run the playbook again. If a member still cannot list its records, read that member's"
+        " log."
     ),
     "not_expandable": Rule(
         "If the CSI driver can expand volumes, set ``allowVolumeExpansion: true`` on the StorageClass."
@@ -1104,15 +1121,15 @@ RULES: t.Mapping[str, Rule] = {
         " from the saved definition."
     ),
     "volumes_left": Rule(
-        "To use the volumes, run ``robustmq.placement_center.recover`` with the deployment's variables and"
-        " the image that wrote the data. To start without the data, run ``robustmq.placement_center.destroy``"
-        " with ``pc_destroy_claims`` set to true, which marks the volumes as no longer wanted, and then"
-        " deploy again."
+        "To reuse the earlier cluster's volumes, run ``robustmq.placement_center.recover`` with the"
+        " deployment's variables and the image that wrote the data. To start with empty volumes instead, run"
+        " ``robustmq.placement_center.destroy`` with ``pc_destroy_claims`` set to true, and then deploy"
+        " again. That marks the old volumes as no longer wanted, so they do not block the deployment."
     ),
     "bad_input": Rule("Correct the value that the message names, and run the playbook again."),
     "variable_overruled": Rule(
-        "Set the pc_ variable that the message names, and remove the role variable that overrides it from"
-        " your extra variables and facts."
+        "A role variable overrides one of the pc_ variables. Remove the role variable from your extra"
+        " variables and facts, and set the pc_ variable instead. The error names both."
     ),
     "variable_unread": Rule(
         "Pass the variable as an extra variable, for example with ``-e @FILE``. If Ansible ignores your"
@@ -1130,9 +1147,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "class_parameter": Rule("Correct or remove the parameter that the message names."),
     "not_confirmed": Rule(
-        "Correct the variable that the message names. Set ``pc_confirm`` to the cluster's name,"
-        " ``pc_discard`` to the name of the member's pod, ``pc_discard_messages`` to the pods whose messages"
-        " may be lost, or ``pc_confirm_backup`` to the ID of the selected backup."
+        "Set the confirmation variable that the error names. ``pc_confirm`` takes the cluster's name."
+        " ``pc_discard`` takes the name of the member's pod. ``pc_discard_messages`` takes the pods whose"
+        " MQTT messages may be lost. ``pc_confirm_backup`` takes the ID of the selected backup."
     ),
     "missing_library": Rule(
         "Install the dependency that the message names on the host that runs the task. Or set"
@@ -1148,17 +1165,18 @@ RULES: t.Mapping[str, Rule] = {
         " string that looks like one."
     ),
     "admin_unknown": Rule(
-        "Unset ``pc_admin_secret``, or set it to the administrator's Secret instead of this collection's"
-        " copy of that Secret. If the message wrongly says that the server has no administrator account,"
-        " correct ``pc_profile``."
+        "Unset ``pc_admin_secret``, or set it to the original Secret with the administrator credentials, not"
+        " to the immutable copy that this collection creates. If the error says that the server has no"
+        " administrator account although it has one, correct ``pc_profile``."
     ),
     "admin_secret_in_config": Rule(
         "Move the credentials to a Secret, and set ``pc_admin_secret`` to that Secret's name."
     ),
     "invalid_object": Rule("Correct the field or value that the message names."),
     "field_conflict": Rule(
-        "Keep the other field manager's value, or set ``pc_force`` to true to overwrite it. If an existing"
-        " object has the name that a scheduled run's object needs, delete or rename the existing object."
+        "If another tool (field manager) owns the field, keep that tool's value, or set ``pc_force`` to true"
+        " to overwrite it. If the conflict is an existing object whose name a schedule needs, delete or"
+        " rename that object."
     ),
     "operation_running": Rule(
         "Wait until the other operation has ended. To stop a rolling update before its next member, use"
@@ -1176,15 +1194,18 @@ RULES: t.Mapping[str, Rule] = {
         " use ``robustmq.placement_center.rollback``."
     ),
     "namespace_terminating": Rule(
-        "To get back a cluster that was in the namespace, run the ``recover`` playbook. Otherwise wait until"
-        " the namespace is gone, or set another ``pc_namespace``. PVCs that have this collection's finalizer"
-        " (``pc_guard_claims``) keep the namespace in Terminating until you run ``recover``."
+        "If the namespace contained a cluster that you want back, run the ``recover`` playbook. Otherwise"
+        " wait until the namespace is deleted, or set ``pc_namespace`` to another namespace. If the cluster"
+        " was deployed with ``pc_guard_claims``, waiting does not help: a finalizer on the PVCs keeps the"
+        " namespace in Terminating until you run ``recover``."
     ),
     "domain_differs": Rule(
         "Set ``pc_cluster_domain`` to the domain that the message names. If that domain is"
         " ``cluster.local``, you can unset the variable."
     ),
-    "kubernetes_too_old": Rule("Upgrade Kubernetes to 1.30 or later, or deploy with ``pc_protect=false``."),
+    "kubernetes_too_old": Rule(
+        "Upgrade Kubernetes to 1.30 or later, or deploy without deletion protection: ``pc_protect=false``."
+    ),
     "driver_missing": Rule(
         "Install the CSI driver, or set another ``pc_storage_provisioner``. If that provisioner is not a CSI"
         " driver, also set ``pc_storage_require_driver`` to false. To use an existing StorageClass instead,"
@@ -1211,7 +1232,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``robustmq.placement_center.destroy`` with ``pc_destroy_claims`` set to true."
     ),
     "members_orphaned": Rule(
-        "Deploy with the image and settings that the pods run now, and change them afterwards. Or run"
+        "Deploy with the image and settings that the running pods have, so that the new StatefulSet adopts"
+        " the pods. Make your changes in a later run. Alternatively, remove the pods with"
         " ``robustmq.placement_center.destroy``, which keeps the PVCs, and deploy again."
     ),
     "claim_taken": Rule(
@@ -1274,8 +1296,9 @@ RULES: t.Mapping[str, Rule] = {
         " delete the Secret; the next backup creates a new key."
     ),
     "signing_key_legacy": Rule(
-        "Take a new backup, so that you have one that is signed with a strong key. When you no longer need"
-        " the older backups, remove the comment lines and short keys from the signing key's file or Secret."
+        "Take a new backup, so that you have one that is signed with a strong key. Older backups may be"
+        " signed with a comment line or a short key from the signing key's file or Secret, which an attacker"
+        " could guess. Remove those lines when you no longer need the older backups."
     ),
     "signing_key_new": Rule(
         "Add your saved copy of the old key to the Secret NAME-backup-key, as an additional entry with any"
@@ -1285,24 +1308,25 @@ RULES: t.Mapping[str, Rule] = {
         "Do not restore this backup, because its manifest was tampered with. Use a different backup."
     ),
     "pod_privileged": Rule(
-        "If these privileges are intended, create the StatefulSet yourself with 0 replicas and run the"
-        " playbook again. The privileges of an existing StatefulSet are accepted."
+        "If the pods should have these privileges, create the StatefulSet yourself, with the privileges and"
+        " 0 replicas. Then run the playbook again. A restore accepts privileges that the existing"
+        " StatefulSet already has."
     ),
     "journal_foreign": Rule(
         "Check who can write ConfigMaps in this namespace. If no restore of this cluster is in progress,"
         " delete the ConfigMap NAME-restore, the journal in which a restore records its progress."
     ),
     "journal_unproven": Rule(
-        "Set ``pc_backup_signing_key_file`` to the key with which the restore was started. If an earlier"
-        " version of the collection started the restore, the journal (the saved progress of the restore) has"
-        " no signature. In that case set ``pc_accept_unsigned`` to true, read the plan, and confirm only if"
-        " every volume in it is correct."
+        "Set ``pc_backup_signing_key_file`` to the key with which the restore was started, so that the"
+        " restore's saved progress (its journal) can be verified. If an earlier version of the collection"
+        " started the restore, the journal is unsigned. In that case, set ``pc_accept_unsigned`` to true to"
+        " use it anyway. Then read the plan, and confirm only if every volume in it is correct."
     ),
     "namespace_in_use": Rule(
-        "If the restore test's temporary namespace contains other workloads, move them elsewhere, or remove"
-        " the restore test's labels from the namespace. If an object's name is already taken, choose another"
-        " ``pc_drill_namespace``, or wait if another cluster's restore test is using the namespace. Then run"
-        " the playbook again."
+        "If the restore test's temporary namespace contains unrelated workloads, move them out, or remove"
+        " the restore test's labels so that the namespace is not deleted. If another cluster's restore test"
+        " is using the namespace, wait for that test to end. If an unrelated object has a name that the test"
+        " needs, set ``pc_drill_namespace`` to another namespace. Then run the playbook again."
     ),
     "no_claim_template": Rule(
         "A volumeClaimTemplate cannot be added to an existing StatefulSet. Save the members' data, then"

@@ -23,9 +23,9 @@ from ..replace.seed import FILL_SEED
 from . import fence
 
 FENCE_RISK_MESSAGE = (
-    "The message shards that only this member stores are unavailable while it is fenced (stopped). They are"
-    " lost if the member misses more entries than the raft log keeps, because the member then needs a new"
-    " volume."
+    "Message shards that only this member stores are unavailable while it is fenced (stopped). If the member"
+    " stays stopped until it has missed more entries than the raft log keeps, it needs a new volume, and"
+    " those shards are lost."
 )
 
 

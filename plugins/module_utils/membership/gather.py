@@ -199,8 +199,8 @@ def _check_leader_can_stop(
     elif not _has_quorum_without_member(state, leader) and not options.allow_write_outage:
         outage_seconds = estimate_write_outage_seconds(state, options, leader)
         message = (
-            f"Cannot stop member {leader.ordinal} without losing the quorum: all writes would stop for about"
-            f" {outage_seconds:.0f} s in each election round."
+            f"Cannot stop member {leader.ordinal} to force a leader election without losing the quorum: all"
+            f" writes would stop for about {outage_seconds:.0f} s in each election round."
         )
         yield Reason(
             "writes_would_stop",
@@ -379,8 +379,8 @@ def _choose_action_during_election_round(
         # counting down the pod's deadline, and that the node still has the member's image.
         if blocker_view.problem_code != "pod_config":
             message = (
-                f"Helper pod {blocker_view.name} is not active yet. It is needed to keep {pod_name} stopped"
-                " while the other members elect a leader."
+                f"Waiting for the kubelet to process helper pod {blocker_view.name}, which will keep"
+                f" {pod_name} from restarting while the other members elect a leader."
             )
             return steps.decide_wait_or_stop(
                 state, Reason(blocker_view.problem_code or "not_started", message)

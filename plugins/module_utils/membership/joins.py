@@ -229,8 +229,9 @@ def _choose_action_to_clone_volume(state: StepState, record: ScalingRecord) -> A
     )
     if copy_count >= MAX_SEEDS_PER_RUN:
         message = (
-            f"Member {record.joining} could not join: each of {copy_count} volume copies was outdated before"
-            " the member could use it, because the raft log no longer had the entries needed to catch up."
+            f"Member {record.joining} could not join: it got {copy_count} volume copies, and each was"
+            " outdated before the member could use it. By then, the raft log no longer had the entries that"
+            " the member needed to catch up."
         )
         return Hold.from_reasons(Reason("log_window", message, record.joining))
 

@@ -46,11 +46,12 @@ from .peers import ApplyPeerConfig
 from .shard_moves import ShardState
 
 UNREPLICATED_SHARDS_MESSAGE = (
-    "The server cannot move a shard that has only one copy, so those shards would stay unavailable."
+    "The server cannot move a message shard that has only one copy, so each such shard on a removed member"
+    " would stay unavailable."
 )
 REUSED_MEMBER_ID_MESSAGE = (
-    "The only copy of those shards is on the volume of an earlier member with the same ID, and the new"
-    " member starts without that volume."
+    "Those message shards exist only on the volume of a removed member. The new member reuses that member's"
+    " raft ID, but starts without its volume."
 )
 
 
@@ -238,7 +239,10 @@ class ScaleOperation(StepwiseOperation):
         try:
             apply_config_maps(self.ctx.kube, update.config_maps, self.ctx.params["force"], dry_run=True)
         except FieldConflict as conflict:
-            message = f"Scaling must change the list of members in the server configuration. {conflict}"
+            message = (
+                "Cannot scale: the list of members in the server's ConfigMap must change, but another field"
+                f" manager owns it. {conflict}"
+            )
             hint = (
                 "Set ``pc_force=true`` to take ownership of the configuration. Then also change the list of"
                 " members and their number in the other tool's chart or manifest, or that tool will revert"

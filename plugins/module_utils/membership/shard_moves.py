@@ -132,7 +132,10 @@ def _wait_or_stop_on_message_loss(
         timeout_seconds = 0.0
 
     if waited_seconds < min(timeout_seconds, 0.9 * state.options.step_timeout):
-        message = f"Member {ordinal} cannot leave yet: {shard_loss.describe_message_loss(loss, cluster_name)}"
+        message = (
+            f"Member {ordinal} cannot leave yet without risking MQTT messages:"
+            f" {shard_loss.describe_message_loss(loss, cluster_name)}"
+        )
         return Wait((Reason("messages_at_risk", end_sentence(message), ordinal),))
     return Hold(tuple(refusals)) if refusals else None
 

@@ -230,8 +230,8 @@ def check_wake_preconditions(state: StepState, is_confirmed: bool = False) -> t.
 
 def _describe_restored(ordinals: list[int]) -> str:
     return (
-        f"another tool has restored the volumes of members {ordinals}; the volumes are accepted only if the"
-        " members have every raft entry from before the hibernation"
+        f"another tool has restored the volumes of members {ordinals}. After you confirm, the volumes are"
+        " accepted only if the members have every raft entry from before the hibernation"
     )
 
 

@@ -59,8 +59,8 @@ def run_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
                 warnings += warn_about_blocked_scrapers(scrapers, policies)
         if not target.metrics_path:
             warnings.append(
-                f"The server (profile {profile.name}) exports no metrics. The members are not scraped, and"
-                " there is no alert for write failures."
+                f"This RobustMQ version (profile {profile.name}) exports no metrics, so Prometheus does not"
+                " scrape the members, and there is no alert for write failures."
             )
 
     to_apply, diffs = _test_writes(ctx, desired, existing)
@@ -156,8 +156,8 @@ def _build_leases(
             times = {key: format_kubernetes_microtime(time) for key, time in seconds.items() if time}
         except Forbidden as exc:
             warnings.append(
-                "The existing backups could not be read, so the alerts for an overdue backup and an overdue"
-                f" restore test will fire until each has run again: {exc}"
+                "The existing backups could not be read. The alerts for an overdue backup and an overdue"
+                f" restore test will fire until the next backup and the next restore test. Cause: {exc}"
             )
     return {key: render.build_lease(target, key, times.get(key), existing.get(key)) for key in keys}
 

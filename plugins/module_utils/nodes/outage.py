@@ -29,7 +29,8 @@ def find_placement_warnings(layout: NodeLayout, statefulset: Object) -> t.Iterat
         )
         yield Reason(
             "voters_together",
-            f"Members {_join_with_commas(ordinals)} are colocated: losing {failure_domain} {impact}.",
+            f"Members {_join_with_commas(ordinals)} share a failure domain:"
+            f" losing {failure_domain} {impact}.",
         )
 
     if not has_soft_spread_and_separate_nodes(layout, statefulset):

@@ -285,8 +285,8 @@ def find_membership_change_blockers(membership: RaftMembership, health: Health) 
     if led_groups and len(leader_by_group) > 1:
         message = (
             f"Member {member.ordinal} is the raft leader of {', '.join(led_groups)}. If this member stops,"
-            " the raft groups will probably elect different leaders. Members could then neither leave nor"
-            " join, because the server requires one member to lead all groups for that."
+            " the raft groups will probably elect different leaders. No member could then leave or join,"
+            " because the server changes the membership only while one member leads all groups."
         )
         yield Reason("member_leads", message, member.ordinal)
     elif len(set(leader_by_group.values())) > 1:

@@ -250,7 +250,7 @@ class WriteProbe:
     def _build_reason_for_lost_write(self, key_index: int, number: int, stored_number: int) -> Reason:
         message = (
             f"The cluster acknowledged test write {number} and then lost it: key"
-            f" {self._build_key_name(key_index)} on pod {self._leader_pod} should contain that number, but"
+            f" {self._build_key_name(key_index)} on pod {self._leader_pod} should contain {number}, but"
             f" contains {stored_number or 'nothing'}."
         )
         return Reason("write_lost", message, group=self._profile.kv_raft_group)
