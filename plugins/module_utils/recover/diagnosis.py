@@ -24,8 +24,9 @@ from ..volumes.model import parse_persistent_volume
 
 DAMAGED_VOLUME_CODES = ("wrong_id", "storage_error", "raft_stopped", "content_missing", "membership_differs")
 RESTORED_HINT = (
-    "Run the ``wake`` playbook, which checks the volumes that another tool has restored. If it rejects one,"
-    " restore that PVC from the right snapshot, or restore the backup that was taken before the hibernation."
+    "Run the ``wake`` playbook, which checks the volumes that another tool has restored. If the check"
+    " rejects a volume, restore its PVC from the right snapshot. Alternatively, restore the backup that was"
+    " taken before the hibernation."
 )
 REBIND_SECONDS = 60.0  # the downtime to assume for a member whose PVC is recreated
 
@@ -285,7 +286,10 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
                 f"PVC {pvc['metadata']['name']} is not lost: it waits for the data that another tool"
                 " restores."
             )
-            hint = "Let the member's pod start, which binds the PVC. If that cannot work, delete the PVC."
+            hint = (
+                "The PVC is bound when the member's pod starts, so fix anything that keeps the pod from"
+                " starting. If the PVC can never be bound, delete the PVC."
+            )
             yield Reason("claim_pending", message, ordinal, hint=hint)
     yield from state.observation.read_errors
     yield from (
@@ -299,8 +303,8 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
     member_count, peer_count = len(damage.ordinals), len(peers.read_configured_peers(state))
     if not damage.surviving_ordinals and state.can_accept_writes:
         message = (
-            "Cannot recover the cluster: it is still serving, but no member could restart on its PVC once"
-            " its pod stops."
+            "Cannot recover the cluster: it is still serving, but no member has a usable PVC. If a member's"
+            " pod stops, that member will not be able to restart with its data."
         )
         hint = (
             "Keep the pods running, because they may have the only copy of the data. Run the ``status``"
@@ -341,7 +345,7 @@ def _check_preconditions_if_majority_survived(
         yield Reason(
             "would_break_quorum",
             f"Cannot stop members {list(damage.lost_members)} to replace their volumes: the cluster accepts"
-            " writes now and would lose quorum without them.",
+            " writes now, but would lose quorum because too few of the other members respond.",
         )
 
     for ordinal in damage.surviving_ordinals:

@@ -58,10 +58,11 @@ from .volume_switch import switch_to_named_volumes
 
 SURVIVOR_BACKUP_OPTIONS = BackupOptions("snapshot", "snapshot", ordinal=None, allow_small=True)
 CRASHED_MEMBERS_HINT = (
-    "If the members run out of memory (OOMKilled) or their configuration is wrong, run"
-    " ``robustmq.placement_center.upgrade`` with corrected ``pc_resources``, ``pc_config`` or ``pc_env``;"
-    " that works without a quorum. If their logs show that their volumes are damaged, list their ordinals in"
-    " ``pc_lost``. For any other cause, run the ``status`` playbook and follow its advice."
+    "The fix depends on why the members crash. If they run out of memory (OOMKilled) or are misconfigured,"
+    " correct ``pc_resources``, ``pc_config`` or ``pc_env`` and run ``robustmq.placement_center.upgrade``,"
+    " which works without a quorum. If a member's log shows a damaged volume, list that member's ordinal in"
+    " ``pc_lost`` to treat the volume as lost. For any other cause, run the ``status`` playbook and follow"
+    " its advice."
 )
 RESULT_DEFAULTS: Object = {"then": [], "id": "", "entries": [], "size": ""}
 

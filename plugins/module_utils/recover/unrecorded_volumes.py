@@ -98,14 +98,15 @@ def check_majority_uses_recorded_volumes(
 
     condition = "is serving" if state.can_accept_writes else "may be intact"
     message = (
-        f"The cluster {condition}, but members {list(intact_ordinals)} use other volumes than those"
-        f" recorded on StatefulSet {state.sts.name}. This is expected after a tool such as Velero has"
-        " recreated the PVCs with their data. Nothing was changed."
+        f"The cluster {condition}, but the volumes of members {list(intact_ordinals)} differ from the"
+        f" volumes recorded on StatefulSet {state.sts.name}, so you must confirm that they contain your data."
+        " The difference is expected after a tool such as Velero has recreated the PVCs with their data."
+        " Nothing was changed."
     )
     current = [pvc["spec"]["volumeName"] for pvc in map(state.find_pvc, intact_ordinals) if pvc]
     hint = (
-        "If the new volumes have your data, make the members healthy, and repeat the recovery with"
-        f" pc_volumes={','.join(current)}."
+        "If the members' current volumes have your data, fix any unhealthy member, then accept those volumes:"
+        f" repeat the recovery with pc_volumes={','.join(current)}."
     )
     hint += "".join(f" Or, {line}." for line in offer_earlier_volumes(state, intact_ordinals))
     yield Reason("claim_unknown", message, hint=hint)

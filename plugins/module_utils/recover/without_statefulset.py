@@ -128,7 +128,10 @@ def _choose_profile(
         None
     }
     if ordinals and ctx.profile.first_ordinal not in ordinals:
-        hint = "Use the variables that you deployed with, above all ``pc_image`` and any ``pc_profile``."
+        hint = (
+            "Repeat the recovery with the variables that you deployed the cluster with. The server version is"
+            " taken from ``pc_image``, or from ``pc_profile`` if you set that."
+        )
         raise Refused(
             "profile_unknown",
             f"Cannot tell which server version wrote the remaining volumes of cluster {ctx.name}.",
@@ -147,14 +150,20 @@ def _read_named_volumes(
     given_up = {pvc for pvc, volume in chosen.items() if pvc in spec.pvcs and _is_given_up(volume.raw)}
     if given_up and any(pvc not in given_up for pvc in spec.pvcs if pvc in pvcs or pvc in chosen):
         text = (
-            "Cannot use pc_volumes: some members would get volumes of a destroyed cluster, and the other"
-            " members would use volumes from a later deployment."
+            "Cannot use pc_volumes: it would mix the data of two clusters. Some members would get volumes of"
+            " a destroyed cluster, and the others would use volumes of a cluster that was deployed later."
         )
         raise Refused("bad_input", text, named_volumes.LIST_HINT)
     pvcs = {*pvcs, *(each.pvc for each in volumes.values() if not get_claim_ref(each.raw).uid)}
     if taken := [pvc for pvc, volume in chosen.items() if pvc in pvcs and volume.is_kept]:
-        hint = "Recover without ``pc_volumes`` first, which starts the cluster. Then switch the volumes."
-        text = f"Cannot use pc_volumes yet: PVC {taken[0]} has another volume than the one that you named."
+        hint = (
+            "Recover without ``pc_volumes`` first, which starts the cluster. Then repeat the recovery with"
+            " ``pc_volumes`` to switch the members to the volumes that you named."
+        )
+        text = (
+            f"Cannot use pc_volumes while the StatefulSet is missing: PVC {taken[0]} already has a different"
+            " volume from the one that you named."
+        )
         raise Refused("claim_taken", text, hint)
     return chosen
 
@@ -211,8 +220,8 @@ def _raise_if_members_still_run(ctx: ModuleContext) -> None:
         raise Refused(
             "claim_terminating",
             f"Cannot replace the Terminating PVCs while these pods still run: {', '.join(pod_names)}.",
-            "When the cluster may stop, delete the pods with ``robustmq.placement_center.destroy``, which"
-            " keeps the volumes. Then repeat the recovery.",
+            "When you can accept the downtime, delete the pods with ``robustmq.placement_center.destroy``,"
+            " which keeps the volumes. Then repeat the recovery.",
         )
 
 
@@ -220,8 +229,9 @@ def _raise_if_member_count_would_be_lost(spec: settings.ClusterSpec) -> None:
     if spec.replicas != settings.DEFAULT_REPLICAS:
         raise Refused(
             "replicas_changed",
-            "Cannot recover without pc_replicas: only the Terminating PVCs record that the cluster has"
-            f" {spec.replicas} members, and the recovery needs that number after those PVCs are gone.",
+            "Cannot recover without pc_replicas: the cluster's size"
+            f" ({spec.replicas} members) is known only from the Terminating PVCs. The recovery still needs"
+            " that number after Kubernetes has deleted those PVCs.",
             f"Set ``pc_replicas={spec.replicas}``.",
         )
 
@@ -282,8 +292,9 @@ def check_for_unused_volumes(
         return []
     listing = ", ".join(f"{volume} (PVC {name})" for name, volume in released.items())
     message = (
-        f"These PersistentVolumes of cluster {spec.namespace}/{spec.name} still exist: {listing}. They are"
-        " not used automatically, because they are not known to be the members' latest volumes."
+        f"These PersistentVolumes of cluster {spec.namespace}/{spec.name} still exist: {listing}. The"
+        " recovery does not use them automatically, because it cannot tell whether they contain the members'"
+        " latest data."
     )
     hint = (
         f"To use the volumes, run the ``recover`` playbook with ``pc_volumes={','.join(released.values())}``."
@@ -322,9 +333,9 @@ def _check_leftover_volumes_are_unambiguous(
             )
         elif not newest_by_pvc[pvc_name].awaits_new_pvc:
             message = (
-                f"Cannot determine which volume has the data of PVC {pvc_name}: a PVC with that name was"
-                f" first bound to PersistentVolume {other.pv_name}, and later to PersistentVolume"
-                f" {newest_by_pvc[pvc_name].pv_name}."
+                f"Cannot determine which volume has the data of PVC {pvc_name}. Two PersistentVolumes were"
+                f" once bound to a PVC with that name: {other.pv_name} (older) and"
+                f" {newest_by_pvc[pvc_name].pv_name} (newer)."
             )
             hint = (
                 "Name one volume for each member. For the newest volumes, run the ``recover`` playbook with"

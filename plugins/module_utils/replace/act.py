@@ -385,8 +385,8 @@ class VolumeReplacement(Operation[ReplaceState]):
         stored_record = names.parse_replacement_annotation(metadata.get("annotations") or {})
         if stored_record != expected_record:
             raise Conflict(
-                f"Another client changed the annotation on StatefulSet {self.observer.name} that records the"
-                " progress of the volume replacement."
+                "Cannot save the progress of the volume replacement: another user or program changed the"
+                f" progress annotation on StatefulSet {self.observer.name}."
             )
 
         patch = names.build_replacement_annotation_patch(metadata["resourceVersion"], new_record)

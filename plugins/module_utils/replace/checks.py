@@ -126,7 +126,7 @@ def build_replacement_plan(state: ReplaceState, options: ReplaceOptions) -> list
                 {
                     "step": "copy",
                     "object": pod_name,
-                    "why": risk or "You requested a copy of a healthy member's volume.",
+                    "why": risk or "A healthy member's volume is copied because you requested a copy.",
                     "seconds": write_pause.estimate_copy_seconds(options),
                 }
             )

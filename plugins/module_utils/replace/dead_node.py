@@ -183,7 +183,7 @@ def _check_other_node_available(state: DeadNodeState, options: DeadNodeOptions) 
         advice = (
             f"Add a node {location}, or uncordon a node there."
             if location
-            else "To give the member a new volume instead, set pc_discard to the name of its pod."
+            else "To discard that volume and get a new one, set pc_discard to the name of the member's pod."
         )
         return Reason("nowhere_to_go", f"{problem} that can mount its volume. {advice}", options.ordinal)
     return None
@@ -195,9 +195,10 @@ def explain_how_to_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -
     if not location or options.discard_volume or can_keep_volume(state, options):
         return []
     message = (
-        f"Member {options.ordinal} keeps its volume only if there is another node {location}. Add a node"
-        " there first, unless that location is lost. If no node autoscaler reports a new node within"
-        f" {REQUIRED_SILENCE_SECONDS:.0f} s after the old pod is gone, the member gets a new volume."
+        f"Member {options.ordinal} keeps its volume only if there is another node {location}. Add such a"
+        " node first, unless the volume's whole location (for example, its zone) is lost. Without such a"
+        " node, the member gets a new volume. After the old pod is gone, the playbook waits only"
+        f" {REQUIRED_SILENCE_SECONDS:.0f} s for a node autoscaler to report a new node."
     )
     return [message]
 
@@ -229,8 +230,8 @@ def decide_next_evacuation_action(
     if node and not is_out_of_service(node):
         if state.silent_seconds < REQUIRED_SILENCE_SECONDS:
             message = (
-                f"Node {options.node} is being watched to confirm that it is powered off, before it is"
-                " tainted as out of service."
+                f"Node {options.node} gets the out-of-service taint only after it has shown no activity for"
+                f" {REQUIRED_SILENCE_SECONDS:.0f} s, to confirm that it is powered off."
             )
             return Wait((Reason("node_not_ready", message),))
         return model.check_for_stall(

@@ -268,12 +268,14 @@ def check_replacement_needed(
 
     if any(reason.code == "claim_unknown" and reason.member == member.ordinal for reason in health.reasons):
         message = (
-            f"Cannot replace member {member.ordinal}: the member is a voter in every raft group, and already"
-            " runs on another volume than the one recorded on the StatefulSet."
+            f"Cannot replace member {member.ordinal}: its volume appears to have been replaced already. The"
+            " member is a voter in every raft group, and its volume differs from the one recorded on the"
+            " StatefulSet."
         )
         hint = (
-            "Run the ``deploy`` playbook, which checks the member's records and accepts the new volume. If"
-            " that reports missing records, set ``pc_discard`` to the name of the member's pod."
+            "Run the ``deploy`` playbook, which checks the member's records and then saves its current"
+            " volume's name on the StatefulSet. If the check finds that records are missing, replace the"
+            " volume: set ``pc_discard`` to the name of the member's pod."
         )
         return [Reason("nothing_to_replace", message, member.ordinal, hint=hint)]
 
@@ -512,7 +514,7 @@ def _choose_action_for_missing_records(
     if not (options.use_seed and record.seed):  # the limit on clones would never end such attempts
         return retry_replacement(member, state, options, record, problem)
     if state.has_reached_seed_limit(record):
-        hint = "Run the playbook again when clients write less. It then makes a new copy."
+        hint = "When the write rate is lower, run the playbook again to retry with a new volume copy."
         return stop_after_last_attempt(record, problem, hint)
     return start_next_attempt(member, state, options, record, problem)
 

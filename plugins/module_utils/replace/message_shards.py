@@ -16,9 +16,9 @@ from .model import ReplaceOptions, ReplaceState
 HANDOVER_TIMEOUT_SECONDS = 120.0
 
 NO_REPAIR_MESSAGE = (
-    "The member cannot be repaired without losing these shards, because the server stores raft data and"
-    " messages in one database. The volume is intact: if you need the messages, read them through a broker"
-    " first."
+    "The member cannot be repaired without losing the message shards that only this member stores, because"
+    " the server keeps raft data and messages in one database. The member's volume is still intact: if you"
+    " need the messages, read them through a broker before the repair."
 )
 
 
@@ -73,8 +73,8 @@ def wait_for_shard_leader_failover(
     elif pending_shards := shard_loss.find_shards_needing_new_leader(state.shard_placement, member.id):
         topics = format_topics(shard.topic for shard in pending_shards)
         message = (
-            f"Member {member.ordinal} stays stopped until other members take over as leaders of its message"
-            f" shards for these topics: {topics}."
+            f"Member {member.ordinal} stays stopped until other members take over the message shards that it"
+            f" leads. The shards belong to these topics: {topics}."
         )
     else:
         return None
@@ -88,7 +88,8 @@ def wait_for_shard_leader_failover(
         state.observation.sts.name if state.observation.sts else "", [member.ordinal]
     )
     advice = (
-        f"Run the playbook again to wait longer, or set pc_discard_messages={pod_name} to accept message"
-        " loss: the followers of those shards then truncate their copies of the messages."
+        "To wait longer, run the playbook again. To continue now and accept message loss, set"
+        f" pc_discard_messages={pod_name}. The other replicas of each shard that this member still leads then"
+        " truncate their copies of the shard's messages."
     )
     return Hold.from_reasons(Reason("messages_at_risk", f"{message} {advice}", member.ordinal))

@@ -213,8 +213,9 @@ def choose_action_to_clone_volume(
     """
     if pvc is None or not names.has_guard_or_replacement_finalizer(pvc.finalizers):
         message = (
-            f"Cannot copy a volume for member {options.ordinal}: its PVC is missing or lacks this"
-            " collection's finalizer, so a new pod could start with an empty volume."
+            f"Cannot start the volume copy for member {options.ordinal}: its PVC is missing or lacks this"
+            " collection's finalizer. That finalizer keeps a new pod from starting with an empty volume"
+            " before the copy is ready."
         )
         return wait_or_time_out(state, options, Reason("claim_missing", message, options.ordinal))
 
@@ -240,8 +241,8 @@ def choose_action_to_clone_volume(
 
 def _check_for_outdated_clones(options: ReplaceOptions, record: ReplacementRecord) -> Reason | None:
     message = (
-        f"Every volume copy so far ({record.seeds} in total) became too old before member {options.ordinal}"
-        " could start on it: the raft log no longer had the entries needed to catch up."
+        f"Member {options.ordinal} could not catch up from any volume copy so far ({record.seeds} in total):"
+        " before the member could start, the entries written since the copy were purged from the raft log."
     )
     return Reason("log_window", message, options.ordinal) if record.seeds else None
 

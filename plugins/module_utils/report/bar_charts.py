@@ -107,7 +107,7 @@ def draw_pvc_expansion_chart(operation: OperationReport, width: float) -> Pictur
     """Return a chart of how long each PVC's expansion took."""
     bars = [_build_pvc_bar(pvc) for pvc in operation.pvcs]
 
-    shapes, bottom = draw_bar_group("Time from resize request to new size", bars, width, 0.0)
+    shapes, bottom = draw_bar_group("Time taken to expand each PVC", bars, width, 0.0)
     description = "; ".join(f"{row.name}: {row.value_text}" for row in bars)
     return Picture(
         width,

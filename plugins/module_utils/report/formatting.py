@@ -19,7 +19,7 @@ OPERATION_TITLES = {
     "drain": "Drain",
     "expand": "Volume expansion",
     "replace_member": "Volume replacement",
-    "node_off": "Member move from a dead node",
+    "node_off": "Moving a member off a dead node",
     "restore": "Restore",
     "scale": "Scaling",
     "gather": "Leadership transfer",
@@ -41,13 +41,13 @@ COMPLETION_MESSAGES = {
     "wake": "Cluster {} is running again after hibernation.",
     "fence": "A member of cluster {} is fenced: it is prevented from starting.",
     "unfence": "Every member of cluster {} is serving again.",
-    "recover": "The surviving members of cluster {} have their volumes.",
+    "recover": "In cluster {}, every volume that was not lost is assigned to its member.",
     "resize": "The resources of the pods in cluster {} were changed without a restart.",
 }
 # How to continue an operation that stopped on request, by its state.
 RESUME_HINTS = {
     "canary": "To continue, run the same upgrade again with pc_canary=false.",
-    "paused": "To continue, run the pause playbook with pc_paused=false, then run the operation again.",
+    "paused": "To remove the pause, run the pause playbook with pc_paused=false. Then repeat the operation.",
 }
 # Each state's label and severity. The severity is "good", "bad" or "note", and is also a CSS class.
 STATE_BADGES = {
@@ -355,7 +355,7 @@ def summarize_newest_backup(backups: t.Sequence[BackupSummary], now: float) -> t
     newest = max(usable_backups, key=lambda backup: backup.created_at or 0.0)
     summary = (
         f"Newest usable backup: {format_age(newest.created_at, now)} old,"
-        f" grade {newest.grade}, verification level {newest.verification_level}"
+        f" grade {newest.grade}, verification level {newest.verification_level}/3"
     )
 
     restore_test_times = [

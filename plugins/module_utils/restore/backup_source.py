@@ -460,13 +460,13 @@ class VolumeRestorer:
         if original_files is None:
             if config_map and manifests.list_file_differences(self.manifest, files):
                 message = (
-                    f"Cannot verify the restored files on PVC {pvc_name}: an earlier run changed the member"
-                    " ID in some files, and the unchanged copies of those files are missing from ConfigMap"
-                    f" {config_map_name}."
+                    f"Cannot verify the restored files on PVC {pvc_name}: an earlier run of this restore"
+                    " rewrote the member ID in some files. The check needs the originals of those files, but"
+                    f" they are missing from ConfigMap {config_map_name}."
                 )
                 hint = (
-                    "No member was stopped. Roll back the restore with ``pc_restore_rollback=true``, then"
-                    " start the restore again."
+                    "The restore has not stopped any member yet. Roll back the unfinished restore with"
+                    " ``pc_restore_rollback=true``, then start the restore again."
                 )
                 raise Refused("identity_unknown", message, hint)
             self._check_files_match_manifest(self.manifest, files, pvc_name)

@@ -320,8 +320,8 @@ def _decide_how_to_start_first_members(
     if state.first_members_caught_up:
         return None
     message = (
-        f"The restore starts {format_member_list(first_ordinals)} first. The other members cannot start until"
-        " those members have caught up with the longest raft log in the backup."
+        f"The restore is waiting for {format_member_list(first_ordinals)} to catch up with the backup's most"
+        " complete raft log. The other members are started only after that."
     )
     return wait_with_timeout(state, options, Reason("not_caught_up", message))
 

@@ -224,7 +224,8 @@ class RestoreTester:
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
             describe_wait(
-                "The members that start first in the test cluster have not caught up yet.",
+                "The test cluster's first members have not caught up with each other's raft log yet. The"
+                " other members start after that.",
                 self.scratch_namespace,
             )
             if have_first_members_caught_up(observer, self.manifest):
@@ -279,7 +280,9 @@ class RestoreTester:
         cause = (
             failures[0]
             if failures
-            else Reason("not_stable", "The test members did not stay healthy long enough.")
+            else Reason(
+                "not_stable", "The timeout expired before the test cluster had stayed healthy long enough."
+            )
         )
         message = (
             f"Backup {self.journal.backup} did not produce a healthy test cluster: {cause.code}:"

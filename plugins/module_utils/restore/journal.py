@@ -52,11 +52,11 @@ FOREIGN_JOURNAL_HINT = (
     " the ConfigMap that contains the restore journal (the saved progress of a restore)."
 )
 UNVERIFIED_JOURNAL_HINT = (
-    "Set ``pc_backup_signing_key_file`` (module option ``signing_key_file``) to the key with which the"
-    " restore was started. If an earlier version of this collection started the restore, the restore"
-    " journal (its saved progress) has no signature. In that case set ``pc_accept_unsigned=true`` (module"
-    " option ``accept_unsigned``) and read the plan first."
-    " Confirm the restore only if every volume in the plan is correct."
+    "Set ``pc_backup_signing_key_file`` (module option ``signing_key_file``) to the key that signed the"
+    " restore journal (the saved progress) when the restore started. A journal from an earlier version of"
+    " this collection has no signature. To use such a journal, set ``pc_accept_unsigned=true`` (module"
+    " option ``accept_unsigned``). Then read the plan, and confirm the restore only if every volume in the"
+    " plan is correct."
 )
 
 

@@ -182,7 +182,8 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     warnings += tuple(schedules.warn_about_suspended_schedules(ctx))
     if problem_code:
         problem = restore_plan.MANIFEST_PROBLEM_MESSAGES[problem_code]
-        warnings += (Reason(problem_code, f"Backup {backup.id} is accepted although {problem}."),)
+        message = f"Backup {backup.id} is accepted because pc_accept_unsigned is set, although {problem}."
+        warnings += (Reason(problem_code, message),)
     return replace(
         plan, confirmed=_has_user_confirmed(ctx, backup.id), warnings=warnings, abandoned=abandoned
     )

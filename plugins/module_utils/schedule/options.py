@@ -76,8 +76,9 @@ def select_variables(playbook: str, variables: Options) -> Object:
             SIGNING_KEY_FILE,
             given[SIGNING_KEY_FILE],
             f"the scheduled {playbook} runs in a pod, which cannot read a file on this machine.",
-            f"Store the key in the Secret NAME-backup-key and unset ``{SIGNING_KEY_FILE}``. To keep the key"
-            " outside Kubernetes, schedule the backup with AWX or cron instead.",
+            "Store the signing key in the Secret NAME-backup-key, where NAME is the cluster's name, and unset"
+            f" ``{SIGNING_KEY_FILE}``. To keep the key outside Kubernetes, schedule the backup with AWX or"
+            " cron instead.",
         )
     if playbook == "drill" and "pc_drill_namespace" not in given:
         raise BadInput(

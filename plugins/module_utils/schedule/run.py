@@ -257,8 +257,8 @@ def _build_result(
         "deleted": ["/".join(filter(None, _get_key(obj))) for obj in deleted],
         "summary": summary,
         "warnings": [
-            f"The step in {field} is larger than the range of that cron field, so the {entry['playbook']}"
-            " schedule runs more often than the step suggests. Check the next run times."
+            f"The {entry['playbook']} schedule runs more often than its cron field {field} suggests, because"
+            " the step after the slash is larger than the field's range. Check the next run times."
             for entry in entries
             if (field := cron.find_oversized_step(entry["schedule"]))
         ],
