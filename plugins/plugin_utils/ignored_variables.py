@@ -49,7 +49,7 @@ def check_wrapped_variables(wrapped: object, unset: t.Container[str]) -> list[Re
     if not ignored:
         return []
     text = f"A variables file sets {', '.join(ignored)} under the key vars, where Ansible does not read them."
-    hint = "Remove the line ``vars:`` from the variables file, and unindent the variables below that line."
+    hint = "Remove the line 'vars:' from the variables file, and unindent the variables below that line."
     return [Refused("variable_unread", text, hint)]
 
 

@@ -154,10 +154,7 @@ def _run_deleting_task(
 
 def _describe_backups_left(backup_ids: t.Sequence[str], cause: str) -> str:
     named = format_backup_ids(backup_ids)
-    return (
-        f"Could not delete the restic snapshots of {named} from the repository:"
-        f" {cause or 'restic reported no error'}"
-    )
+    return f"The repository still has the restic snapshots of {named}: {cause or 'restic reported no error'}"
 
 
 def select_snapshots_to_forget(

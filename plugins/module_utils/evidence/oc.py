@@ -111,8 +111,8 @@ def provide_kubeconfig(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[s
                 name,
                 "(set)",
                 "it cannot be passed to oc or kubectl, the program that collects the support bundle.",
-                "Instead of the option no_proxy, set the environment variable NO_PROXY. Instead of"
-                " proxy_headers, put the proxy's credentials into the proxy URL.",
+                "Set proxy exceptions in the environment variable NO_PROXY, and put the proxy's credentials"
+                " into the proxy's URL.",
             )
     settings = auth.read_connection_settings(options, env)
     credentials.remember_secrets(settings.list_secrets())

@@ -229,7 +229,7 @@ def _raise_if_member_count_would_be_lost(spec: settings.ClusterSpec) -> None:
     if spec.replicas != settings.DEFAULT_REPLICAS:
         raise Refused(
             "replicas_changed",
-            "Cannot recover without pc_replicas: the cluster's size"
+            "Cannot recover unless pc_replicas is set. The cluster's size"
             f" ({spec.replicas} members) is known only from the Terminating PVCs. The recovery still needs"
             " that number after Kubernetes has deleted those PVCs.",
             f"Set ``pc_replicas={spec.replicas}``.",

@@ -105,7 +105,7 @@ def _validate_clusters(clusters: t.Any) -> list[Object]:
             "clusters",
             "...",
             "it must be a list of one or more dictionaries.",
-            "Give each entry of ``clusters`` a unique ``host``, and a dictionary as its ``options``.",
+            "Give each entry of ``clusters`` a unique 'host', and a dictionary as its 'options'.",
         )
     return completed
 

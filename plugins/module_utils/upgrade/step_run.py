@@ -67,10 +67,10 @@ def _resolve_max_updated_members(to: str, observation: Observation, leader_last:
     ordinals = [str(member.ordinal) for member in observation.members]
     if to not in ordinals or leader_last:
         hint = (
-            "Set the module option ``to`` to 'next' (update one more member) or 'all'. An ordinal is not"
+            "Give this option the value 'next' (one more member) or 'all'. An ordinal is not"
             " allowed, because this update does not follow ordinal order: it restarts the raft leaders last."
             if leader_last
-            else f"Set the option ``to`` to next, all or one of the ordinals {', '.join(ordinals)}."
+            else f"Give this option the value 'next', 'all' or one of the ordinals {', '.join(ordinals)}."
         )
         raise BadInput("to", to, "it is not a valid target for this update.", hint)
     return len(ordinals) - ordinals.index(to)

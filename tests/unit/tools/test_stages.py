@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from tools import gate, stages, test_all
+from tools import gate, inputs, stages, test_all
 from tools.environment import ROOT
 from tools.inputs import Digests
 from tools.stages import FAILED, NOT_RUN, PASSED, Stage
@@ -69,6 +69,7 @@ def test_all_parts_are_resumed_until_the_files_change(folder):
 
 
 def test_a_pass_on_one_real_server_does_not_count_for_another(folder, monkeypatch):
+    monkeypatch.setattr(inputs, "list_checkout_files", list)  # hashing them takes seconds
     for server, runs in (("first", 1), ("first", 1), ("second", 2)):
         monkeypatch.setenv("SERVER", server)
         test_all.run_parts([Stage("real", "good")], ["real"], folder, test_all.hash_part)
