@@ -1128,8 +1128,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "bad_input": Rule("Correct the value that the message names, and run the playbook again."),
     "variable_overruled": Rule(
-        "A role variable overrides one of the pc_ variables. Remove the role variable from your extra"
-        " variables and facts, and set the pc_ variable instead. The error names both."
+        "A role variable overrides a playbook variable. Remove the role variable from your extra"
+        " variables and facts, and set the playbook variable instead. The error names both."
     ),
     "variable_unread": Rule(
         "Pass the variable as an extra variable, for example with ``-e @FILE``. If Ansible ignores your"
