@@ -89,6 +89,15 @@ def find_reasons_not_to_record_pvcs(
     return content.check_members_have_same_records(observation)
 
 
+def are_explained_by_empty_volumes(reasons: t.Iterable[Reason], emptied: t.Collection[int]) -> bool:
+    """Return whether the only problems, if any, are missing records on members that started on empty volumes.
+
+    A member's earlier volume is then the better repair: a copy of another member's volume has no messages.
+    """
+    codes = ("content_missing", "filled_by_snapshot")
+    return all(reason.code in codes and reason.member in emptied for reason in reasons)
+
+
 def check_empty_volumes_accepted(
     observation: Observation, loss: MessageLoss, discarded: t.Collection[int]
 ) -> tuple[Reason, ...]:

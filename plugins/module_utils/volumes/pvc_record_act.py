@@ -111,13 +111,14 @@ def _try_to_record_pvcs_once(
         if isinstance(observation, Reason)
         else _compare_members(observer, observation, is_vouched_for)
     )
-    if isinstance(observation, Observation) and not blockers:
+    if isinstance(observation, Observation) and pvc_record.are_explained_by_empty_volumes(blockers, emptied):
         loss = _find_message_loss(observer, observation, emptied)
         if refusals := pvc_record.check_empty_volumes_accepted(observation, loss, discarded):
             return PvcRecordUpdateResult(unrecorded_pvcs=unrecorded_names, blockers=refusals), False
-        if loss and not check_mode:
-            before_accepting_loss()
-        blockers = _write_record(observer, observation, check_mode)
+        if not blockers:
+            if loss and not check_mode:
+                before_accepting_loss()
+            blockers = _write_record(observer, observation, check_mode)
         if not blockers:
             return PvcRecordUpdateResult(changed=True, message_loss=loss), False
     return (

@@ -24,6 +24,7 @@ from tests.integration.membership.support import (
     open_runbook,
     run_expecting_refusal,
     run_successfully,
+    write_past_log_retention,
 )
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
@@ -93,15 +94,12 @@ def test_all_pvcs_are_deleted_and_later_a_member_starts_empty(members):
     assert list_pv_names(members) == volumes
     assert_messages_kept(broker)
 
+    write_past_log_retention(members)  # as in any busy cluster, so the empty member also misses records
     ordinal = list_followers(members)[-1]
     kubectl("delete", f"pvc/data-{NAME}-{ordinal}", f"pod/{NAME}-{ordinal}", "-n", members.namespace)
     failure = members.play("deploy").failure()
     assert failure["reason"] == "messages_at_risk" and "saved/" in failure["msg"], failure
     assert f"pc_volumes={volumes[ordinal - 1]}" in failure["hint"]
-    assert (
-        "saved/"
-        in members.play_successfully("deploy", "--check", pc_discard_messages=f"{NAME}-{ordinal}").output
-    )
     run_successfully(members, "recover", pc_volumes=volumes[ordinal - 1], pc_confirm=NAME)
     assert list_pv_names(members) == volumes
     assert_messages_kept(broker)
@@ -112,7 +110,7 @@ def test_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(membe
     pod = f"{NAME}-{list_followers(members)[-1]}"
     kubectl("delete", f"pvc/data-{pod}", f"pod/{pod}", "-n", members.namespace)
     assert members.play("deploy").failure()["reason"] == "messages_at_risk"
-    members.play_successfully("deploy", "--check", pc_discard_messages=pod)
+    assert "saved/" in members.play_successfully("deploy", "--check", pc_discard_messages=pod).output
     assert "broker_outdated" not in run_status(members)["codes"]
     members.play_successfully("deploy", pc_discard_messages=pod)
     assert "broker_outdated" in run_status(members)["codes"]

@@ -15,6 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
+    Reason,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
@@ -111,6 +112,21 @@ def test_which_claims_are_left(
     now: dict[str, PvcBinding], annotations: dict[str, str], left: tuple[str, ...]
 ) -> None:
     assert pvc_record.list_unrecorded_pvcs(NAMES, now, annotations) == left
+
+
+@pytest.mark.parametrize(
+    ("problems", "expected"),
+    [
+        ([], True),
+        ([("content_missing", 2)], True),
+        ([("filled_by_snapshot", 2)], True),
+        ([("content_missing", 2), ("content_missing", 1)], False),
+        ([("content_missing", 2), ("no_answer", 2)], False),
+    ],
+)
+def test_an_empty_volume_explains_only_its_own_missing_records(problems, expected):
+    reasons = [Reason(code, "", member) for code, member in problems]
+    assert pvc_record.are_explained_by_empty_volumes(reasons, [2]) == expected
 
 
 def _in_full(m: Member) -> Member:
